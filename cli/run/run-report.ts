@@ -13,6 +13,7 @@ import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { compared } from '../../conformance/reports/baseline/compared-result.ts';
 import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';
 import { withoutKnownWaits } from '../../conformance/reports/baseline/known-waits.ts';
+import { Repetitions } from '../../conformance/reports/baseline/repetitions.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import type { EarlyFailures } from '../../conformance/reports/early-failures.ts';
 import { factSentences } from '../../conformance/reports/finding-text.ts';
@@ -106,6 +107,7 @@ export class RunReport {
   readonly folder: ReportFolder;
   readonly #request: ReportRequest;
   #header: Header | undefined;
+  #repetitions: Repetitions | undefined;
   #droppedBeside: (result: CaseResult) => CaseResult[] = () => [];
 
   constructor(request: ReportRequest) {
@@ -130,6 +132,7 @@ export class RunReport {
     const change = { before: known?.baseline.apiVersions, now: subject.apiVersions, release: claims.release };
     const axes = new Map(suite.map((each) => [each.id, each.axes]));
     this.#droppedBeside = (result) => ofDroppedVersions(result, axes.get(result.caseId), change);
+    this.#repetitions = known && new Repetitions(known.baseline, claims);
     const invocation = { argv, out: this.folder.path, select, skip, timeoutScale, ...plan };
     const header = headerOf(subject, suite, claims, invocation, toolFacts());
     this.#header = header;
@@ -142,10 +145,13 @@ export class RunReport {
 
   readonly judged = (judgement: CaseResult): void => {
     const result = this.#compared(judgement);
+    this.#repetitions?.noteResult(result);
     this.folder.case(result);
     this.#request.progress.judged(result);
     this.#request.early?.failed(result, this.#header);
   };
+
+  readonly repetitionsOf = (result: CaseResult): number => this.#repetitions?.neededFor(result) ?? 0;
 
   readonly failing = (attempt: CaseResult): void => {
     const result = this.#compared(attempt);

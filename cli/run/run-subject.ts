@@ -191,6 +191,7 @@ async function runOnBroker(
     ...((budget || request.postponed) && {
       plan: (runnable) => planOf(runnable, { ...request, durations }, claims),
     }),
+    repetitionsOf: report.repetitionsOf,
     leastRounds: request.leastRounds,
     endMs: budget && endOfBudget(budget),
     signal: stop.signal,

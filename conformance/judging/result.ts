@@ -117,6 +117,12 @@ export interface CheckResult {
   readonly disputes?: string;
   /** A successful retry clears this failure; see verdict/rule.ts. */
   readonly isTransient?: true;
+  /**
+   * Only one attempt has failed this check, and it has held in another. Harm to records never has this mark.
+   */
+  readonly isNotRepeated?: true;
+  /** Of harm to acknowledged data: its first contradiction, and the fault before that. */
+  readonly lossKind?: string;
   /** Why the check does not count. Its verdict is `untestable` or `inconclusive`. */
   readonly excusedBy?: Excuse;
   /**
@@ -257,6 +263,8 @@ export interface CaseResult {
   readonly baselineRow?: string;
   /** It fails, and had not finished when the baseline was written. That leaves the run undecided. */
   readonly isUnrecorded?: true;
+  /** The baseline lacks a failure of it, which chance explains. That counts only under `--strict`. */
+  readonly isFoundByChance?: true;
   /** What the baseline says about each failure that it has. */
   readonly explanations?: readonly Explanation[];
   /** The recorded fault of the tested release that explains every failed check, alone or with others. */
@@ -566,6 +574,9 @@ export interface Report {
   readonly summary: Summary;
   readonly footer: Footer;
 }
+
+/** Returns the case id in the name of a test, without its parameters. */
+export const idOf = (name: string): string => name.split('[', 1)[0]!;
 
 /**
  * A case with its axis values, as a pattern: `produce/acks[version=9]`. The axes are sorted, as in a report.

@@ -71,10 +71,11 @@ test.each([
   ['during the wait for a SHOULD', { budgetS: 20, id: 'FET-020' }, 0],
   ['during a wait that is known to fail', { budgetS: 20, baseline: listing('metadata/b') }, 0],
   [
-    'during a wait whose row is about a value',
+    'during a wait whose row is about the value at its end',
     { budgetS: 20, baseline: listing('metadata/b', 'wrong value') },
-    2,
+    0,
   ],
+  ['during a wait whose row is about a crash', { budgetS: 20, baseline: listing('metadata/b', 'crash') }, 2],
   ['during a wait that is known to fail elsewhere', { budgetS: 20, baseline: listing('metadata/c') }, 2],
 ])('the time ends %s', async (_, run, exitCode) => expect((await waiting(run)).exitCode).toBe(exitCode));
 

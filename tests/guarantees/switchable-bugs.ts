@@ -4,10 +4,11 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
+import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { lostCommit, skippedFirstBatch } from '../../conformance/mutants/messages/wrong-data.ts';
+import { type Bug, lostCommit, skippedFirstBatch } from '../../conformance/mutants/messages/wrong-data.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { UNSUPPORTED_VERSION } from '../../spec/protocol/generated/error-codes.ts';
@@ -19,6 +20,10 @@ export interface SwitchableBug {
   readonly limitations?: readonly Limitation[];
   /** The response to an unknown version of ApiVersions ends after its error code. */
   readonly cutsUnknownApiVersions?: true;
+  /** It begins when the broker has been killed. */
+  readonly afterKill?: Bug;
+  /** The broker ends before it answers the ApiVersions request of the Java client. */
+  readonly endsAtHandshake?: true;
   /** A request of this API ends or freezes the broker. */
   readonly ends?: { readonly api: string; readonly how: 'crash' | 'hang' };
 }
@@ -83,8 +88,12 @@ function withCutRefusal<Answer extends object>(answer: Answer): Answer {
   return { ...answer, ok: { frame: frame.subarray(0, 6).toString('base64') } };
 }
 
+/** Whether the operation sends ApiVersions v4 or later. The runner's own requests have older versions. */
+const isHandshakeOfJava = (operation: string, { bytes = '' }: { readonly bytes?: string }): boolean =>
+  nameOfCall(operation, { bytes }) === 'ApiVersions' && Buffer.from(bytes, 'base64').readInt16BE(6) >= 4;
+
 /** Opens the simulated reference with these bugs. */
-export async function brokerWith(bugs: readonly SwitchableBug[]): Promise<Subject> {
+export async function brokerWith(bugs: readonly Omit<SwitchableBug, 'name' | 'cases'>[]): Promise<Subject> {
   const inner = await openSimulated(allProfiles);
   const due: ('crash' | 'hang')[] = [];
   const triggers = bugs
@@ -99,7 +108,10 @@ export async function brokerWith(bugs: readonly SwitchableBug[]): Promise<Subjec
       }),
     );
 
+  let wasKilled = false;
   const call: Subject['call'] = async (name, args) => {
+    wasKilled ||= name === 'node.stop';
+    if (isHandshakeOfJava(name, args as object) && bugs.some((bug) => bug.endsAtHandshake)) due.push('crash');
     const [how] = due.splice(0);
     if (how === 'crash') await inner.call('node.stop', { node: 1, how: 'kill' });
     if (how === 'hang') await inner.call('node.pause', { node: 1 });
@@ -108,6 +120,7 @@ export async function brokerWith(bugs: readonly SwitchableBug[]): Promise<Subjec
   };
   return withLimitations({ ...inner, call }, [
     ...bugs.flatMap(({ limitations = [] }) => limitations),
+    ...bugs.flatMap(({ afterKill }) => afterKill?.(() => wasKilled) ?? []),
     ...triggers,
   ]);
 }

@@ -1,19 +1,17 @@
 /**
  * Goal    the workflow of docs/guides/run-in-ci.md holds on a broker with several bugs: every command reads
  *         what ktck has written, an unchanged broker has nothing new and nothing fixed, and a new bug that a
- *         run has observed never gives exit code 0. An older bug in the baseline hides no new one of the same
- *         case or mechanism, unless it keeps the case from making the checks that show the new one.
+ *         fixed case has observed never gives exit code 0. An older bug in the baseline hides no new one of
+ *         the same case or mechanism, unless it keeps the case from making the checks that show the new one.
+ *         With dozens of bugs and a crash, an unchanged broker exits with 0 whatever the seed.
  * Method  `KTCK_SEED` draws the bugs of a simulated broker, its cases, a change, a budget and shards.
  *         `KTCK_CELLS` is the number of draws.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { readBaseline } from '../../cli/io/baseline-file.ts';
+import { describe, expect, test } from 'vitest';
 import { readReport } from '../../cli/io/read-report.ts';
-import { main } from '../../cli/ktck.ts';
 import { verifyingRun } from '../../cli/run/repeated-run.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { entriesNamed, sourcesIn } from '../../cli/run/verified-entries.ts';
@@ -21,15 +19,12 @@ import { chanceOf } from '../../conformance/driver/chance.ts';
 import { failedChecks, hasFailed, isGone } from '../../conformance/judging/attempts.ts';
 import { failedChecksOf } from '../../conformance/judging/diagnosis/named-checks.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
-import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
 import { caseOf, nameOf, newFindings } from '../../conformance/reports/verification.ts';
 import { mechanismOf } from '../../conformance/runner/mechanisms.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { isThorough, repeating, seed } from '../support/sim-run.ts';
-import { brokerWith, switchableBugs } from './switchable-bugs.ts';
+import { gate, ktck, newFolder, requestFor } from './gate-runs.ts';
+import { switchableBugs } from './switchable-bugs.ts';
 
-const screen = { columns: 200, isTTY: false, colour: false, write() {} };
 const changes = ['nothing', 'added', 'removed'];
 
 function drawn(number) {
@@ -79,67 +74,6 @@ function drawnPair(number) {
   }
 }
 
-/** Runs a command in this process. It must be able to read its files. */
-async function ktck(...words) {
-  let text = '';
-  const keep = (chunk) => {
-    text += chunk;
-    return true;
-  };
-  const spies = [process.stdout, process.stderr].map((each) =>
-    vi.spyOn(each, 'write').mockImplementation(keep),
-  );
-  await main(['node', 'ktck', ...words]);
-  for (const spy of spies) spy.mockRestore();
-
-  const { exitCode = 0 } = process;
-  process.exitCode = undefined;
-  expect(exitCode, `ktck ${words.join(' ')}: ${text}`).toBeLessThanOrEqual(3);
-  return { exitCode, text };
-}
-
-function requestFor(bugs, out, { select, briefly, requests }) {
-  const limit = new AbortController();
-  const open = async () => {
-    const broker = await brokerWith(bugs);
-    let sent = 0;
-    const call = (name, args) => {
-      if (name === 'wire.send' && ++sent === requests) limit.abort(timeIsUp);
-      return broker.call(name, args);
-    };
-    return { ...broker, call };
-  };
-  return {
-    address: 'builtin:limited/changed',
-    adapter: { open },
-    // The probe of versions would keep the other cases away from most of these bugs.
-    selection: { select, skip: ['metadata/usable-versions'], reqs: [], levels: [] },
-    ...(requests && { budget: 36_000_000, signal: limit.signal }),
-    briefly,
-    out,
-    isPart: true,
-    progress: new Progress(screen),
-    argv: ['run'],
-  };
-}
-
-/** Runs the changed broker with the baseline, and merges its shards. */
-async function gate(draw, out, path) {
-  const known = { path, baseline: readBaseline(path) };
-  const run = (folder, more) => runSubject({ ...requestFor(draw.after, folder, draw), known, ...more });
-  const parts = Array.from({ length: draw.shards }, (_, at) => `${out}-${at + 1}`);
-  if (parts.length === 1) await run(out);
-  else {
-    for (const [at, part] of parts.entries())
-      await run(part, { shard: { index: at + 1, count: parts.length } });
-    await ktck('merge', ...parts, '--out', out);
-  }
-
-  const { cases, summary } = readReport(out);
-  const text = `${comparisonText(known.baseline, cases, path)}${summary.exitReason}`;
-  return { cases, exitCode: summary.exitCode, text };
-}
-
 /** The entries of a report, each with what `verify` says about it on this broker. */
 async function verified(report, bugs) {
   const entries = entriesNamed([], sourcesIn(report)).filter(({ sample }) => sample);
@@ -181,14 +115,15 @@ async function checkChanged(draw, { first, run, diff, folder, baseline }) {
     result.isDrawn &&
     first.cases.some((each) => each.caseId === result.caseId && hasFailed(each));
   const telling = run.cases.filter(
-    (each) => (hasFailed(each) || passed.has(nameOf(each))) && !showsOldBug(each),
+    (each) => (hasFailed(each) || passed.has(nameOf(each))) && !showsOldBug(each) && !each.isFoundByChance,
   );
   const added = symptomsIn(telling).filter((each) => !known.includes(each));
   if (added.length > 0) expect([1, 2], `${added}\n${run.text}`).toContain(run.exitCode);
 
   const both = `${run.text}\n${diff.text}`;
   if (added.length > 0 || run.exitCode === 1) expect(diff.exitCode, both).not.toBe(0);
-  if (diff.exitCode === 1) expect(run.exitCode, both).toBe(1);
+  const isByChance = run.cases.some(({ isFoundByChance }) => isFoundByChance);
+  if (diff.exitCode === 1 && !isByChance) expect(run.exitCode, both).toBe(1);
 
   if (draw.change === 'removed') {
     const failed = first.cases.filter((each) => hasFailed(each) && !each.isDrawn).map(nameOf);
@@ -219,7 +154,8 @@ async function checkPair(draw, { first, run, folder }) {
   const failed = alone.cases.filter(hasFailed);
   const reached = failed.filter((result) => {
     const earlier = first.cases.find((each) => nameOf(each) === nameOf(result));
-    if (earlier === undefined) return false;
+    const now = run.cases.find((each) => nameOf(each) === nameOf(result));
+    if (earlier === undefined || now?.isFoundByChance) return false;
     const hasPassedWhole = earlier.verdict === 'pass' && !earlier.leftOut;
     return (
       hasPassedWhole ||
@@ -234,12 +170,6 @@ async function checkPair(draw, { first, run, folder }) {
   return run.exitCode === 0
     ? `the older bug hides the new one in ${failed.map(nameOf)}`
     : 'the new bug is stopped';
-}
-
-function newFolder() {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-workflow-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
 }
 
 test('a failure of a test that the baseline has never seen is undecided, as in diff', async () => {

@@ -104,6 +104,7 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(definedBy && definedBy !== id && { followsFrom: definedBy }),
     ...(errors.length > 0 && { afterErrors: Object.fromEntries(errors) }),
     ...(isAfterFault !== undefined && { isAfterFault }),
+    ...(observation.lossKind && { lossKind: observation.lossKind }),
     ...(observation.unsettledError && { unsettledError: observation.unsettledError }),
     ...(observation.isSideIssue && { isSideIssue: true }),
     ...(observation.disputes && { disputes: observation.disputes }),

@@ -25,6 +25,8 @@ export interface Conditions {
   readonly leftOut?: readonly string[];
   /** Of a failure after a fault: the faults after which its records were read back. */
   readonly faults?: readonly string[];
+  /** The kinds of its harm to acknowledged data; see acknowledged/loss-kinds.ts. */
+  readonly losses?: readonly string[];
   /** How often it made each failed check, if more than once. */
   readonly made?: Readonly<Record<string, number>>;
   /** Of a case that ended before a check: how many checks had held until then. */

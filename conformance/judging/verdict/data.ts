@@ -9,6 +9,7 @@ import { type CaseDefinition, type CaseFacts, isOwnCase } from '../../case.ts';
 import type { Gap } from '../../driver/gaps.ts';
 import { withoutSecrets } from '../../driver/security/secrets.ts';
 import { hasFailed, isGone } from '../attempts.ts';
+import { consequenceOfCheck } from '../diagnosis/checks.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
 import { caseName } from '../result.ts';
 import { withVerdict } from './changed-verdict.ts';
@@ -44,6 +45,10 @@ const mark = '#acknowledged-';
 
 /** Whether the check comes from the checker of acknowledged data, and not from the case. */
 export const isOfChecker = ({ checkId }: CheckResult): boolean => checkId.includes(mark);
+
+/** Whether the failed check shows lost or wrong records, or comes from the checker of acknowledged data. */
+export const harmsRecords = (check: CheckResult): boolean =>
+  check.verdict === 'fail' && (isOfChecker(check) || ['lost', 'records'].includes(consequenceOfCheck(check)));
 
 /**
  * Marks checks as those of the checker of acknowledged data. A user's own case may lose data on purpose, so

@@ -10,11 +10,12 @@ import type { Cause } from '../../driver/endings.ts';
 import { unreadableKey } from '../acknowledged/unreadable.ts';
 import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../diagnosis/checks.ts';
-import type { Attempt, CaseResult } from '../result.ts';
+import { failedChecksOf, nameOfCheck } from '../diagnosis/named-checks.ts';
+import type { Attempt, CaseResult, CheckResult } from '../result.ts';
 import { undecided } from './changed-verdict.ts';
 import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from './crashes.ts';
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
-import { asUnread, type DataFacts, withData } from './data.ts';
+import { asUnread, type DataFacts, harmsRecords, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
 import { classifyResponse, mayMeanLoss, withTransient } from './rule.ts';
 
@@ -161,7 +162,26 @@ function combineAttempts(
 
   const readBack = totalReadBack(attempts);
   const otherAttempts = attempts.filter((each) => each !== shown).map(attemptOf);
-  return { ...result, ...(readBack && { readBack }), otherAttempts };
+  const checks = result.checks.map((check) =>
+    isNotRepeated(check, telling) ? { ...check, isNotRepeated: true as const } : check,
+  );
+  return { ...result, checks, ...(readBack && { readBack }), otherAttempts };
+}
+
+/**
+ * Whether only one attempt has failed the check, and another has got past it. No attempt says anything about
+ * the lost or wrong records of another one, and rounds of faults that go on with a new cluster repeat
+ * nothing.
+ */
+function isNotRepeated(check: CheckResult, attempts: readonly CaseResult[]): boolean {
+  if (check.verdict !== 'fail' || harmsRecords(check)) return false;
+  if (attempts.some(({ firstRound }) => firstRound !== undefined)) return false;
+
+  const name = nameOfCheck(attempts[0]!, check);
+  const others = attempts.filter((each) => !(name in failedChecksOf(each)));
+  const hasGotPast = ({ verdict, endedEarly, held = {} }: CaseResult): boolean =>
+    name in held || (['pass', 'warn', 'fail'].includes(verdict) && !endedEarly);
+  return others.length === attempts.length - 1 && others.some(hasGotPast);
 }
 
 /**
@@ -192,7 +212,7 @@ function rankOf(result: CaseResult): number {
  * Adds the failed checks that only other attempts have, and removes the passed checks of their requirements.
  */
 function withFailuresOf(shown: CaseResult, others: readonly CaseResult[]): CaseResult {
-  const keyOf = (check: CaseResult['checks'][number]): string =>
+  const keyOf = (check: CheckResult): string =>
     `${check.req} ${check.key === unreadableKey ? check.key : consequenceOfCheck(check)}`;
   const own = new Set(failedChecks(shown).map(keyOf));
   const added = others.flatMap(failedChecks).filter((check) => !own.has(keyOf(check)));

@@ -30,8 +30,8 @@ const words = (text: string): ReadonlySet<unknown> => new Set(text.split(/\s+/))
 
 export const silences: readonly string[] = ['no-answer', 'closed', 'timed-out'] satisfies Cause[];
 const unreadable: readonly string[] = ['undecodable', 'undecodable-records', 'bad-frame'] satisfies Cause[];
-/** What a case compares in place of a field if no response has come. */
-const absentValues = words('undefined [] "timeout" "closed"');
+/** What a case or an emulated client compares in place of a field if no response has come. */
+const absentValues = words('undefined [] "timeout" "closed" "broken"');
 const expiryErrors = words(`UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS FENCED_MEMBER_EPOCH
   STALE_MEMBER_EPOCH PRODUCER_FENCED INVALID_PRODUCER_EPOCH INVALID_TXN_STATE TRANSACTION_ABORTABLE`);
 const unknownTopicErrors = words('UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID');

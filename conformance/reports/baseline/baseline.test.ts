@@ -173,10 +173,10 @@ describe('is stable', () => {
 
   test.each([
     ['a known requirement fails in another way in its history', code(6, drawn), code(3, drawn), 0],
-    ['the requirement of another case fails in a history', code(6), code(3, drawn), 1],
-    ['it has a worse consequence there', offset(drawn), code(3, drawn), 1],
+    ['a history has a further finding in a mechanism with a known failure', code(6), code(3, drawn), 0],
+    ['a history loses records in such a mechanism', code(6), loss(drawn), 1],
     ['a history does not meet the fault', offset(drawn), passes(drawn), 0],
-    ['a history violates another requirement', offset(drawn), offset(drawn, 'GOF-004'), 1],
+    ['a history violates a requirement of another mechanism', offset(drawn), offset(drawn, 'GOF-004'), 1],
     ['a history loses records for the first time', offset(drawn), loss(drawn), 1],
     ['a case loses records for the first time', offset(), loss(), 1],
     ['a list has another error code', code(3), code(6), 1],

@@ -3,7 +3,7 @@
  *
  * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases
  *         that fail in this way. Only where chance decides which case meets a fault does it cover other
- *         cases. It never covers another requirement or a worse consequence.
+ *         cases. It never covers another requirement, a worse consequence or another kind of loss.
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
@@ -20,7 +20,7 @@ import {
   progressOf,
 } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult, Explanation } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
+import { caseName, idOf } from '../../judging/result.ts';
 import {
   type Conditions,
   isRandomScenario,
@@ -32,6 +32,7 @@ import { isSkipped } from '../../judging/verdict/first-tests.ts';
 import { withoutRequiredGaps, withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { caseIndex } from '../../runner/case-index.ts';
 import { ownCheckFor } from '../same-cause.ts';
+import { isGrave, mechanismWithKnownBugs, withRepeatedChecks } from './by-chance.ts';
 import {
   causeOfVerdict,
   type DiagnosedCheck,
@@ -52,6 +53,7 @@ import {
 } from './diagnoses.ts';
 import type { ApiVersions } from './dropped-versions.ts';
 import { coversAsFormerCheck } from './former-library-checks.ts';
+import { coversEveryKind, harmsData, isOfData, lossKindsOf, unrecordedAmong } from './known-losses.ts';
 import { coveringWholeRow, wholeRowOf } from './whole-rows.ts';
 
 /** One known failure with its cases. */
@@ -91,6 +93,13 @@ export type Comparison =
    * The case has not repeated the checks of these rows, its preparation has failed, or its data is unread.
    */
   | { readonly kind: 'undecided'; readonly rows: readonly BaselineRow[]; readonly why: string }
+  /** The baseline lacks these failures, and chance explains them (by-chance.ts). `rows` cover the others. */
+  | {
+      readonly kind: 'chance';
+      readonly rows: readonly BaselineRow[];
+      readonly failures: readonly FoundFailure[];
+      readonly why: string;
+    }
   /**
    * `rows` are the failures that were expected in place of these. A test is `unrecorded` if it had no result,
    * or was cut off, when the baseline was written, so that its failure may be older than the baseline.
@@ -113,7 +122,9 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   if (failures.length === 0) {
     if (result.isDrawn || (result.verdict !== 'pass' && result.verdict !== 'warn')) return undefined;
     // Data that was unread was no failure, so reading it shows no fix.
-    const absent = rows.filter((row) => !mayRecur(row, result) && row.diagnosis !== unreadDiagnosis);
+    const absent = rows.filter(
+      (row) => !mayRecur(row, result) && !mayBeRace(baseline, row, name) && row.diagnosis !== unreadDiagnosis,
+    );
     const open = absent.filter((row) => whyOpen(baseline, row, result) !== undefined);
     const gone = absent.filter(
       (row) => !open.includes(row) && !hasMoved(row, result, baseline.conditions?.[name]),
@@ -123,17 +134,45 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   }
 
   const covering = failures.map((failure) => coveringRow(baseline, failure, result));
-  const unknown = failures.filter((_, at) => covering[at] === undefined);
-  if (unknown.length === 0) return { kind: 'known', rows: covering.filter((row) => row !== undefined) };
+  const known = covering.filter((row) => row !== undefined);
+  const unlisted = failures.filter((_, at) => covering[at] === undefined);
+  if (unlisted.length === 0) return { kind: 'known', rows: known };
+
+  const { unknown, why } = apartFromChance(baseline, unlisted, result);
+  if (unknown.length === 0) return { kind: 'chance', rows: known, failures: unlisted, why };
   if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
-  if (unknown.every(isOfPreparation))
-    return { kind: 'undecided', rows: covering.filter((row) => row !== undefined), why: unknown[0]!.cause! };
+  if (unknown.every(isOfPreparation)) return { kind: 'undecided', rows: known, why: unknown[0]!.cause! };
   if (!hadResult(baseline, rows, result) || wasNotReached(baseline, unknown, result))
     return { kind: 'unrecorded', rows: [], failures: unknown };
 
   const isNew = result.isDrawn || unknown.some((failure) => isRegression(baseline, failure, result));
   const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
+}
+
+/** Returns the unlisted failures that chance does not explain, and how it explains the others. */
+function apartFromChance(
+  baseline: Baseline,
+  unlisted: readonly FoundFailure[],
+  result: CaseResult,
+): { readonly unknown: readonly FoundFailure[]; readonly why: string } {
+  const mechanism = baseline.coversAllTests
+    ? undefined
+    : mechanismWithKnownBugs(result, requirementsOf(baseline));
+  if (mechanism !== undefined)
+    return {
+      unknown: unlisted.filter((failure) => isGrave(failure, result)),
+      why: `random steps have found it in ${mechanism}, which has known failures`,
+    };
+
+  const repeated = withRepeatedChecks(result);
+  const isChanged = repeated.checks.length < result.checks.length && !isRandomScenario(result);
+  return {
+    unknown: isChanged
+      ? failuresOf(repeated).filter((each) => !coveringRow(baseline, each, repeated))
+      : unlisted,
+    why: 'it did not recur when the test was repeated',
+  };
 }
 
 /**
@@ -189,9 +228,33 @@ export function coveringRow(
   failure: FoundFailure,
   result: CaseResult,
 ): BaselineRow | undefined {
-  const name = caseName(result.caseId, result.axes);
   const whole = coveringWholeRow(baseline.wholeRows, failure);
-  if (whole) return { ...whole, ...inWords(failure), cases: [name] };
+  if (whole) return { ...whole, ...inWords(failure), cases: [caseName(result.caseId, result.axes)] };
+
+  const kinds = lossKindsOf(failure, result);
+  const row = rowWithDiagnosis(baseline, failure, result);
+  if (unrecordedAmong(baseline, kinds).length > 0)
+    return row && coversEveryKind(baseline, row) ? row : undefined;
+  return row ?? (kinds.length > 0 && isRandomScenario(result) ? rowOfKind(baseline, kinds[0]!) : undefined);
+}
+
+/** Finds a row of a test that has shown this kind of loss, preferably the one about the loss. */
+function rowOfKind({ failures, conditions }: Baseline, kind: string): BaselineRow | undefined {
+  const rows = failures.filter(({ cases }) =>
+    cases.some((name) => conditions?.[name]?.losses?.includes(kind)),
+  );
+  return rows.find(({ requirement }) => isOfData(requirement)) ?? rows[0];
+}
+
+/**
+ * Finds the row that covers the failure by its requirement, diagnosis and checks, whatever its kind of loss.
+ */
+function rowWithDiagnosis(
+  baseline: Baseline,
+  failure: FoundFailure,
+  result: CaseResult,
+): BaselineRow | undefined {
+  const name = caseName(result.caseId, result.axes);
   const own = baseline.failures.filter(({ cases }) => cases.includes(name));
   if (isOfUnreadable(failure)) return own.find((row) => covers(row, failure));
 
@@ -334,9 +397,6 @@ const covers = (row: Failure, failure: FoundFailure): boolean =>
 const isSameRule = (row: Failure, { requirement }: Failure): boolean =>
   row.requirement === requirement || wasPartOf(requirement, row.requirement);
 
-/** Returns the case id in the name of a test, without its parameters. */
-export const idOf = (name: string): string => name.split('[', 1)[0]!;
-
 /** Whether the row names a test of the result's case, with any parameters. */
 const isOfCase = ({ cases }: BaselineRow, { caseId }: CaseResult): boolean =>
   cases.some((name) => idOf(name) === caseId);
@@ -352,31 +412,31 @@ const isMinor = (failure: Failure, { checks }: CaseResult): boolean =>
  */
 function isOfFinalRestart({ requirement }: Failure, result: CaseResult): boolean {
   const own = failedChecks(result).filter(({ req }) => req === requirement);
-  const isAfterFault = own.length > 0 && own.every((check) => isOfChecker(check) && check.isAfterFault);
+  const isOfRestart = own.length > 0 && own.every((check) => isOfChecker(check) && check.isAfterFault);
   const injectsNoFault = caseIndex.brokers.some(
     ({ id, destructive }) => id === result.caseId && !destructive,
   );
-  return isAfterFault && injectsNoFault && !result.isDrawn;
+  return isOfRestart && injectsNoFault && !result.isDrawn;
 }
+
+/** Whether a check of the failure's requirement has failed after a fault. */
+const isAfterFault = ({ requirement }: Failure, result: CaseResult): boolean =>
+  failedChecks(result).some((check) => check.req === requirement && check.isAfterFault);
 
 /** Whether the row covers the failure of a case that it does not name. */
 function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseResult): boolean {
-  const { isDrawn, ending, checks } = result;
+  const { isDrawn, ending } = result;
   const isOwnCase = isOfCase(row, result);
 
   if (isOwnCase && isOfFinalRestart(failure, result) && covers(row, failure)) return true;
 
   // Another case or situation may have another bug with the same effect on acknowledged data.
-  const harmsData = checks.some(
-    (check) =>
-      check.req === failure.requirement &&
-      check.verdict === 'fail' &&
-      (isOfChecker(check) || check.consequence === 'lost'),
-  );
-  const isListed = isRandomScenario(result)
-    ? isOwnCase
-    : row.cases.includes(caseName(result.caseId, result.axes));
-  if (harmsData && !isListed) return false;
+  const isHistory = isRandomScenario(result);
+  const isListed = isHistory ? isOwnCase : row.cases.includes(caseName(result.caseId, result.axes));
+  if (harmsData(failure) && !isListed && (!isHistory || isAfterFault(failure, result))) return false;
+
+  // A history reaches the bugs that other cases have shown.
+  if (isHistory && !isOfVerdict(failure) && covers(row, failure)) return true;
 
   // A race in the creation of topics, or one that ends the broker, hits any case.
   const hitsAnyCase = isOfVerdict(failure)
@@ -401,8 +461,22 @@ export const mayRecur = (row: BaselineRow, result: CaseResult): boolean =>
     .flatMap((each) => failuresOf({ ...result, ...each }))
     .some((each) => covers(row, each));
 
+/**
+ * Whether the row has a wrong offset that its test has only met on its way to other requirements. A race may
+ * hit any test in this way, so passes of this one show no fix.
+ */
+export function mayBeRace(
+  { checks, conditions }: Baseline,
+  { requirement }: BaselineRow,
+  name: string,
+): boolean {
+  const found = Object.values(ofRequirement(checks?.[name] ?? {}, requirement));
+  return found.includes('offset') && (conditions?.[name]?.undeclared?.includes(requirement) ?? false);
+}
+
 const expectations = {
   known: 'expected',
+  chance: 'expected',
   undecided: 'expected',
   gone: 'stale',
   new: 'new',
@@ -431,6 +505,10 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
     expectation: expectations[comparison.kind],
     ...(comparison.kind === 'unrecorded' && { isUnrecorded: true }),
     ...(row ? { baselineRow: `${keyOf(row)}: ${row.reason}` } : {}),
+    ...(comparison.kind === 'chance' && {
+      isFoundByChance: true,
+      baselineRow: `found by chance: ${comparison.why}`,
+    }),
   };
 }
 
@@ -440,7 +518,8 @@ export const isNoLongerTested = (result: CaseResult): boolean =>
 
 /** Removes the marks of a baseline. The result of a continued run may have been compared with another one. */
 function unmarked(stored: CaseResult): CaseResult {
-  const { baselineRow, explanations: _explanations, isUnrecorded: _unrecorded, ...result } = stored;
+  const { isUnrecorded: _unrecorded, isFoundByChance: _chance, ...compared } = stored;
+  const { baselineRow, explanations: _explanations, ...result } = compared;
   const rest = withoutRequiredGaps(result);
   if (isNoLongerTested(result))
     return { ...rest, expectation: result.verdict === 'inapplicable' ? 'expected' : 'unexpected' };

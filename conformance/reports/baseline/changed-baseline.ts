@@ -7,19 +7,19 @@ import {
   failedChecksOf,
   ofRequirement,
 } from '../../judging/diagnosis/named-checks.ts';
-import { type CaseResult, caseName } from '../../judging/result.ts';
+import { type CaseResult, caseName, idOf } from '../../judging/result.ts';
 import { type Conditions, conditionsOf, needsOtherCases } from '../../judging/verdict/comparison.ts';
 import {
   type Baseline,
   type BaselineRow,
   compare,
   coveringRow,
-  idOf,
   isDecided,
   mayRecur,
   recordedFor,
   whyOpen,
 } from './baseline.ts';
+import { withRepeatedChecks } from './by-chance.ts';
 import {
   type Failure,
   type FoundFailure,
@@ -30,6 +30,7 @@ import {
   isOfVerdict,
   keyOf,
 } from './diagnoses.ts';
+import { lossKindsIn } from './known-losses.ts';
 import { declinedAmong } from './tested-cases.ts';
 import { coveringWholeRow } from './whole-rows.ts';
 
@@ -97,15 +98,14 @@ function recordOf(
   const ofCase = declared?.(result.caseId) ?? result.reqs;
   const undeclared = [...new Set(rows.map((row) => row.requirement))].filter((id) => !ofCase.includes(id));
   const isCutOff = result.isCutOff && (former.length === 0 || before.conditions.isCutOff);
+  const conditions = isCurrent
+    ? { ...conditionsOf(result), ...(undeclared.length > 0 && { undeclared }), ...(isCutOff && { isCutOff }) }
+    : before.conditions;
+  const kept = (mayVary || !adds ? before.conditions.losses : undefined) ?? [];
+  const losses = [...new Set([...kept, ...(adds ? lossKindsIn(result) : [])])].sort();
   return {
     checks: changedChecks(before.checks, result, { adds, mayVary }),
-    conditions: isCurrent
-      ? {
-          ...conditionsOf(result),
-          ...(undeclared.length > 0 && { undeclared }),
-          ...(isCutOff && { isCutOff }),
-        }
-      : before.conditions,
+    conditions: { ...conditions, ...(losses.length > 0 && { losses }) },
   };
 }
 
@@ -139,9 +139,8 @@ function changedRows(
     }
   for (const [name, result] of decided) {
     const own = baseline.failures.filter(({ cases }) => cases.includes(name));
-    const mark = (intermittent || isIntermittent(result) || needsOtherCases(result)) && {
-      intermittent: true,
-    };
+    const isFlaky = intermittent || isIntermittent(result) || needsOtherCases(result);
+    const repeated = failuresOf(withRepeatedChecks(result)).map(keyOf);
     const unlisted = failuresOf(result).filter(
       (each) => !isWhole(each) && !own.some((row) => isRowOf(row, each)),
     );
@@ -153,6 +152,7 @@ function changedRows(
         : coveringRow({ ...baseline, failures: own }, failure, result);
       const known =
         former ?? (reason === undefined ? undefined : { requirement, diagnosis, reason, cases: [] });
+      const mark = (isFlaky || !repeated.includes(keyOf(failure))) && { intermittent: true };
       if (known) add({ ...known, requirement, diagnosis, ...mark }, name);
     }
   }

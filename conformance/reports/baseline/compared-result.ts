@@ -30,5 +30,6 @@ export function compared(
   if (open && open.kind === 'undecided')
     return withRequiredGap({ ...result, reason: open.why }, 'not-occurred', open.why);
   const own = marked(known.baseline, result);
+  if (strict && own.isFoundByChance) return { ...own, expectation: 'new' };
   return claims ? markedIfUntested(known.baseline, own, claims) : own;
 }

@@ -8,8 +8,7 @@ import {
   totalProgress,
 } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
-import { isRandomScenario } from '../../judging/verdict/comparison.ts';
+import { caseName, idOf } from '../../judging/result.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { fixedAndNewLines, fixesOf } from '../fixed-and-new.ts';
 import { someOf } from '../phrases.ts';
@@ -17,12 +16,14 @@ import {
   type Baseline,
   type Comparison,
   compare,
-  idOf,
   isNoLongerTested,
+  mayBeRace,
   progressSince,
   seenBy,
 } from './baseline.ts';
 import { inWords, keyOf } from './diagnoses.ts';
+import { lossKindsIn, unrecordedAmong } from './known-losses.ts';
+import { wideRowLines } from './wide-rows.ts';
 
 const shownLines = 20;
 const noEarlierResult = 'the test had not finished when the baseline was written';
@@ -30,10 +31,14 @@ const noEarlierResult = 'the test had not finished when the baseline was written
 /** The requirements that are fixed, those with a new failure, and those that the run has not decided. */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): string[] {
   const byChance = baseline.failures.filter((row) => row.intermittent).map((row) => row.requirement);
-  const drawn = new Set(results.filter(isRandomScenario).map(({ caseId }) => caseId));
+  const drawn = new Set(results.filter(({ isDrawn }) => isDrawn).map(({ caseId }) => caseId));
   const known = baseline.failures
     .filter((row) => !byChance.includes(row.requirement))
-    .flatMap((row) => row.cases.map((name) => ({ case: name, seen: seenBy(baseline, row, name) })))
+    .flatMap((row) =>
+      row.cases
+        .filter((name) => !mayBeRace(baseline, row, name))
+        .map((name) => ({ case: name, seen: seenBy(baseline, row, name) })),
+    )
     .filter((each) => !each.seen.isEnding && !drawn.has(idOf(each.case)))
     .map((each) => ({
       ...each,
@@ -63,6 +68,7 @@ export function baselineChanges(baseline: Baseline, results: readonly CaseResult
   return [
     ...fixedAndNewLines(fixesOf(known, results), added, undecided),
     ...(idle.length > 0 ? [`These rows name no requirement, and have no effect: ${someOf(idle)}.`] : []),
+    ...wideRowLines(baseline, results),
     ...progressLines(totalProgress(results.map((result) => progressSince(baseline, result)))),
     ...(untested.length > 0
       ? [`No longer tested: ${someOf(untested)}. If that is intended, update the baseline.`]
@@ -92,7 +98,7 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
   ];
   const more = lines.length > shownLines ? [`  … and ${lines.length - shownLines} more in the report`] : [];
   const open = count('undecided') + count('unrecorded');
-  const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone${open > 0 ? `, ${open} undecided` : ''}`;
+  const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone${open > 0 ? `, ${open} undecided` : ''}${count('chance') > 0 ? `, ${count('chance')} found by chance` : ''}`;
   return [
     ...baselineChanges(baseline, results),
     `Failures compared with ${path}: ${counts}`,
@@ -117,11 +123,14 @@ function differenceLines(
   const was = comparison.rows.map(keyOf).join(', ');
   if (comparison.kind === 'gone') return [lineOf('gone', result, was)];
   const now = comparison.failures.map(inWords).map(keyOf).join(', ');
+  if (comparison.kind === 'chance') return [lineOf('chance', result, `${now}; ${comparison.why}`)];
   if (comparison.kind === 'unrecorded') return [lineOf('open', result, `${now}; ${noEarlierResult}`)];
   if (comparison.kind === 'changed') return [lineOf('changed', result, `now ${now}, before ${was}`)];
   const recorded = result.isDrawn ? undefined : baseline.checks?.[caseName(result.caseId, result.axes)];
   const further = comparison.failures
     .flatMap(({ checks }) => Object.entries(checks))
     .flatMap(([name, found]) => (recorded && recorded[name] !== found ? name : []));
-  return [lineOf('new', result, `${now}${further.length > 0 ? ` (${someOf(further, 2)})` : ''}`)];
+  const kinds = unrecordedAmong(baseline, lossKindsIn(result));
+  const details = [...further, ...kinds];
+  return [lineOf('new', result, `${now}${details.length > 0 ? ` (${someOf(details, 2)})` : ''}`)];
 }

@@ -93,7 +93,7 @@ const crashes = { ending: { kind: 'gone', how: 'crash', message: 'x' } };
 
 test.each([
   ['the wait for another requirement', 1, timedOut('GUA-010'), timedOut('GUA-003')],
-  ['the same in a history', 1, timedOut('GUA-010', drawn), timedOut('GUA-003', drawn)],
+  ['the same in a history of another mechanism', 1, timedOut('GUA-010', drawn), timedOut('GRP-004', drawn)],
   ['unreadable records in place of a missing one', 1, lost('missing'), lost('unreadable')],
   ['data that was not read back', 2, codes({ a: 0 }), { ...codes({ a: 0 }), whyUnread: 'no leader' }],
   ['another refusal of a valid request', 1, refused(69), refused(68)],

@@ -8,9 +8,9 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import { grouped } from '../../driver/grouped.ts';
 import { type Claims, isEnforced } from '../../judging/claims.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
+import { caseName, idOf } from '../../judging/result.ts';
 import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
-import { type Baseline, type BaselineRow, idOf, standsFor } from './baseline.ts';
+import { type Baseline, type BaselineRow, standsFor } from './baseline.ts';
 
 const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 

@@ -5,10 +5,10 @@
  * Shape   pure functions. No such row covers a crash, and the row of an API covers no lost records
  *         and no other harm to acknowledged data.
  */
-import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { Explanation } from '../../judging/result.ts';
 import { type FoundFailure, isOfVerdict } from './diagnoses.ts';
+import { harmsData } from './known-losses.ts';
 
 /** Whether the title of the requirement names the API. Its text may name many APIs that it is not about. */
 const isAboutApi = (id: string, api: string): boolean =>
@@ -23,10 +23,8 @@ export function coveringWholeRow(
   rows: readonly Explanation[] | undefined,
   failure: FoundFailure,
 ): Explanation | undefined {
-  const { requirement, apis, checks } = failure;
-  const harmsData =
-    Object.values(checks).includes('lost') || ofAcknowledgedData.some((id) => id === requirement);
-  const mayCover = (rows ?? []).filter(({ api }) => !api || !harmsData);
+  const { requirement, apis } = failure;
+  const mayCover = (rows ?? []).filter(({ api }) => !api || !harmsData(failure));
   const ofResponses = mayCover.find(({ api }) => api && apis.every((each) => each === api));
   if (!isOfVerdict(failure)) return wholeRowOf(mayCover, requirement) ?? ofResponses;
   return failure.diagnosis.startsWith('inconclusive') ? ofResponses : undefined;

@@ -103,6 +103,8 @@ export interface RunOptions {
   /** Returns the debugging hooks for the cases on the cluster of this subject. */
   readonly debugging?: (subject: Subject) => Debugging;
   readonly listener: RunListener;
+  /** How often a test with this result runs again, alone, because it differs from the baseline. */
+  readonly repetitionsOf?: (result: CaseResult) => number;
   /** By the id of an open-ended case, the rounds of faults that it must play to repeat a failure. */
   readonly leastRounds?: Readonly<Record<string, number>> | undefined;
   /** When `--budget` ends the run, by `performance.now()`. */

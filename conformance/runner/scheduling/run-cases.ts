@@ -13,7 +13,7 @@
 import type { Session } from '../../driver/subject/session.ts';
 import { isGone } from '../../judging/attempts.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
+import { caseName, idOf } from '../../judging/result.ts';
 import { mostLikely, suspicionOf } from '../../judging/verdict/crashes.ts';
 import { waitsForSlowWork } from '../background-work.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
@@ -35,6 +35,8 @@ import { runInCohorts } from './run-cohorts.ts';
 const casesPerJob = 16;
 /** A broker that cannot delete topics keeps replicating them, and gets slower with each case. */
 const mostLeftovers = 100;
+/** A crash may still come from so many tests that have ended before it. */
+const testsBeforeCrash = 8;
 /** The rounds of faults go on with a new cluster until they have had so many attempts. */
 const mostAttemptsOfRounds = 8;
 
@@ -65,13 +67,13 @@ interface Work extends Elsewhere {
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #attempts: CaseAttempts;
-  /** How many attempts have begun on each cluster. */
-  readonly #begun = new WeakMap<Session, number>();
+  /** The names of the tests that have begun on each cluster, in their order. */
+  readonly #begun = new WeakMap<Session, readonly string[]>();
   /** The attempts before which no other had run on their cluster, and beside which none has. */
   readonly #alone = new WeakSet<FinishedAttempt>();
   /** The clusters on which a request has never been answered. */
   readonly #jammed = new WeakSet<Session>();
-  /** The ids of the cases that have been shown to end the subject. */
+  /** The names of the tests that have been shown to end the subject. */
   readonly #causes = new Set<string>();
 
   constructor(parts: RunParts) {
@@ -93,6 +95,17 @@ export class CaseRunner {
   ): Promise<void> {
     const queue = this.#withWorkload(host, planned);
     share?.(queue);
+    await this.#runWithRetries(host, queue, width, elsewhere);
+    await this.#repeatDifferences(host, planned);
+  }
+
+  /** Runs the queue, and then on new clusters the retries that need one. */
+  async #runWithRetries(
+    host: ClusterHost,
+    queue: Planned[],
+    width: number,
+    elsewhere: Elsewhere,
+  ): Promise<void> {
     const { record, jobs } = this.#parts;
     let open = await this.#runOnCluster({ host, queue, jobs, width, ...elsewhere });
 
@@ -102,6 +115,21 @@ export class CaseRunner {
       open = await this.#runOnCluster({ host, queue: retries, jobs: jobs.single(), width, ...elsewhere });
     }
     if (record.mayGoOn()) for (const { definition, axis } of open) record.complete(definition.id, axis);
+  }
+
+  /**
+   * Repeats the tests whose results differ from the baseline, one at a time. They begin on a new cluster, and
+   * get another one after each destructive test.
+   */
+  async #repeatDifferences(host: ClusterHost, planned: readonly Planned[]): Promise<void> {
+    const { record } = this.#parts;
+    let needsCluster = true;
+    for (const { definition, axis } of planned)
+      while (record.mayGoOn() && record.reopenIfDifferent(definition.id, axis)) {
+        if (needsCluster && (await host.replace()) !== undefined) return record.complete(definition.id, axis);
+        await this.#runWithRetries(host, [{ definition, axis }], 1, {});
+        needsCluster = definition.destructive === true || !host.runs();
+      }
   }
 
   /**
@@ -206,6 +234,7 @@ export class CaseRunner {
       runElsewhere: handOver && ((each) => handOver([each])),
       leaveOut: (rest, why) => this.leaveOut(host, rest, why),
     });
+    await this.#repeatDifferences(host, planned);
   }
 
   /**
@@ -214,10 +243,11 @@ export class CaseRunner {
   async #attempt({ host, kept }: Work, planned: Planned, job: Job): Promise<FinishedAttempt> {
     const overdue = planned.needsFullWaits ? {} : this.#parts.record.overdue.limits;
     const { session } = host;
-    this.#begun.set(session, (this.#begun.get(session) ?? 0) + 1);
+    const name = caseName(planned.definition.id, planned.axis);
+    this.#begun.set(session, [...(this.#begun.get(session) ?? []), name]);
 
     const found = await this.#attempts.run(host, planned, job, { overdue });
-    if (this.#begun.get(session) === 1) this.#alone.add(found);
+    if (this.#begun.get(session)?.length === 1) this.#alone.add(found);
     if (hasHungRequest(found.result)) this.#jammed.add(session);
     kept.add(found);
     return found;
@@ -303,7 +333,19 @@ export class CaseRunner {
    */
   #isCause({ subject }: ClusterHost, attempt: FinishedAttempt): boolean {
     const { destructive = false, id } = attempt.definition;
-    return subject.clock === 'virtual' || destructive || this.#alone.has(attempt) || this.#causes.has(id);
+    const isKnownCause = this.#causes.has(caseName(id, attempt.axis));
+    return subject.clock === 'virtual' || destructive || this.#alone.has(attempt) || isKnownCause;
+  }
+
+  /**
+   * Whether a test that had ended shortly before the crash belongs to a case that has ended the subject. A
+   * process may outlive the test whose request has ended it.
+   */
+  #followsKnownCause({ session }: ClusterHost, suspects: readonly FinishedAttempt[]): boolean {
+    const running = suspects.map(({ definition, axis }) => caseName(definition.id, axis));
+    const earlier = (this.#begun.get(session) ?? []).filter((name) => !running.includes(name));
+    const causes = [...this.#causes].map(idOf);
+    return earlier.slice(-testsBeforeCrash).some((name) => causes.includes(idOf(name)));
   }
 
   /**
@@ -319,15 +361,17 @@ export class CaseRunner {
     const { host } = work;
     const { record } = this.#parts;
     const isShown = suspects.length === 1 && this.#isCause(host, suspects[0]!);
-    if (isShown) this.#causes.add(suspects[0]!.definition.id);
+    if (isShown) this.#causes.add(caseName(suspects[0]!.definition.id, suspects[0]!.axis));
     // The run may end before the repetitions.
     record.addSharedEnd(suspects, isShown ? 'needless' : 'none');
+    const isExplained = this.#followsKnownCause(host, suspects);
     const refused = await host.replace();
 
     // A busy machine may have caused a timeout.
     const mayBeSlow = suspects[0]!.result.verdict === 'timeout' && host.subject.clock === 'real';
     const isUnclear = !isShown || (mayBeSlow && !isRepetition);
-    if (isUnclear && refused === undefined) return await this.#repeatAlone(work, suspects, isRepetition);
+    if (isUnclear && refused === undefined)
+      return await this.#repeatAlone(work, suspects, { isRepetition, isExplained });
 
     const blamed = mostLikely(suspects);
     if (refused === undefined && this.#queueFurtherRounds(work, blamed)) return undefined;
@@ -344,12 +388,13 @@ export class CaseRunner {
    * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash`
    * or `timeout`. Each starts as soon as the one before it only waits; after another crash the newest comes
    * first, and they do not overlap until one has failed slowly. Once the cause is found, the others go back
-   * into the queue. Returns the reason if no cluster runs afterwards.
+   * into the queue. If none ends the subject again, the most likely one keeps the verdict, unless an earlier
+   * test explains the crash. Returns the reason if no cluster runs afterwards.
    */
   async #repeatAlone(
     work: Work,
     suspects: readonly FinishedAttempt[],
-    isRepetition: boolean,
+    { isRepetition, isExplained }: Record<'isRepetition' | 'isExplained', boolean>,
   ): Promise<string | undefined> {
     const { record, jobs } = this.#parts;
     const rank = (each: FinishedAttempt): number =>
@@ -369,7 +414,7 @@ export class CaseRunner {
 
     work.queue.unshift(...open);
     const gone = repeated.filter(({ result }) => isGone(result));
-    if (gone.length > 0) record.addSharedEnd(suspects, 'ended');
+    if (gone.length > 0 || (isExplained && !record.isCutOff)) record.addSharedEnd(suspects, 'ended');
     else if (!record.isCutOff) record.addSharedEnd(suspects, 'survived');
     for (const each of repeated) if (!gone.includes(each)) this.#completeOrRequeue(work, each);
     if (gone.length > 0) return await this.#afterCrash(work, gone, true);

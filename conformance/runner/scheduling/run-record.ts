@@ -66,6 +66,8 @@ export class RunRecord {
   readonly #attempts = new Map<string, Map<number, AttemptFacts>>();
   /** Those of them that do not run again, and await the restart of a cluster. */
   readonly #complete = new Set<string>();
+  /** By name, how often a test has run again because it differs from the baseline. */
+  readonly #repetitions = new Map<string, number>();
   /** The ids of the cases under way, by name. */
   readonly #running = new Map<string, string>();
   #isClosed = false;
@@ -191,6 +193,33 @@ export class RunRecord {
     return this.#attempts.delete(name);
   }
 
+  /**
+   * Lets a complete test run again if it differs from the baseline, and returns whether it must. Otherwise
+   * the test gets its result if that is due.
+   */
+  reopenIfDifferent(caseId: string, axis: AxisValues): boolean {
+    const name = caseName(caseId, axis);
+    if (!this.#complete.has(name) || this.#factsOf(name).some(({ data }) => data?.isPending)) return false;
+    if (!this.#awaitsRepetition(name)) {
+      if (this.#repetitions.has(name)) this.#judgeIfDue(name);
+      return false;
+    }
+    this.#repetitions.set(name, this.#repetitions.get(name)! + 1);
+    return this.#complete.delete(name);
+  }
+
+  /** Whether the test differs from the baseline, and lacks a repetition. A simulation needs none. */
+  #awaitsRepetition(name: string): boolean {
+    const { repetitionsOf, subject, failFast } = this.#options;
+    const attempts = this.#factsOf(name);
+    if (subject.clock !== 'real' || failFast || attempts.length === 0) return false;
+
+    const done = this.#repetitions.get(name) ?? 0;
+    const isDue = done < (repetitionsOf?.(resultOf(attempts)) ?? 0);
+    if (isDue) this.#repetitions.set(name, done);
+    return isDue;
+  }
+
   /** Returns the attempts of a case that has no result yet. */
   #factsOf(name: string): AttemptFacts[] {
     return [...(this.#attempts.get(name)?.values() ?? [])];
@@ -206,7 +235,8 @@ export class RunRecord {
 
     const { failFast, listener, subject } = this.#options;
     const result = resultOf(attempts);
-    const isComplete = this.#complete.has(name);
+    const isRepeated = this.#complete.has(name) && this.#awaitsRepetition(name);
+    const isComplete = this.#complete.has(name) && !isRepeated;
     const isPending = attempts.some(({ data, awaitsClusterEnd }) => data?.isPending || awaitsClusterEnd);
     if (isComplete && (!isPending || (failFast && hasFailed(result)))) {
       this.#finalize(result);
@@ -220,9 +250,10 @@ export class RunRecord {
     if (subject.clock === 'real' && !result.knownFault) {
       const last = resultOfAttempt(attempts.at(-1)!);
       if (isCertain) this.announce(result);
-      else if (hasFailed(last) && (isGone(last) || needsRetry(attempts))) listener.failedOnce?.(last);
+      else if (hasFailed(last) && (isGone(last) || isRepeated || needsRetry(attempts)))
+        listener.failedOnce?.(last);
     }
-    if (isComplete) this.overdue.noteResult(result);
+    if (isComplete || isRepeated) this.overdue.noteResult(result);
   }
 
   /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
@@ -345,7 +376,8 @@ export class RunRecord {
     // take them as complete.
     const isUnlisted = this.#options.signal?.aborted && !this.isTimeUp;
     const runsAgain = this.#running.has(nameOf(result)) && !attempts[0]!.cutOff;
-    const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain);
+    const isUnconfirmed = this.isCutOff && this.#awaitsRepetition(nameOf(result));
+    const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain || isUnconfirmed);
     if (!isVoid(result) && !isOpen) this.#finalize(result);
   }
 

@@ -124,6 +124,21 @@ test('a crash some time after its request is not taken to be caused by the next 
   expect(results.filter(({ verdict }) => verdict === 'crash')).toMatchObject([{ ending: { isRace: true } }]);
 });
 
+test('a harmless value of a case is not blamed for the late crash of another value', async () => {
+  const run: CaseDefinition['run'] = async (context) => {
+    await requestsMetadata(context);
+    if (context.axis.input === 'harmless') return;
+    const connection = await context.client.connect();
+    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+    if (context.axis.input === 'fatal')
+      context.expect('META-001', await connection.receiveFrame(), 'the reply').isAnswer();
+  };
+  const cases = [{ ...make('metadata/inputs', run), axes: { input: ['fatal', 'late', 'harmless'] } }];
+  const { results } = await outcomeOf({ lifecycle: true }, cases, { jobs: 1 });
+  const verdicts = Object.fromEntries(results.map(({ axes, verdict }) => [axes.input, verdict]));
+  expect(verdicts).toMatchObject({ fatal: 'crash', harmless: 'pass' });
+});
+
 test('without a restart, reports how many cases did not run, and why', async () => {
   const outcome = await outcomeOf({ lifecycle: false });
   expect(verdictsOf(outcome)).toEqual([

@@ -14,9 +14,10 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName }) {
     await requireSettings({ client, topicName }, { 'retention.ms': '7000' });
     const none = topicName('none');
+    const invalid = `${none} b`;
     const names: Readonly<Record<string, string>> = {
       [none]: 'UNKNOWN_TOPIC_OR_PARTITION',
-      'a b': 'INVALID_TOPIC_EXCEPTION',
+      [invalid]: 'INVALID_TOPIC_EXCEPTION',
       '': 'INVALID_REQUEST',
     };
     const resources = Object.keys(names).map(
@@ -25,7 +26,7 @@ export default defineCase({
     const api = String(axis.api);
     for (const row of await invalidRequest('CFG-004', api, change(client, resources, { api }))) {
       const name = String(row.resourceName);
-      const what = `topic "${name}"`;
+      const what = name === invalid ? 'a topic with an invalid name' : `topic "${name}"`;
       if (expect('CFG-004', row.errorCode, what, 'error').notEquals(NONE).passed)
         expect(name === none ? 'CFG-004' : 'CFG-050', row.errorCode, what).isError(names[name] ?? 'NONE');
       evidence('refused');

@@ -9,7 +9,7 @@ const holed = [[1, [1]]] as const;
 const pairs: Readonly<Record<string, { error: string; topic: (name: string) => Tree }>> = {
   'name before configuration': {
     error: 'INVALID_TOPIC_EXCEPTION',
-    topic: () => aTopic('a b', { ...bad, numPartitions: 0 }),
+    topic: (name) => aTopic(`${name} b`, { ...bad, numPartitions: 0 }),
   },
   'existing before configuration': {
     error: 'TOPIC_ALREADY_EXISTS',

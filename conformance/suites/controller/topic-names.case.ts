@@ -31,11 +31,13 @@ export default defineCase({
       );
       for (const name of refused) {
         const errorCode = results.get(name)?.errorCode;
-        // The tests of all versions send the same names.
-        const remark =
-          errorCode === TOPIC_ALREADY_EXISTS ? ', which an earlier request may have created' : '';
-        const about = `error code of ${JSON.stringify(name).slice(0, 20)}${remark}`;
-        expect('TOP-001', errorCode, about).isError('INVALID_TOPIC_EXCEPTION');
+        const about = `error code of ${JSON.stringify(name).slice(0, 20)}`;
+        // The tests of all versions send the same names, so their order decides which of them gets NONE.
+        const exists = errorCode === TOPIC_ALREADY_EXISTS;
+        const message = `${about} is TOPIC_ALREADY_EXISTS, so the broker takes this name for that of a topic`;
+        expect('TOP-001', exists ? NONE : errorCode, about, exists ? { message } : {}).isError(
+          'INVALID_TOPIC_EXCEPTION',
+        );
         evidence('names');
         if (errorCode === NONE) taken.push(name);
       }

@@ -80,9 +80,9 @@ export default defineCase({
     const rows = await describe(leader, [
       [nowhere, [0]],
       [topic, [unused, 700]],
-      ['..', [0]],
+      [`${nowhere} b`, [0]],
     ]);
-    const { '..-0': ofInvalidName, ...codes } = Object.fromEntries(
+    const { [`${nowhere} b-0`]: ofInvalidName, ...codes } = Object.fromEntries(
       rows.map(({ place, errorCode }) => [place, errorCode]),
     );
     expect('MARK-022', codes, 'error codes').equals({

@@ -53,19 +53,20 @@ export default defineCase({
     const leaders = new Set<number>();
     for (const topic of topics) leaders.add(await client.leaderOf(topic));
     for (const leader of leaders) await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
+    // The labels name no topic, because a broker that confuses the two may favour either one.
     await context.eachRequiredExample(before, async ({ topic, bytes, baseOffset, stable, visible }) => {
       await untilServed(client, topic);
       const { lastStableOffset } = await endsOnceStable(context, topic, stable);
       expect(
         'MARK-019.1',
         lastStableOffset,
-        `last stable offset of ${topic} with two open transactions`,
+        'last stable offset of a topic with two open transactions',
       ).equals(stable);
-      expect('MARK-018', await committedIn(client, topic), `committed records of ${topic}`, 'log').equals(
+      expect('MARK-018', await committedIn(client, topic), 'committed records of a topic', 'log').equals(
         visible,
       );
       const retry = await client.produce(topic, 0, bytes);
-      expect('IDM-007', [retry.errorCode, retry.baseOffset], `error code and offset of a retry in ${topic}`, [
+      expect('IDM-007', [retry.errorCode, retry.baseOffset], 'error code and offset of a retry', [
         'error',
       ]).equals([NONE, baseOffset]);
     });

@@ -46,7 +46,7 @@ export default defineCase({
       ).equals([partitions, next]);
     });
 
-    const invalid = 'a b';
+    const invalid = `${last} b`;
     const answer = await describeTopics(client, [invalid, last, last]);
     expect('META-032', topicNamed(answer, invalid)?.errorCode, 'error code of an invalid name').isError(
       'INVALID_TOPIC_EXCEPTION',

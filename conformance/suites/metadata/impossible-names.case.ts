@@ -1,7 +1,14 @@
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { INVALID_TOPIC_EXCEPTION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 const impossible = ['', '.', '..', 'a b', 'a/b', 'ü', 'x'.repeat(250)];
+/**
+ * Other tests send the same names. If a broker accepts them, the order of the tests decides which wrong code
+ * it returns, so all wrong codes are the same failure.
+ */
+const anyWrongCode = { compares: 'other', consequence: 'code', field: 'errorCode' } as const;
 
 export default defineCase({
   id: 'metadata/impossible-names',
@@ -21,7 +28,10 @@ export default defineCase({
       const answer = await client.call('Metadata', version, body);
       for (const name of impossible) {
         const about = `error code of ${JSON.stringify(name).slice(0, 20)}`;
-        expect('META-012', topicNamed(answer, name)?.errorCode, about).isError('INVALID_TOPIC_EXCEPTION');
+        const errorCode = topicNamed(answer, name)?.errorCode;
+        const found = errorName(Number(errorCode)) ?? errorCode;
+        const message = `${about} is ${found}, expected INVALID_TOPIC_EXCEPTION`;
+        expect('META-012', errorCode, about, { ...anyWrongCode, message }).equals(INVALID_TOPIC_EXCEPTION);
         evidence('names');
       }
       expect(

@@ -65,7 +65,7 @@ const faultNames: Partial<Record<ControlCall['operation'], string>> = {
   'remote.set': 'outage of the remote tier',
 };
 
-const isFault = (call: ControlCall): boolean => !isRepair(call) && kindOf(call) !== undefined;
+export const isFault = (call: ControlCall): boolean => !isRepair(call) && kindOf(call) !== undefined;
 
 /** Returns the kind of a fault as a subject file names it, such as `kill` or `power loss`. */
 export function kindOf({

@@ -1,0 +1,42 @@
+/**
+ * Decides whether a row of a baseline covers harm to acknowledged data: the baseline must have recorded its
+ * kind (judging/acknowledged/loss-kinds.ts).
+ *
+ * Shape   pure functions. A row without a recorded kind, as earlier releases wrote them, covers every kind.
+ */
+import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
+import { attemptsOf, failedChecks } from '../../judging/attempts.ts';
+import type { CaseResult } from '../../judging/result.ts';
+import type { Baseline, BaselineRow } from './baseline.ts';
+import type { FoundFailure } from './diagnoses.ts';
+
+/** Whether the requirement is one of those about acknowledged data. */
+export const isOfData = (requirement: string): boolean => ofAcknowledgedData.some((id) => id === requirement);
+
+/** Whether records are lost, or the failure violates one of the requirements about acknowledged data. */
+export const harmsData = ({ requirement, checks }: FoundFailure): boolean =>
+  isOfData(requirement) || Object.values(checks).includes('lost');
+
+/** Returns the kinds of harm in all attempts of the result, or only those that violate one requirement. */
+export function lossKindsIn(result: CaseResult, requirement?: string): string[] {
+  const checks = attemptsOf(result)
+    .flatMap(failedChecks)
+    .filter(({ req }) => requirement === undefined || req === requirement);
+  return [...new Set(checks.flatMap(({ lossKind }) => lossKind ?? []))].sort();
+}
+
+/** Returns the kinds of a failure. A loss that a case has noticed itself has all kinds of its result. */
+export const lossKindsOf = (failure: FoundFailure, result: CaseResult): string[] =>
+  harmsData(failure)
+    ? lossKindsIn(result, isOfData(failure.requirement) ? failure.requirement : undefined)
+    : [];
+
+/** Returns those of the kinds that the baseline has recorded for none of its tests. */
+export function unrecordedAmong({ conditions = {} }: Baseline, kinds: readonly string[]): string[] {
+  const recorded = Object.values(conditions).flatMap(({ losses = [] }) => losses);
+  return kinds.filter((kind) => !recorded.includes(kind));
+}
+
+/** Whether the baseline has no kind for any test of the row, so that the row covers every kind. */
+export const coversEveryKind = ({ conditions }: Baseline, { cases }: BaselineRow): boolean =>
+  cases.every((name) => conditions?.[name]?.losses === undefined);
