@@ -41,9 +41,10 @@ Subjects:
   builtin:reference      the reference broker, in a simulator
 
 Options:
+  --quick                run a fixed set of tests with every kind of fault, in a few minutes
   --select <pattern>     run only the cases of this feature, or those that match, such as 'isr/*'
   --skip <pattern>       skip the cases that match
-  --budget <time>        end within this time, such as 2m; the cases that find most bugs run first
+  --budget <time>        end within this time, such as 10m, and leave out the remaining tests
   --adapter <file>       test through your JavaScript or TypeScript adapter
   --baseline <file>      do not count the known failures in this file; see ktck baseline
   --format <name=file>   also write the results in another format, such as junit=ktck.xml
@@ -52,7 +53,7 @@ Options:
   --verbose              print each test when it ends, and all failures in detail
 
 Examples:
-  ktck run --budget 2m
+  ktck run --quick
   ktck run tcp:127.0.0.1:9092 --select idempotence
   ktck run 'exec:./my-broker --listen $KTCK_LISTEN --data $KTCK_DATA_DIR'
   ktck run --adapter ./adapter.ts

@@ -161,6 +161,8 @@ export interface OpenEnded {
   readonly leftMs: (() => number) | undefined;
   /** Without a budget it plays at least so many rounds, however long they take. */
   readonly leastRounds?: number | undefined;
+  /** It plays no more rounds than these, on all its clusters together. */
+  readonly mostRounds?: number | undefined;
   /** The number of the round with which it begins, from 1. The earlier ones ran on other clusters. */
   readonly firstRound: number;
   /** The real time until `--budget` ends the run. */

@@ -13,7 +13,7 @@ import { AdapterFault, type LibrarySubject } from '../../conformance/driver/libr
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
-import type { Claims } from '../../conformance/judging/claims.ts';
+import { type Claims, isClaimed } from '../../conformance/judging/claims.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
@@ -45,6 +45,7 @@ import { clientCommand, isClientAddress } from '../subjects/client-address.ts';
 import { refuseMappingsFor } from '../subjects/connect-to.ts';
 import { faultAdvice, seemsToShareStorage } from '../subjects/storage-advice.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
+import { timerAdvice } from '../subjects/timer-advice.ts';
 
 const examples = `
 Examples:
@@ -99,7 +100,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
             const claims = claimsOf({ ...(release && { release }), ...claimed }, broker);
             return await examineBroker(broker, { claims, isSingle });
           }));
-      sayNext(isSound, 'operations' in subject ? [] : ['--budget', '2m']);
+      sayNext(isSound, 'operations' in subject ? [] : ['--quick']);
     } finally {
       await subject.stop();
     }
@@ -202,6 +203,7 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))
     row('left', `topics that could not be deleted: ${probe.leftovers.join(', ')}`);
   for (const advice of faultAdvice(subject)) row('faults', advice);
+  for (const advice of await timerAdvice(session, isClaimed('isr', stated.claims))) row('timers', advice);
   await describeCases(subject, session, stated);
   await describeStage(subject, session, stated.claims);
   return true;

@@ -200,7 +200,7 @@ function writeStarter({ subjectFile, scriptName, script, otherFiles = {}, advice
   if (existing !== undefined) throw new CommandError(exitCodes.usage, `${existing} exists already.`);
   for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
   writeFileSync(scriptName, script, { mode: 0o755 });
-  const commands = ['ktck doctor', 'ktck run --budget 2m'].map(asTyped).join('\n  ');
+  const commands = ['ktck doctor', 'ktck run --quick'].map(asTyped).join('\n  ');
   process.stdout.write(
     `Wrote ${Object.keys(files).join(', ')} and ${scriptName}.\n${advice}\n\n  ${commands}\n`,
   );

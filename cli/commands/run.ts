@@ -60,6 +60,7 @@ interface RunFlags extends BrokerFlags, DebugFlags, SelectionFlags, ClaimFlags {
   baseline?: string;
   shard?: Shard;
   durations?: string;
+  quick?: boolean;
   budget?: number;
   evidence: 'failures' | 'all';
   rerunFailed?: string;
@@ -74,6 +75,7 @@ ${addressHelp}
 
 Examples:
   ktck run                         the subject of ktck.subject.yaml in this folder
+  ktck run --quick                 the same, with a fixed set of tests for each change
   ktck run builtin:reference
   ktck run tcp:127.0.0.1:9092
   ktck run tcp:127.0.0.1:9092 --select idempotence
@@ -132,11 +134,17 @@ export function runCommand(): Command {
     )
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
+    .addOption(
+      new Option(
+        '--quick',
+        'run a fixed set of tests with every kind of fault, which takes a few minutes and is the same on every machine',
+      ).conflicts('rerunFailed'),
+    )
     .option('--shard <i/n>', 'run shard i of n (see ktck merge)', shard)
     .addOption(
       new Option(
         '--budget <time>',
-        'end within this time, for example 2m; the cases that find most bugs run first',
+        'end within this time, for example 10m, and leave out the tests that have not run by then',
       ).argParser(duration),
     )
     .option('--durations <report>', 'plan --shard and --budget by the durations of this report')

@@ -29,10 +29,14 @@ waits:
   retentionMs: 10000
   compactionMs: 10000`;
 
+const clusterWaits = `${waits}
+  # Twice the time that your cluster needs to replace a killed leader. Without it ktck assumes 15 s.
+  # failoverMs: 8000`;
+
 const waitsAdvice =
   'Cases expect retention and compaction within 10 s. Shorten the intervals of your broker, or change "waits" in the subject file.';
 const timersAdvice =
-  'A fault lasts until the timers of your nodes have expired. Set their session timeout and replica lag time to about 5 s.';
+  'A fault lasts until the timers of your nodes have expired. Set their session timeout and replica lag time to about 5 s.\nktck reads replica.lag.time.max.ms from DescribeConfigs for a broker, and the time of a failover from "waits.failoverMs".';
 
 const reference = `"$KTCK_NODEJS" "$KTCK_CLI" reference \\
   --config log.initial.task.delay.ms=500 --config log.retention.check.interval.ms=500 --config log.cleaner.backoff.ms=500`;
@@ -79,7 +83,7 @@ topology:
 # With wipe, a node returns with an empty KTCK_DATA_DIR. With powerLoss, it loses what it has not synced there.
 # With partition, ktck cuts the links between the nodes. They must reach each other at KTCK_NODES_PEER.
 control: [restart, kill, pause, wipe, powerLoss, partition]
-${waits}
+${clusterWaits}
 ${clusterClaims}
 `,
   scriptName,

@@ -26,10 +26,11 @@ import { attemptText } from '../../conformance/reports/attempts-text.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
-import { mayLackValues, selectCases } from '../../conformance/runner/selection.ts';
+import { mayLackValues } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readEvidence, readReportSoFar } from '../io/read-report.ts';
+import { chosenCases } from './chosen-cases.ts';
 import { outputFilesIn } from './node-outputs.ts';
 import { discardReport } from './report-folder.ts';
 import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
@@ -47,7 +48,7 @@ export const settledVerdicts = {
 
 /** Runs what the report at `path` leaves open of the selection: cases without a settled verdict. */
 export async function continuedRun(
-  request: RunRequest,
+  given: RunRequest,
   path: string,
   settled: readonly Verdict[] = settledVerdicts.sound,
 ): Promise<SubjectRun> {
@@ -58,6 +59,13 @@ export async function continuedRun(
       exitCodes.badData,
       `${path} is shard ${invocation.shard} of a run: run it again with --shard, or continue the report of ktck merge.`,
     );
+  if (given.quick && !invocation.quick)
+    throw new CommandError(
+      exitCodes.usage,
+      `${path} is not the report of a run with --quick, so its other results would be lost. Leave out --quick.`,
+    );
+  // The report of a quick run lacks the other tests of its cases, so it can only become a complete quick run.
+  const request = { ...given, ...(invocation.quick && { quick: true }) };
   if (subject.file && request.subjectFile && subject.file.sha256 !== request.subjectFile.sha256)
     throw new CommandError(
       exitCodes.badData,
@@ -67,7 +75,7 @@ export async function continuedRun(
   const all: readonly AnyCase[] =
     { library: libraryCases, client: clientCases }[subject.kind] ?? (await loadSuite());
   const { selection, strict = false } = request;
-  const selected = selectCases(all, selection);
+  const selected = chosenCases(all, request).cases;
   const kept = new Set(
     selected
       .filter((one) => isSettled(one, earlier, settled) && !mayLackValues(one.id, invocation, selection))
@@ -78,7 +86,7 @@ export async function continuedRun(
   const known = resultsOf(earlier, kept, request.known?.baseline);
   const out = reportPath(request);
   request.progress.note(
-    `${kept.size} cases have their results in ${path}; ${selected.length - kept.size} run now.`,
+    `${kept.size} cases${request.quick ? ' of --quick' : ''} have their results in ${path}; ${selected.length - kept.size} run now.`,
   );
   const open = new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id)));
   const begun = resultsOf(earlier, open, request.known?.baseline).cases;

@@ -16,7 +16,7 @@ import { clientCases } from '../../conformance/other-subjects/client-cases/clien
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { prepareCluster } from '../../conformance/runner/execution/prepare-cluster.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
-import { mostRequirementsFirst } from '../../conformance/runner/scheduling/passes.ts';
+import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
 import { runClient } from '../../conformance/runner/scheduling/run-client.ts';
 import { clientCommand } from '../subjects/client-address.ts';
 import { adapterFor } from '../subjects/subjects.ts';

@@ -125,7 +125,7 @@ export class RunReport {
     subject: SubjectFacts,
     suite: readonly CaseOutline[],
     claims: Claims,
-    plan: Pick<Invocation, 'seed' | 'jobs' | 'shard' | 'shardPlan'>,
+    plan: Pick<Invocation, 'seed' | 'jobs' | 'shard' | 'shardPlan' | 'quick'>,
   ): void {
     const { argv, selection, timeoutScale = 1, known, subjectFile } = this.#request;
     const { select, skip } = selection;

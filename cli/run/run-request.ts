@@ -3,7 +3,6 @@ import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/o
 import type { Evidence } from '../../conformance/judging/result.ts';
 import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
 import type { JudgedRun, RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import type { FeatureId } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import type { BrokerFlags } from '../subjects/broker-facts.ts';
 import type { AnySubject } from '../subjects/subjects.ts';
@@ -17,8 +16,6 @@ export interface RunRequest extends ReportRequest, DebugFlags, BrokerFlags {
   /** Opens the subject in place of the adapter that belongs to the address. */
   readonly adapter?: Adapter<AnySubject>;
   readonly profiles?: readonly Profile[];
-  /** Those that a subject file claims. */
-  readonly features?: readonly FeatureId[];
   /** What the subject calls itself, where a subject file says so. */
   readonly name?: string;
   readonly version?: string;

@@ -14,7 +14,6 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import { caseName } from '../../conformance/judging/result.ts';
-import { provesClaim } from '../../conformance/judging/verdict/first-tests.ts';
 import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';
 import { withSlowWork } from '../../conformance/runner/background-work.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
@@ -22,12 +21,13 @@ import { untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf } from '../../conformance/runner/execution/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';
-import type { Pass, RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
-import { firstOfEachAxis, shortFormOf, wholeFormOf } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis, shortFormOf, valuesOf, wholeFormOf } from '../../conformance/runner/plan.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
-import { mostRequirementsFirst, passesOf, valuesOf } from '../../conformance/runner/scheduling/passes.ts';
+import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
+import { quickDurations } from '../../conformance/runner/scheduling/quick-tests.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
@@ -84,6 +84,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     throw new CommandError(exitCodes.usage, '--hold runs one case at a time: leave out --jobs.');
   if (request.address.startsWith('dir:') || isClientAddress(request.address)) {
     refuseBrokerFlags(request);
+    refuseQuick(request);
     prepareDebugging(request);
   }
   if (request.address.startsWith('dir:'))
@@ -92,6 +93,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   const isClient = isClientAddress(request.address);
   if (!request.few && !isClient)
     selectCases([...(await outlineSuite()), ...caseIndex.libraries], request.selection);
+  if (request.quick) chosenCases(await outlineSuite(), request);
   if (isClient) requireTemporarySpace();
   const adapter = isClient ? undefined : (request.adapter ?? (await anyAdapterFor(request.address)));
   const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
@@ -136,7 +138,7 @@ async function runOnBroker(
   opened: Subject,
   opening: AdapterOptions,
 ): Promise<SubjectRun> {
-  const { selection, budget } = request;
+  const { selection, budget, quick } = request;
   const { seed } = opening;
   const stop = stopSignal(request.signal, budget);
   const { suite, cases: selected, facts } = await loadChosenCases(request);
@@ -154,7 +156,8 @@ async function runOnBroker(
           : each,
     );
   const cases = shortened(selected, claims.release);
-  const durations = request.durations ?? withSlowWork(recordedDurations, cases, subject);
+  const measured = request.durations ?? withSlowWork(recordedDurations, cases, subject);
+  const durations = quick ? quickDurations(cases, measured) : measured;
   const report = new RunReport(request);
   const { tally } = request.progress;
   for (const each of cases) {
@@ -188,8 +191,9 @@ async function runOnBroker(
     isShard: request.shard !== undefined,
     troubleBetween: (fromMs, toMs) => request.machine.troubleBetween(fromMs, toMs),
     listener,
+    scope: scopeOf(request, subject),
     ...((budget || request.postponed) && {
-      plan: (runnable) => planOf(runnable, { ...request, durations }, claims),
+      plan: (runnable) => inSteps(runnable, request.postponed).map((some) => ({ cases: some })),
     }),
     repetitionsOf: report.repetitionsOf,
     leastRounds: request.leastRounds,
@@ -197,7 +201,7 @@ async function runOnBroker(
     signal: stop.signal,
   };
   const debugged = new DebuggedRun(request, options, stop);
-  const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !budget;
+  const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !options.scope && !budget;
   const running = hasVariants
     ? (await import('./reference-variants.ts')).runInVariants(
         { ...options, cases: selected },
@@ -215,20 +219,22 @@ async function runOnBroker(
   return finished;
 }
 
-/** Divides the cases into the passes of a run, by its budget and by what an earlier run has done. */
-function planOf(
-  cases: readonly CaseDefinition[],
-  { budget, postponed, durations = recordedDurations }: RunRequest,
-  claims: Claims,
-): Pass[] {
-  const [first, ...later] = inSteps(cases, postponed);
-  const whole = (some: readonly CaseDefinition[]): Pass => ({ cases: some, isBrief: false });
-  return [
-    ...(budget
-      ? passesOf(first, durations, claims.release, (id) => provesClaim(id, claims))
-      : [whole(first)]),
-    ...later.map(whole),
-  ];
+/**
+ * Returns `whole` for a run of all cases in their usual forms, also with `--skip` or `--shard`. A simulation
+ * gets that scope only with a budget, because otherwise its order does not matter.
+ */
+function scopeOf(request: RunRequest, { clock }: Subject): RunOptions['scope'] {
+  const { quick, selection, budget, few, briefly, hasShortForms, hasWholeForms } = request;
+  if (quick) return 'quick';
+  const isSelection = selection.select.length + selection.reqs.length > 0 || few !== undefined;
+  const hasOtherForms = briefly || hasShortForms || hasWholeForms;
+  return isSelection || hasOtherForms || (clock === 'virtual' && !budget) ? undefined : 'whole';
+}
+
+/** Throws if `--quick` was given for a subject that is no broker. */
+function refuseQuick({ quick }: RunRequest): void {
+  if (quick)
+    throw new CommandError(exitCodes.usage, '--quick is only for brokers and proxies: leave it out, or use --budget.');
 }
 
 /** Returns the probe of the broker's API versions, unless the subject needs none or `--skip` excludes it. */
@@ -251,6 +257,7 @@ function listenerOf(
     opened: (session, rtt) =>
       report.opened({ ...brokerFacts(session, rtt), untestableFeatures }, suite, claims, plan),
     expanded: (caseId, results) => progress.tally.plan(caseId, results),
+    counted: () => progress.tally.showTotal(),
     started: (definition, axis) => {
       stop.check();
       progress.started(caseName(definition.id, axis));
@@ -290,6 +297,7 @@ async function runOnLibrary(
 ): Promise<SubjectRun> {
   const { selection, progress, budget, failFast = false, durations = recordedDurations } = request;
   refuseBrokerFlags(request);
+  refuseQuick(request);
   requireTemporarySpace();
   const { libraryCases } = await import('../../conformance/other-subjects/library-cases/library-cases.ts');
   // A library claims the requirements of the operations that it offers.

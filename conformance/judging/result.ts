@@ -388,7 +388,9 @@ export interface Header {
     readonly shard?: string;
     /** The same in all shards that belong together. */
     readonly shardPlan?: string;
-    /** Only `npm start` sets it. */
+    /** The run had only the tests of `--quick`. */
+    readonly quick?: true;
+    /** Only `npm start` sets it. It has nothing to do with `--quick`. */
     readonly quickRun?: QuickRun;
     readonly jobs: number;
     readonly select: readonly string[];

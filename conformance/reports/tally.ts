@@ -1,8 +1,9 @@
 /**
  * How far a run is: its results so far, those that are to come, and the cases that are running.
  *
- * Shape   a case is planned with an estimate of its results, until its parameters are known, so no total is
- *         shown. The percentage counts the recorded times of the cases, and is left out where there are none.
+ * Shape   a case is planned with an estimate of its results, until its parameters are known, so only a quick
+ *         run shows a total. The percentage counts the recorded times of the cases, and is left out where
+ *         there are none.
  * Units   real milliseconds.
  */
 
@@ -27,6 +28,8 @@ export class Tally {
   /** In the order of their starts. */
   readonly #running = new Set<string>();
   #limitMs: number | undefined;
+  /** The tests that have ended at least once. Only a run with a known total has this set. */
+  #ended: Set<string> | undefined;
 
   /** Records how many results a case will have, and its expected time. A case that cannot run has none. */
   plan(caseId: string, results: number, ms?: number): void {
@@ -40,6 +43,11 @@ export class Tally {
     this.#limitMs = ms;
   }
 
+  /** From now on the planned results are shown as the total. */
+  showTotal(): void {
+    this.#ended = new Set();
+  }
+
   /** Records that a test is running. */
   started(name: string): void {
     this.#running.add(name);
@@ -47,7 +55,7 @@ export class Tally {
 
   /** Records that a test is no longer running. */
   ended(name: string): void {
-    this.#running.delete(name);
+    if (this.#running.delete(name)) this.#ended?.add(name);
   }
 
   /** Counts a test as done. */
@@ -71,8 +79,12 @@ export class Tally {
     const percent =
       totalMs > 0 && this.#limitMs === undefined ? ` (${Math.floor((100 * doneMs) / totalMs)} %)` : '';
     const violated = [...new Set(this.failed.values())];
+    const total = sum(({ planned }) => planned);
+    const done = this.#ended
+      ? `${Math.min(total, this.#ended.size)} of ${counted(total, 'test')}`
+      : counted(this.#done, 'test');
     const parts = [
-      `${counted(this.#done, 'test')} done${percent}`,
+      `${done} done${percent}`,
       `${this.failed.size} failed${violated.length > 0 ? ` (${someOf(violated, 2)})` : ''}`,
       timeText(elapsedMs),
       ...(this.#limitMs === undefined

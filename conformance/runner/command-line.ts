@@ -24,16 +24,18 @@ export function wholeRunCommand(
   invocation: Readonly<
     Record<'argv' | 'select' | 'skip', readonly string[]> & {
       seed: number;
+      quick?: boolean;
       quickRun?: { hasAllCases: boolean };
     }
   >,
 ): string {
-  const { argv, select, skip, seed, quickRun } = invocation;
+  const { argv, select, skip, seed, quick, quickRun } = invocation;
   if (quickRun) return quickRun.hasAllCases ? 'npm start -- --all' : 'npm start';
   const own = withoutFlags(argv, ['--continue', '--rerun-failed']);
   if (own.length === argv.length) return runCommand(argv);
   return runCommand([
     ...withoutFlags(own, ['--budget', '--select', '--skip', '--seed']),
+    ...(quick && !own.includes('--quick') ? ['--quick'] : []),
     ...select.flatMap((pattern) => ['--select', pattern]),
     ...skip.flatMap((pattern) => ['--skip', pattern]),
     `--seed=${seed}`,

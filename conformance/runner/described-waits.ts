@@ -12,7 +12,7 @@ import type { Tree } from '../wire/tree.ts';
 type Settings = Readonly<Record<string, unknown>>;
 
 const brokerResource = 4;
-const configurationKeys = [
+const settingsOfWaits = [
   'log.cleaner.enable',
   'log.cleaner.threads',
   'log.cleaner.backoff.ms',
@@ -49,22 +49,33 @@ export function waitsFrom(brokers: readonly Settings[]): Waits {
 
 /** Asks each broker for its settings. Returns `undefined` as soon as one gives no readable response. */
 export async function describedWaits(session: Session): Promise<Waits | undefined> {
-  const version = session.common('DescribeConfigs')?.max;
-  if (version === undefined) return {};
+  if (session.common('DescribeConfigs') === undefined) return {};
 
   const brokers: Settings[] = [];
   for (const { id } of session.nodes) {
-    const settings = await settingsOf(session, id, version).catch(() => undefined);
+    const settings = await describedSettings(session, id, settingsOfWaits);
     if (settings === undefined) return undefined;
     brokers.push(settings);
   }
   return waitsFrom(brokers);
 }
 
+/** Returns those of the named settings that a broker describes, or `undefined` without a readable response. */
+export async function describedSettings(
+  session: Session,
+  node: number,
+  names: readonly string[],
+): Promise<Settings | undefined> {
+  const version = session.common('DescribeConfigs')?.max;
+  if (version === undefined) return undefined;
+  return await settingsOf(session, node, version, names).catch(() => undefined);
+}
+
 async function settingsOf(
   { subject, deadlines }: Session,
   node: number,
   version: number,
+  configurationKeys: readonly string[],
 ): Promise<Settings | undefined> {
   const resources = [{ resourceType: brokerResource, resourceName: String(node), configurationKeys }];
   const reply = await askOnce(subject, node, deadlines.probeMs, ['DescribeConfigs', version, { resources }]);

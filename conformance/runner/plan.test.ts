@@ -6,9 +6,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/subject/operations.ts';
-import { recordedDurations } from './durations.ts';
 import { groupCases, refusalOf } from './plan.ts';
-import { passesOf } from './scheduling/passes.ts';
 import { BadSelection, mayLackValues, parsePattern, selectCases, wantsAxis } from './selection.ts';
 
 const make = (id: string, extra: Partial<CaseDefinition> = {}): CaseDefinition =>
@@ -85,8 +83,6 @@ test('runs cases with the default configuration first and destructive cases late
 
 test('cases that may damage a cluster come last, each alone', () => {
   const damaging = ['a/a', 'a/b'].map((id) => make(id, { mayDamage: true }));
-  const early = passesOf([...damaging, make('a/one')], recordedDurations, '4.3.1').slice(0, -1);
-  expect(early.flatMap((round) => ids(round.cases))).toEqual(['a/one']);
   const groups = groupCases([...damaging, make('a/one'), make('a/three', { nodes: 3 })]);
   expect(groups.map((group) => ids(group.cases))).toEqual([['a/one'], ['a/three'], ['a/a'], ['a/b']]);
 });

@@ -8,7 +8,7 @@
 import { type FeatureId, featureOfCase } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import type { Axis, CaseDefinition, CaseFacts } from '../case.ts';
+import type { Axis, CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
 import type { UntestableCause } from '../driver/endings.ts';
 import { grouped } from '../driver/grouped.ts';
 import { type Subject, securityCapabilities } from '../driver/subject/operations.ts';
@@ -96,7 +96,7 @@ export interface Group {
 type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
 
 /** Whether the case needs a cluster with a security feature. */
-export const isSecured = ({ needs = [] }: CaseDefinition): boolean =>
+export const isSecured = ({ needs = [] }: CaseOutline): boolean =>
   needs.some((need) => securityCapabilities.includes(need));
 
 type Offers = Parameters<typeof configOf>[1] & Parameters<typeof brokersFor>[1];
@@ -111,6 +111,10 @@ function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
     ...(isSecured(definition) && { secured: true }),
   };
 }
+
+/** Whether the cluster has no settings, separate controllers or security. */
+export const isOrdinary = ({ config, controllers, secured }: GroupCluster): boolean =>
+  Object.keys(config).length === 0 && controllers === undefined && !secured;
 
 /** Counts the brokers and controllers of a cluster. */
 export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => nodes + controllers;
@@ -176,7 +180,11 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
     const reason = `the case needs ${nodes} brokers; the cluster has ${session.nodes.length}`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
+  return valuesOnSubject(definition, session);
+}
 
+/** Like `expandAxes`, for a session of any size. */
+export function valuesOnSubject(definition: CaseDefinition, session: Session): AxisValues[] | Refusal {
   const missing = missingApi(definition.apis ?? {}, session);
   if (missing !== undefined) {
     const [removed] = Object.keys(definition.apis!).flatMap((api) => onlyRemovedVersions(session, api) ?? []);
@@ -197,6 +205,29 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
   return product;
 }
 
+/** All combinations of the axis values of a case, or `undefined` if they depend on the versions of an API. */
+export function listedValuesOf({ axes = {} }: CaseOutline): AxisValues[] | undefined {
+  let product: AxisValues[] = [{}];
+  for (const [name, axis] of Object.entries(axes)) {
+    if ('api' in axis) return undefined;
+    product = product.flatMap((point) => axis.map((value) => ({ ...point, [name]: value })));
+  }
+  return product;
+}
+
+/** How often the case runs on a broker with all versions. */
+export const valuesOf = ({ axes = {} }: CaseOutline, release: string): number =>
+  Object.values(axes).reduce((product, axis) => product * Math.max(1, lengthOf(axis, release)), 1);
+
+/** Counts the values of an axis on a broker with all versions of this release. */
+function lengthOf(axis: Axis, release: string): number {
+  if (!('api' in axis)) return axis.length;
+  const range = specifiedRange(axis.api, release);
+  if (range === undefined) return 0;
+  if (hasOnlyLowest(axis)) return 1;
+  return Math.min(range.max, axis.to ?? range.max) - Math.max(range.min, axis.from ?? range.min) + 1;
+}
+
 /**
  * Returns the values of an axis that the subject supports: the listed ones, or the common versions of an API.
  */
@@ -210,7 +241,7 @@ function axisValues(axis: Axis, session: Session): readonly (string | number | b
 }
 
 /** Whether `firstOfEachAxis` has left only the lowest version that the subject offers. */
-export const hasOnlyLowest = (axis: Axis): boolean => 'onlyLowest' in axis;
+const hasOnlyLowest = (axis: Axis): boolean => 'onlyLowest' in axis;
 
 /** The short form of a long case, which `[form=short]` also selects. Other cases stay as they are. */
 export function shortFormOf(definition: CaseDefinition): CaseDefinition {

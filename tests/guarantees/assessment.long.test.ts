@@ -147,7 +147,7 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
 
   test('a feature has a tick only with all its cases and APIs', async () => {
     expect((await run(['fencing'])).text).toContain('✓ Epoch fencing');
-    const cut = await run(['fencing'], { tests: 2 });
+    const cut = await run(['fencing'], { tests: 5 });
     expect(cut.text).toMatch(/~ Epoch fencing.*partial: [1-3] of \d+ cases ran/);
     expect(cut.text.match(/limited by --select|Budget .*--budget/g)).toHaveLength(2);
     expect(cut.text).toMatch(/Tests .* cases did not finish/);

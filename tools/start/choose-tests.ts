@@ -13,7 +13,7 @@ import type { QuickRun } from '../../conformance/judging/result.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
-import { valuesOf } from '../../conformance/runner/scheduling/passes.ts';
+import { valuesOf } from '../../conformance/runner/plan.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -63,5 +63,5 @@ export const brokenFeatures = (results: readonly CaseResult[]): Feature[] =>
   features.filter((feature) => failsFirstTest(firstResultsOf(feature, results)));
 
 /** Whether the case is the first test of a feature that the subject claims by name. */
-export const provesClaim = (caseId: string, claims: Claims): boolean =>
+export const provesClaim = (caseId: string, claims: Pick<Claims, 'features'>): boolean =>
   features.some(({ id, firstTest }) => firstTest?.case === caseId && claims.features?.includes(id));

@@ -200,7 +200,7 @@ function medianInterval(timesMs: readonly number[]): number {
 async function playRounds(context: CaseContext, model: Model): Promise<void> {
   const { client, axis, evidence, openEnded } = context;
   const firstRound = openEnded?.firstRound ?? 1;
-  const steps = roundsOf(context, model).slice(firstRound - 1);
+  const steps = roundsOf(context, model).slice(firstRound - 1, openEnded?.mostRounds);
   // The one broker that clients see behind a single address is a cluster, and has failovers.
   const { hidesNodes } = context.cluster.design;
   const limitMs = roundLimits[hidesNodes ? 3 : (model.nodes ?? 1)]!.ms;

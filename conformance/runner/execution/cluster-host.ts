@@ -51,8 +51,6 @@ export class ClusterHost {
   leftovers = 0;
   /** See `Session.answered`. */
   readonly answered = new Set<string>();
-  /** Its cluster has been used, and keeps running for further cases of the opening of the run. */
-  isPassedOn = false;
   onStarted: (() => void) | undefined;
   readonly #options: HostOptions;
   #session: Session | undefined;
@@ -272,7 +270,6 @@ export class ClusterHost {
     const wasRunning = this.#session !== undefined;
     this.#session = undefined;
     this.#isUnused = false;
-    this.isPassedOn = false;
 
     if (this.subject.exits) await this.exits.endCluster();
     if (wasRunning && !this.subject.reusesClusters) await this.subject.call('cluster.stop', {});

@@ -22,6 +22,7 @@ export interface Invocation {
   readonly seed: number;
   readonly shard?: string;
   readonly shardPlan?: string;
+  readonly quick?: true;
   readonly jobs: number;
   readonly select: readonly string[];
   readonly skip: readonly string[];

@@ -26,6 +26,8 @@ export interface RunListener {
   opened(session: Session, roundTripMs: number): void;
   /** How many results the case will have, as soon as that is known. */
   expanded?(caseId: string, results: number): void;
+  /** `expanded` has been called for every case, so the total is known. */
+  counted?(): void;
   started(definition: CaseDefinition, axis: AxisValues): void;
   /** An attempt has ended. The case may run again before it is judged. */
   ended?(definition: CaseDefinition, axis: AxisValues): void;
@@ -52,13 +54,9 @@ export interface JudgedRun {
   readonly observed: Observed & { readonly storedJournal?: () => Uint8Array | undefined };
 }
 
-/** One pass over cases. A run with a time limit has several. */
+/** Cases that run before those of the next pass. */
 export interface Pass {
   readonly cases: readonly CaseDefinition[];
-  /** Only the best values of each case. */
-  readonly isBrief: boolean;
-  /** Its cases run beside the fixed sequence of faults, on the same clusters. */
-  readonly isOpening?: boolean;
 }
 
 export interface RunOptions {
@@ -85,7 +83,12 @@ export interface RunOptions {
   readonly skipsRestarts?: boolean;
   /** Empty topics, each for one case whose topic the subject does not create. */
   readonly existingTopics?: readonly string[];
-  /** Puts the cases that can run into an order; by default they are one pass. */
+  /**
+   * `quick` runs only the quick tests, and `whole` all others after them. Both play the situations as steps.
+   * By default the cases are a selection, and each runs in full at the place of its first quick test.
+   */
+  readonly scope?: 'quick' | 'whole' | undefined;
+  /** Divides the cases that can run into passes, in a run that may end before its last case. */
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Pass[];
   /**
    * Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is

@@ -249,6 +249,7 @@ export class CaseAttempts {
       runLeftMs: () => (runEndMs ?? Infinity) - performance.now(),
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
       leastRounds: options.leastRounds?.[definition.id],
+      mostRounds: options.scope === 'quick' ? options.leastRounds?.[definition.id] : undefined,
       findings: data.pollFindings,
       mustEnd: (hasWrongData) => options.failFast && (hasWrongData || data.isAnnounced),
       announce: () => data.announce({ observations: [], counters: {} }),

@@ -1,9 +1,9 @@
 /**
  * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
  *
- * Shape   the clusters together have as many nodes as the run has jobs, and start one after the other. While
- *         processors and memory have room, there are more of them, and their starts overlap: many brokers
- *         spend a start waiting for an election.
+ * Shape   tasks begin in their order. The clusters together have as many nodes as the run has jobs, besides
+ *         one that only waits, and start one after the other. While processors and memory have room, there
+ *         are more of them, and their starts overlap: many brokers spend a start waiting for an election.
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,8 +20,6 @@ const settleMs = 200;
  * start.
  */
 const longestIdleMs = 30_000;
-/** A task may overtake so many others of its pass if that saves the start of a cluster. */
-const mostOvertaken = 16;
 
 /**
  * Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster
@@ -29,16 +27,10 @@ const mostOvertaken = 16;
  */
 export interface Task {
   readonly nodes: number;
-  /** The number of its pass, from 0. */
-  readonly pass: number;
-  /** See `preferUrgent`. */
-  readonly isUrgent?: boolean;
-  /** No further cluster starts while it runs. */
-  readonly runsAlone?: boolean;
   /** Whether it can use the cluster that this host already runs. */
   fits?(host: ClusterHost): boolean;
-  /** No other task overtakes it. */
-  readonly keepsPlace?: boolean;
+  /** Whether all that it still does on this host is to wait. Its nodes then keep no other task back. */
+  onlyWaits?(host: ClusterHost): boolean;
   /** Whether other tasks have done its work meanwhile. */
   isDone?(): boolean;
   run(host: ClusterHost): Promise<boolean>;
@@ -56,8 +48,8 @@ export class ClusterPool {
   #nodes = 0;
   #openAnother: Subject['openAnother'];
   #isClosed = false;
-  #prefersUrgent = false;
-  readonly #begun = new Set<Task>();
+  /** The running tasks that have a host. */
+  readonly #hosts = new Map<Task, ClusterHost>();
   #settledAtMs = 0;
   #starting = 0;
 
@@ -84,30 +76,18 @@ export class ClusterPool {
     this.#queue.push(task);
   }
 
-  /** Adds a task during `runAll`, after the others of its pass. */
-  runAtEndOfPass(task: Task): void {
-    this.#queue.splice(this.#queue.findLastIndex(({ pass }) => pass <= task.pass) + 1, 0, task);
-  }
-
-  /** From now on the urgent tasks come first, and one at a time starts even without room. */
-  preferUrgent(): void {
-    this.#prefersUrgent = true;
-  }
-
   /**
-   * Runs the tasks in their order as room allows, the first on the first host, and waits for all. None starts
-   * once `mayGoOn` is false.
+   * Runs the tasks in their order as room allows, and waits for all. None starts once
+   * `mayGoOn` is false.
    */
   async runAll(tasks: readonly Task[], mayGoOn: () => boolean): Promise<void> {
     const queue = this.#queue;
     queue.push(...tasks);
     const hasNext = (): boolean => queue.length > 0 && mayGoOn();
     while (hasNext() || this.#running.size > 0) {
-      if (this.#prefersUrgent) queue.sort((a, b) => Number(!a.isUrgent) - Number(!b.isUrgent));
       while (queue[0]?.isDone?.()) queue.shift();
-      const next = this.#nextIndex();
-      if (hasNext() && this.#admits(queue[next]!)) {
-        this.#start(queue.splice(next, 1)[0]!);
+      if (hasNext() && this.#admits(queue[0]!)) {
+        this.#start(queue.shift()!);
         continue;
       }
       await this.#stopIdle(hasNext() ? longestIdleMs : 0);
@@ -129,27 +109,14 @@ export class ClusterPool {
     await Promise.all([this.first.stop(), ...[...this.#others].map(async (host) => await this.#drop(host))]);
   }
 
-  /** Returns the place of the first task in the queue, or of a near one that fits an idle cluster. */
-  #nextIndex(): number {
-    const [head] = this.#queue;
-    if (!head || head.keepsPlace || (head.isUrgent && this.#prefersUrgent)) return 0;
-
-    const savesStart = ({ pass, fits, isDone }: Task): boolean =>
-      pass === head.pass && !isDone?.() && this.#idle.some((host) => fits?.(host));
-    return Math.max(0, this.#queue.slice(0, mostOvertaken + 1).findIndex(savesStart));
-  }
-
   /** Whether the task may start now, by the free hosts, the number of nodes and the load of the machine. */
-  #admits({ nodes, isUrgent, keepsPlace, fits }: Task): boolean {
+  #admits({ nodes }: Task): boolean {
     if (this.#running.size === 0) return true;
     if (this.#idle.length === 0 && !this.hasSeveralClusters) return false;
-    const begun = [...this.#begun];
-    if (begun.some(({ runsAlone }) => runsAlone) && !this.#prefersUrgent) return false;
-    if (keepsPlace && this.#idle.some((host) => fits?.(host))) return true;
 
     const total = this.#nodes + nodes;
-    const isOnlyUrgent = isUrgent && this.#prefersUrgent && !begun.some((task) => task.isUrgent);
-    const isDue = total <= this.#jobs || isOnlyUrgent;
+    const waiting = [...this.#hosts].find(([task, host]) => task.onlyWaits?.(host))?.[0];
+    const isDue = total - (waiting?.nodes ?? 0) <= Math.max(this.#jobs, waiting ? nodes : 0);
     if (isDue && (this.#starting === 0 || this.#idle.length > 0)) return true;
     const isSettled = performance.now() >= this.#settledAtMs;
     return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
@@ -161,12 +128,11 @@ export class ClusterPool {
    */
   #start(task: Task): void {
     this.#nodes += task.nodes;
-    this.#begun.add(task);
     this.#settledAtMs = performance.now() + settleMs * task.nodes;
     const running: Promise<void> = this.#run(task).then((isDone) => {
       if (!isDone) this.runNext(task);
       this.#nodes -= task.nodes;
-      this.#begun.delete(task);
+      this.#hosts.delete(task);
       this.#running.delete(running);
     });
     running.catch(() => undefined);
@@ -178,14 +144,11 @@ export class ClusterPool {
    * no further one is opened. Otherwise the host stops its cluster, if that was used, and becomes idle.
    */
   async #run(task: Task): Promise<boolean> {
-    // The first host is never dropped, so it comes next. Otherwise the index is -1: the one that was used
-    // last.
-    const wanted = this.#idle.find((each) => task.fits?.(each)) ?? this.first;
-    const [idle] = this.#idle.splice(this.#idle.indexOf(wanted), 1);
-    const host = idle ?? (await this.#open());
+    const host = this.#takeIdle(task) ?? (await this.#open());
+    this.#hosts.set(task, host);
     if (await task.run(host).finally(() => host.onStarted?.())) {
       // The first work leaves its cluster to the first cases.
-      if (!host.isUnused && !host.isPassedOn) await host.stop();
+      if (!host.isUnused) await host.stop();
       this.#idleSinceMs.set(host, performance.now());
       this.#idle.push(host);
       return true;
@@ -193,6 +156,21 @@ export class ClusterPool {
     this.#openAnother = undefined;
     await this.#drop(host);
     return false;
+  }
+
+  /**
+   * Takes the idle host whose cluster fits the task, or else another idle one. It leaves an unused cluster to
+   * a later task that it fits, if a further host can be opened.
+   */
+  #takeIdle(task: Task): ClusterHost | undefined {
+    const isReserved = (host: ClusterHost): boolean =>
+      this.hasSeveralClusters && host.isUnused && this.#queue.some((later) => later.fits?.(host));
+    const free = this.#idle.filter((host) => !isReserved(host));
+    // The first host is never dropped, so it comes before the one that was used last.
+    const host =
+      this.#idle.find((each) => task.fits?.(each)) ?? free.find((each) => each === this.first) ?? free.at(-1);
+    if (host) this.#idle.splice(this.#idle.indexOf(host), 1);
+    return host;
   }
 
   /**

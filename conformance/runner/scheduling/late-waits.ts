@@ -15,8 +15,6 @@ import { usualWaitMsOf } from '../background-work.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 
 export class LateWaits {
-  /** Called when any wait becomes late. */
-  onLate: (() => void) | undefined;
   readonly #options: RunOptions;
   readonly #open = new Set<OpenWait>();
   #isClosed = false;
@@ -43,7 +41,6 @@ export class LateWaits {
         const ids = requirement === undefined ? definition.checks : [requirement as RequirementId];
         const facts = subject.clock === 'real' && factsNow?.();
         const wait = { test, requirements: ids.filter(canFail), text, ...(facts && { facts }) };
-        this.onLate?.();
         if (wait.requirements.length > 0 && !this.#isClosed) {
           this.#open.add(wait);
           listener.late?.(wait);

@@ -5,7 +5,7 @@
  *         needs a cluster to itself.
  * Units   real milliseconds, scaled like the deadlines.
  */
-import type { CaseDefinition } from '../../case.ts';
+import type { CaseOutline } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult, Verdict } from '../../judging/result.ts';
 import type { AxisValues } from '../plan.ts';
@@ -26,5 +26,5 @@ export function failedSlowly(result: CaseResult, session: Session): boolean {
 }
 
 /** Whether the two sets of axis values are equal except, at most, for versions of APIs. */
-export const isOtherVersion = ({ axes = {} }: CaseDefinition, a: AxisValues, b: AxisValues): boolean =>
+export const isOtherVersion = ({ axes = {} }: CaseOutline, a: AxisValues, b: AxisValues): boolean =>
   Object.entries(axes).every(([name, axis]) => 'api' in axis || name === 'version' || a[name] === b[name]);

@@ -40,12 +40,10 @@ const testsBeforeCrash = 8;
 /** The rounds of faults go on with a new cluster until they have had so many attempts. */
 const mostAttemptsOfRounds = 8;
 
-/** The ways to run cases on another cluster of the same kind. */
+/** The way to run cases on another cluster of the same kind. */
 export interface Elsewhere {
   /** Runs the cases on another cluster as soon as one can start. Absent if the subject has only one. */
   readonly handOver?: (planned: readonly Planned[]) => void;
-  /** Runs the case after those that have not run yet. Present only in a run with a time limit. */
-  readonly postpone?: (planned: Planned) => void;
 }
 
 /** What one cluster still has to do. */
@@ -75,10 +73,19 @@ export class CaseRunner {
   readonly #jammed = new WeakSet<Session>();
   /** The names of the tests that have been shown to end the subject. */
   readonly #causes = new Set<string>();
+  /** By host, the queue that it is running, and the jobs of the attempts under way. */
+  readonly #underWay = new WeakMap<ClusterHost, { queue: readonly Planned[]; jobs: Set<Job> }>();
 
   constructor(parts: RunParts) {
     this.#parts = parts;
     this.#attempts = new CaseAttempts(parts);
+  }
+
+  /** Whether all cases of this host have begun, and those that are still under way only wait. */
+  onlyWaits(host: ClusterHost): boolean {
+    const { queue = [], jobs = [] } = this.#underWay.get(host) ?? {};
+    const running = [...jobs];
+    return queue.length === 0 && running.length > 0 && running.every(({ wasPassedOn }) => wasPassedOn);
   }
 
   /**
@@ -212,7 +219,7 @@ export class CaseRunner {
   async runWithSharedFaults(
     host: ClusterHost,
     planned: readonly Planned[],
-    { handOver, postpone }: Elsewhere,
+    { handOver }: Elsewhere,
   ): Promise<void> {
     const { record, options, jobs } = this.#parts;
     const runAlone = async (each: Planned): Promise<FinishedAttempt> =>
@@ -229,8 +236,7 @@ export class CaseRunner {
         const isOpen = record.needsRetry(first.result) && (await host.replace()) === undefined;
         return isOpen ? await runAlone(each) : first;
       },
-      runAlone: async (each) => await this.runAll(host, [each], 1, postpone ? { postpone } : {}),
-      postpone,
+      runAlone: async (each) => await this.runAll(host, [each], 1, {}),
       runElsewhere: handOver && ((each) => handOver([each])),
       leaveOut: (rest, why) => this.leaveOut(host, rest, why),
     });
@@ -255,7 +261,7 @@ export class CaseRunner {
 
   /** Completes the case of an attempt that has not lost the subject, or lets it run again. */
   #completeOrRequeue(
-    { host, queue, crowded, repetitions, width, postpone }: Work,
+    { host, queue, crowded, repetitions, width }: Work,
     found: FinishedAttempt,
   ): void {
     const { record } = this.#parts;
@@ -264,11 +270,9 @@ export class CaseRunner {
     // Other rounds would clear a transient failure without repeating it.
     if (canReplace && !record.needsRetry(found.result) && this.#queueFurtherRounds({ queue }, found)) return;
 
-    if (found.needsFullWaits && postpone) postpone(withFullWaits);
-    else if (found.needsFullWaits) queue.unshift(withFullWaits);
+    if (found.needsFullWaits) queue.unshift(withFullWaits);
     else if (width > 1 && isCrowded(found.result)) crowded.push(again(found));
     else if (!record.needsRetry(found.result)) record.complete(found.definition.id, found.axis);
-    else if (postpone && failedSlowly(found.result, host.session)) postpone(again(found));
     else repetitions.push(found);
   }
 
@@ -292,13 +296,17 @@ export class CaseRunner {
     const { record } = this.#parts;
     const suspects: FinishedAttempt[] = [];
     const idle = new Set<Planned>();
+    const running = new Set<Job>();
+    this.#underWay.set(host, { queue, jobs: running });
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
 
     const run = async (planned: Planned, job: Job): Promise<FinishedAttempt> => {
       if (waitsForSlowWork(planned.definition, host.subject)) idle.add(planned);
+      running.add(job);
       const found = await this.#attempt(work, planned, job);
+      running.delete(job);
       idle.delete(planned);
       if (isGone(found.result)) suspects.push(found);
       else this.#completeOrRequeue(work, found);

@@ -30,8 +30,6 @@ export interface CohortParts<Case> {
   runAlone(planned: Case): Promise<void>;
   /** Like `runAlone`, on another cluster and without waiting for it. Absent if the subject has only one. */
   readonly runElsewhere: ((planned: Case) => void) | undefined;
-  /** The same, after the cases that have not run yet. Present only in a run with a time limit. */
-  readonly postpone: ((planned: Case) => void) | undefined;
   leaveOut(planned: readonly Case[], why: string): void;
 }
 
@@ -89,9 +87,8 @@ async function repeatAlone<Case>(
 async function runCohort<Case>(
   barrier: FaultBarrier,
   cases: readonly Case[],
-  { record, runInCohort, runElsewhere, postpone }: CohortParts<Case>,
+  { record, runInCohort, runElsewhere }: CohortParts<Case>,
 ): Promise<{ dismissed: Case[]; failed: (Case & Suspected)[]; isSpoiled: boolean }> {
-  const repeatElsewhere = postpone ?? runElsewhere;
   let isSpoiled = false;
   const dismissed: Case[] = [];
   const failed: (Case & Suspected)[] = [];
@@ -105,12 +102,12 @@ async function runCohort<Case>(
     if (next) return await run(planned, next, tries + 1);
 
     const isUnaffected = !participant.hasMetFault && isRefusal(result);
-    if (participant.isLate && repeatElsewhere) repeatElsewhere(planned);
+    if (participant.isLate && runElsewhere) runElsewhere(planned);
     else if (participant.isDismissed) dismissed.push(planned);
     else if (result.verdict === 'pass' || isUnaffected) record.complete(result.caseId, result.axes);
     else {
       isSpoiled = true;
-      if (repeatElsewhere && result.verdict !== 'crash') repeatElsewhere(planned);
+      if (runElsewhere && result.verdict !== 'crash') runElsewhere(planned);
       else failed.push(attempted);
     }
   };

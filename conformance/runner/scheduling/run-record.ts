@@ -303,17 +303,6 @@ export class RunRecord {
     }, afterFailureMs).unref();
   }
 
-  /** Whether the test is complete, and has passed or warned. Its result may still await its cluster's end. */
-  hasPassed(caseId: string, axis: AxisValues): boolean {
-    const name = caseName(caseId, axis);
-    const attempts = this.#factsOf(name);
-    const isDecided =
-      this.#complete.has(name) && attempts.length > 0 && !attempts.some(({ data }) => data?.isPending);
-    const { verdict } =
-      (isDecided ? resultOf(attempts) : this.results.findLast((result) => nameOf(result) === name)) ?? {};
-    return verdict === 'pass' || verdict === 'warn';
-  }
-
   /** Records a case as skipped, with the verdict and reason of the refusal. */
   refuse(definition: CaseDefinition, axis: AxisValues, refusal: Refusal): void {
     this.#completeWithoutRun(refusedResult(definition, axis, refusal, this.elapsedMs, this.#options));

@@ -1,6 +1,6 @@
 /**
- * Runs the selected cases: each group on its own cluster, several clusters at a time if the subject supports
- * it.
+ * Runs the selected cases in the order of run-list.ts: each entry on its own cluster, several clusters at a
+ * time if the subject supports it.
  *
  * Shape   `new Run(options).go()`; `listener` receives every event, so that reports are written during the
  *         run.
@@ -9,26 +9,34 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
+import { grouped } from '../../driver/grouped.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
 import { type FaultsByKind, faultsByKind } from '../../judging/timeline/fault-counts.ts';
-import { playsFault } from '../../judging/verdict/core-faults.ts';
-import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import { formFor, lackOf } from '../case-needs.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { AttemptsUnderWay } from '../execution/cut-off.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { unservedLines } from '../execution/version-probe.ts';
-import { type AxisValues, expandAxes, type Group, type Refusal, refusalOf, sizeOf } from '../plan.ts';
-import { parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
+import {
+  type AxisValues,
+  expandAxes,
+  type Group,
+  groupCases,
+  isOrdinary,
+  listedValuesOf,
+  type Refusal,
+  refusalOf,
+  sizeOf,
+  valuesOnSubject,
+} from '../plan.ts';
 import type { Planned } from './case-attempts.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
-import { GroupOrder, type PlannedGroup } from './group-order.ts';
 import { Jobs } from './jobs.ts';
-import { leavesClusterIntact, selectedSituations } from './opening.ts';
-import { bestValues, faultRounds, firstFailover, isOfCoreMechanism, isRestartOrWipe } from './order.ts';
+import { faultRounds, quickRounds } from './quick-tests.ts';
 import { CaseRunner, type Elsewhere } from './run-cases.ts';
+import { type Entry, inOrderOfSuite, listOf, type Part, selectedValues } from './run-list.ts';
 import { RunRecord } from './run-record.ts';
 
 /** The outcome of a run, from which the reports are made. */
@@ -48,13 +56,18 @@ export interface RunOutcome {
   readonly clients?: readonly ClientCell[] | undefined;
 }
 
-/** A first cluster that takes more of the budget than this share is too costly to start others beside it. */
-const slowStartShare = 0.12;
-const shortRunMs = 300_000;
+/** The rest of the budget is for the last repair and the final read. */
+const shareOfRounds = 0.95;
 
-/** Whether the group is the short tests of the opening, or the fault that precedes them on their cluster. */
-const passesFirstClusterOn = (group: PlannedGroup, place: number): boolean =>
-  group.isOpening === true && (group.shared ? !group.isWaiting : place === 0 && group.fault !== undefined);
+/**
+ * Whether the version probe can run on the group's cluster, which has no required settings, separate
+ * controllers or security. Optional settings only make a case quicker or stricter. Others may refuse the
+ * requests of the probe.
+ */
+const mayBeProbed = ({ cases, controllers, secured }: Group): boolean =>
+  controllers === undefined &&
+  !secured &&
+  cases.every(({ config, needs }) => !config && !needs?.includes('remote'));
 
 export class Run {
   readonly #options: RunOptions;
@@ -62,16 +75,13 @@ export class Run {
   readonly #cases: CaseRunner;
   readonly #jobs: number;
   readonly #pool: ClusterPool;
-  readonly #order: GroupOrder;
   readonly #underWay = new AttemptsUnderWay();
+  /** The parts of the list, by the id of their case. */
+  #parts = new Map<string, Part[]>();
   /** The selected values of each case that has begun. */
-  readonly #values = new Map<string, readonly AxisValues[]>();
-  /** Cases with their axis values. A later pass can begin on another cluster before they have a result. */
-  readonly #taken = new Set<string>();
+  readonly #selected = new Map<string, readonly AxisValues[]>();
   /** Some subjects have several brokers even if one is asked for. */
   #leastNodes = 1;
-  #lastBriefPass = 0;
-  #startsSlowly = false;
 
   constructor(options: RunOptions) {
     const { subject, seed } = options;
@@ -82,15 +92,14 @@ export class Run {
       { ...options, onClusterEnd: this.#record.laterExits.noteClusterEnd },
       this.#jobs,
     );
-    this.#order = new GroupOrder(options, this.#pool, this.#jobs);
     // A running broker may have topics of an earlier run, so names contain time and process id. On a
     // simulated one only the seed counts.
     const salt = subject.clock === 'real' && !subject.virtualMs ? `${Date.now()}-${process.pid}` : '';
     const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
     const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false));
-    this.#record.lateWaits.onLate = () => this.#pool.preferUrgent();
+    const leastRounds = { ...(options.scope && quickRounds(options.claims)), ...options.leastRounds };
     this.#cases = new CaseRunner({
-      options: { ...options, listener: { ...options.listener, failing: this.#record.announce } },
+      options: { ...options, leastRounds, listener: { ...options.listener, failing: this.#record.announce } },
       record: this.#record,
       jobs,
       underWay: this.#underWay,
@@ -99,15 +108,11 @@ export class Run {
     });
   }
 
-  /**
-   * Returns when the rounds of faults must end under a budget, and `undefined` for other cases. They get most
-   * of it, and a smaller share where no other case can run beside them.
-   */
+  /** Returns when the rounds of faults must end if they have a budget to themselves, and else `undefined`. */
   #endMsOf({ id }: CaseDefinition): number | undefined {
-    const { endMs, cases } = this.#options;
-    if (id !== faultRounds || endMs === undefined) return undefined;
-    const share = this.#pool.hasSeveralClusters || cases.length === 1 ? 0.95 : 0.7;
-    return performance.now() + share * (endMs - performance.now());
+    const { endMs, cases, scope } = this.#options;
+    if (id !== faultRounds || cases.length > 1 || scope === 'quick' || endMs === undefined) return undefined;
+    return performance.now() + shareOfRounds * (endMs - performance.now());
   }
 
   /**
@@ -128,9 +133,7 @@ export class Run {
     for (const [{ id }] of refused) this.#options.listener.expanded?.(id, 0);
 
     try {
-      const passes = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
-      this.#lastBriefPass = passes.findLastIndex(({ isBrief }) => isBrief);
-      await this.#runGroups(this.#order.ofPasses(passes));
+      await this.#runList(admitted);
 
       const openWaits = this.#record.lateWaits.open;
       const keepsTopics = !subject.discardsStorage && !subject.openAnother;
@@ -161,15 +164,15 @@ export class Run {
   /** Refuses the fallback of a case if it has none of the selected situations. */
   #refusalOfFallback(form: CaseDefinition, original: CaseDefinition): Refusal | undefined {
     const reason = form.axes?.situation && lackOf(original, this.#options.subject);
-    return reason && selectedSituations(form, this.#options).length === 0
+    return reason && selectedValues(form, listedValuesOf(form) ?? [], this.#options).length === 0
       ? { verdict: 'untestable', cause: 'capability', reason }
       : undefined;
   }
 
   /** Returns the ids of the begun cases that lack a result for some of their selected values. */
   #partlyRunCases(): string[] {
-    const lacking = [...this.#values].filter(([id, values]) =>
-      values.some((axis) => !this.#record.has(id, axis)),
+    const lacking = [...this.#selected].filter(([id, selected]) =>
+      this.#testsOf(id, selected).some((axis) => !this.#record.has(id, axis)),
     );
     return lacking.map(([id]) => id).sort();
   }
@@ -180,13 +183,13 @@ export class Run {
   }
 
   /**
-   * Starts the first cluster, probes its versions, and runs all groups in the pool until they are done or the
-   * run is stopped.
+   * Starts the first cluster, probes its versions, and runs the list in the pool until it is done or the run
+   * is stopped.
    */
-  async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
+  async #runList(cases: readonly CaseDefinition[]): Promise<void> {
     const { first } = this.#pool;
-    const { failFast, endMs = Infinity, subject } = this.#options;
-    const begin = this.#order.ofFirstCluster(groups);
+    const { failFast, listener, plan } = this.#options;
+    const begin = this.#groupOfFirstCluster(cases);
 
     // The subject is opened even if no case can run, because the report's header describes it.
     const roundTripMs = await first.start(
@@ -195,33 +198,65 @@ export class Run {
       begin?.controllers,
       begin?.secured,
     );
-    this.#options.listener.opened(first.session, roundTripMs);
+    listener.opened(first.session, roundTripMs);
     if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
 
-    this.#startsSlowly = subject.clock === 'real' && performance.now() > slowStartShare * endMs;
-
-    const tasks = this.#order.afterFirstStart(groups, begin, this.#startsSlowly).map((group, place) => ({
-      ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
-      fits: (host: ClusterHost) => this.#needsNoStart(host, group),
-      keepsPlace: group.isOpening === true,
-      runsAlone: this.#startsSlowly && passesFirstClusterOn(group, place),
-      isUrgent: group.isBrief && group.cases.some(isRestartOrWipe),
-      isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
+    const list = (plan?.(cases) ?? [{ cases }]).flatMap((pass) => this.#listOf(pass.cases));
+    this.#parts = grouped(
+      list.flatMap(({ parts }) => parts),
+      ({ definition }) => definition.id,
+    );
+    const tasks = list.map((entry) => ({
+      ...this.#taskOf(entry, async (host) => await this.#runEntry(host, entry)),
+      fits: (host: ClusterHost) => this.#needsNoStart(host, entry),
+      isDone: () => entry.parts.every((part) => !this.#isOpen(part)),
     }));
     if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
+    if (this.#options.scope === 'quick' && first.runs()) this.#announceTests(cases, first.session);
+
     const ofProbe = this.#tasksOfProbe();
     // A small fault must not end the run before the selected cases.
     const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
     await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
   }
 
+  /** Returns the list for these cases. A simulation needs none, unless it may end before its last case. */
+  #listOf(cases: readonly CaseDefinition[]): Entry[] {
+    const { subject, plan, scope } = this.#options;
+    const facts = { ...this.#options, isConcurrent: this.#jobs > 1, leastNodes: this.#leastNodes };
+    return subject.clock === 'virtual' && !plan && !scope
+      ? inOrderOfSuite(cases, facts)
+      : listOf(cases, facts);
+  }
+
+  /** Returns the group whose cluster starts first: the smallest one, unless the probe cannot run there. */
+  #groupOfFirstCluster(cases: readonly CaseDefinition[]): Group | undefined {
+    const { probe, subject } = this.#options;
+    const [smallest] = groupCases(cases, subject).toSorted(
+      (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
+    );
+    return smallest && ((probe?.isDone ?? true) || mayBeProbed(smallest)) ? smallest : undefined;
+  }
+
+  /** Tells the listener how many tests each case has, by the versions of the first cluster. */
+  #announceTests(cases: readonly CaseDefinition[], session: Session): void {
+    for (const definition of cases) {
+      const values = valuesOnSubject(definition, session);
+      const selected = Array.isArray(values) ? selectedValues(definition, values, this.#options) : [];
+      this.#options.listener.expanded?.(definition.id, this.#testsOf(definition.id, selected).length);
+    }
+    this.#options.listener.counted?.();
+  }
+
+  /** Returns the tests that the list has of a case with these selected values. */
+  #testsOf(id: string, selected: readonly AxisValues[]): AxisValues[] {
+    return (this.#parts.get(id) ?? []).flatMap((part) => part.pick(selected));
+  }
+
   /** Whether the group can run on the cluster that the host already has. */
-  #needsNoStart(
-    host: ClusterHost,
-    { config, nodes, controllers, secured, isOpening }: PlannedGroup,
-  ): boolean {
-    const isUsable = host.isUnused || host.subject.reusesClusters || (host.isPassedOn && isOpening);
-    return isUsable === true && host.fits(config, Math.max(nodes, this.#leastNodes), controllers, secured);
+  #needsNoStart(host: ClusterHost, { config, nodes, controllers, secured }: Group): boolean {
+    const isUsable = host.isUnused || host.subject.reusesClusters === true;
+    return isUsable && host.fits(config, Math.max(nodes, this.#leastNodes), controllers, secured);
   }
 
   /**
@@ -239,65 +274,40 @@ export class Run {
     if (isSelected || !isShard) this.#record.addProbed(probe.failed);
     if (isSelected || isShard) return [];
     listener.expanded?.(definition.id, probe.failed.length);
-    return this.#order
-      .ofPass({ cases: [definition], isBrief: false })
-      .map((group) => this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)));
+    return groupCases([definition], this.#options.subject).map((group) =>
+      this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)),
+    );
   }
 
   /**
    * Makes a task of the pool from work for a group. It discards the cluster afterwards if a case may damage
    * it.
    */
-  #taskOf(group: PlannedGroup, work: Task['run']): Task {
+  #taskOf(group: Group, work: Task['run']): Task {
     const run: Task['run'] = async (host) => {
       const isDone = await work(host);
       if (group.cases.some(({ mayDamage }) => mayDamage)) await host.discard();
       return isDone;
     };
-    return { nodes: Math.max(this.#leastNodes, sizeOf(group)), pass: group.pass, run };
+    const onlyWaits: Task['onlyWaits'] = (host) => group.shared && this.#cases.onlyWaits(host);
+    return { nodes: Math.max(this.#leastNodes, sizeOf(group)), onlyWaits, run };
   }
 
-  /**
-   * Returns the functions by which cases of the group go to another cluster or are postponed, where the run
-   * permits that.
-   */
-  #elsewhereOf(group: PlannedGroup): Elsewhere {
+  /** Returns the function by which cases of the group go to another cluster, if the subject has several. */
+  #elsewhereOf(group: Group): Elsewhere {
     const handOver = (planned: readonly Planned[]): void => {
       if (planned.length > 0)
         this.#pool.runNext(this.#taskOf(group, async (host) => await this.#runPart(host, group, planned)));
     };
-    return {
-      ...(this.#pool.hasSeveralClusters && { handOver }),
-      ...(group.isBrief && { postpone: this.#postponeOf(group) }),
-    };
-  }
-
-  /**
-   * Returns a function that collects postponed cases of the group in a task after the brief passes. A
-   * confirmed lack of failover shortens the waits of many cases, so its repetition stays in its own pass.
-   */
-  #postponeOf(group: PlannedGroup): (planned: Planned) => void {
-    const pass = group.cases.some(({ id }) => id === firstFailover) ? group.pass : this.#lastBriefPass;
-    const later = { ...group, isBrief: false, pass };
-    let batch: Planned[] | undefined;
-    return (planned) => {
-      if (batch) return void batch.push(planned);
-      const own = [planned];
-      batch = own;
-      const work: Task['run'] = async (host) => {
-        batch = undefined;
-        return await this.#runPart(host, later, own);
-      };
-      this.#pool.runAtEndOfPass(this.#taskOf(later, work));
-    };
+    return this.#pool.hasSeveralClusters ? { handOver } : {};
   }
 
   /**
    * Adds a last task that runs half of the queue on a further cluster, for cases that run one after the
-   * other. It does nothing for a shared group, a single case, or a subject with only one cluster.
+   * other. It does nothing for a shared group, steps, a single case, or a subject with only one cluster.
    */
-  #spreadOverClusters(group: PlannedGroup, queue: Planned[]): void {
-    if (!this.#pool.hasSeveralClusters || group.shared || queue.length < 2) return;
+  #spreadOverClusters(group: Entry, queue: Planned[]): void {
+    if (!this.#pool.hasSeveralClusters || group.shared || group.areSteps || queue.length < 2) return;
     const work: Task['run'] = async (host) => {
       const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
       if (why !== undefined) return host.hasStarted;
@@ -313,11 +323,11 @@ export class Run {
   }
 
   /**
-   * Runs cases that were handed over or postponed on a new cluster. If that does not start, it records them
+   * Runs cases that were handed over on a new cluster. If that does not start, it records them
    * as left out, and still returns `true`. It returns `false` only if the host has never started a cluster,
    * so that another host has to run them.
    */
-  async #runPart(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): Promise<boolean> {
+  async #runPart(host: ClusterHost, group: Group, planned: readonly Planned[]): Promise<boolean> {
     await host.discard();
     const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
     if (why !== undefined && !host.hasStarted) return false;
@@ -327,14 +337,14 @@ export class Run {
   }
 
   /**
-   * Prepares the group's cluster and runs its remaining cases, or records why they cannot run. Returns
-   * `false` if another host has to run the group. In a brief pass on several clusters, a failed start only
-   * leaves the cases to the last pass.
+   * Prepares the cluster of an entry and runs its tests, or records why they cannot run. Returns `false` if
+   * another host has to run the entry.
    */
-  async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
-    const { cases, isBrief, config, nodes, controllers, secured } = group;
-    const open = cases.filter(({ id }) => !this.#isTaken(id));
-    if (open.length === 0) return true;
+  async #runEntry(host: ClusterHost, entry: Entry): Promise<boolean> {
+    const { config, nodes, controllers, secured } = entry;
+    const parts = entry.parts.filter((part) => this.#isOpen(part));
+    const open = new Set(parts.map(({ definition }) => definition));
+    if (open.size === 0) return true;
 
     const gone = this.#record.goneReason;
     if (gone !== undefined) {
@@ -342,86 +352,58 @@ export class Run {
       return true;
     }
 
-    const takesOver = host.isPassedOn && !host.subject.reusesClusters && this.#needsNoStart(host, group);
-    host.isPassedOn = false;
-    const why = takesOver ? undefined : await host.prepare(config, nodes, controllers, secured);
+    const why = await host.prepare(config, nodes, controllers, secured);
     if (why !== undefined && !host.hasStarted) {
       // The first cluster has started without settings. If this one cannot, the subject may have a fixed port
       // or folder.
       const hasSettings = Object.keys(config).length > 0;
       if (!hasSettings || (await host.prepare({})) !== undefined) return false;
     }
-    if (why !== undefined && isBrief && this.#pool.hasSeveralClusters && this.#record.mayGoOn()) {
-      // The other clusters may have slowed it down. The last pass has its cases too.
-      this.#options.listener.note(`A cluster did not start, so its cases are postponed: ${why}`);
-      return true;
-    }
     if (why !== undefined) {
       for (const definition of open) this.#record.notStarted(definition, why);
       return true;
     }
 
-    const planned = open.flatMap((definition) => this.#takeOpenValues(host, definition, group));
-    const elsewhere = this.#elsewhereOf(group);
-    if (group.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, elsewhere);
+    const planned = parts.flatMap((part) => this.#plannedOf(host, part, entry));
+    const elsewhere = this.#elsewhereOf(entry);
+    if (entry.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, elsewhere);
     else
-      await this.#cases.runAll(host, planned, this.#widthOf(group), elsewhere, (queue) =>
-        this.#spreadOverClusters(group, queue),
+      await this.#cases.runAll(host, planned, this.#widthOf(entry), elsewhere, (queue) =>
+        this.#spreadOverClusters(entry, queue),
       );
-
-    host.isPassedOn = this.#mayPassOn(host, group, planned);
     return true;
   }
 
-  /** Whether the cluster on which these tests of the opening have run can serve its next group. */
-  #mayPassOn(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): boolean {
-    const isRunning = host.subject.clock === 'real' && host.runs() && !host.loss;
-    if (!isRunning || !group.isOpening || !leavesClusterIntact(group)) return false;
-
-    // The topics of the short tests slow a cluster down, so a quick start is the better choice.
-    if (group.shared) return this.#startsSlowly;
-    return planned.every(({ definition, axis }) => this.#record.hasPassed(definition.id, axis));
+  /** Whether the part may have a test to run: its case has such values, or has neither values nor a result. */
+  #isOpen({ definition: { id }, pick }: Part): boolean {
+    const selected = this.#selected.get(id);
+    return selected ? pick(selected).length > 0 : !this.#record.has(id, {});
   }
 
-  /** Whether all selected values of the case have been taken to run, or it was recorded without running. */
-  #isTaken(id: string): boolean {
-    return (
-      this.#values.get(id)?.every((axis) => this.#taken.has(caseName(id, axis))) ?? this.#record.has(id, {})
-    );
-  }
-
-  /**
-   * Returns the selected values of a case that are still to run, in a brief pass only the best, and marks
-   * them as taken. A case that has none on this subject is recorded as skipped.
-   */
-  #takeOpenValues(host: ClusterHost, definition: CaseDefinition, group: PlannedGroup): Planned[] {
-    const { isBrief, fault } = group;
+  /** Returns the tests of a part. A case that has none on this subject is recorded as skipped. */
+  #plannedOf(host: ClusterHost, { definition, pick }: Part, { areSteps }: Entry): Planned[] {
+    const { id } = definition;
+    const { listener } = this.#options;
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
-      this.#options.listener.expanded?.(definition.id, 0);
-      if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, values as Refusal);
+      listener.expanded?.(id, 0);
+      if (!this.#record.has(id, {})) this.#record.refuse(definition, {}, values as Refusal);
       return [];
     }
 
-    const skip = parsePatterns(this.#options.skip ?? [], 'result');
-    const wanted = selectedAxes(parsePatterns(this.#options.select), definition, values).filter(
-      (axis) => !wantsAxis(skip, definition.id, axis),
-    );
-    this.#options.listener.expanded?.(definition.id, wanted.length);
-    const isOpen = (axis: AxisValues): boolean => !this.#taken.has(caseName(definition.id, axis));
-    this.#values.set(definition.id, wanted);
-    const ofFault = fault && wanted.filter((axes) => playsFault({ caseId: definition.id, axes }, fault));
-    const open = (ofFault ?? (isBrief ? bestValues(definition, wanted) : wanted)).filter(isOpen);
-    for (const axis of open) this.#taken.add(caseName(definition.id, axis));
-    const withoutRestart = group.isOpening && !this.#hasTimeForRestartOf(definition);
-    return open.map((axis) => ({ definition, axis, ...(withoutRestart && { isWorkload: false }) }));
-  }
+    const selected = this.#selected.get(id) ?? selectedValues(definition, values, this.#options);
+    this.#selected.set(id, selected);
+    listener.expanded?.(id, this.#testsOf(id, selected).length);
 
-  /** Whether a short test of the opening keeps its data for a restart, which takes time from the faults. */
-  #hasTimeForRestartOf(definition: CaseDefinition): boolean {
-    const { endMs = Infinity } = this.#options;
-    if (this.#startsSlowly) return false;
-    return endMs > shortRunMs || isFirstTest(definition.id) || isOfCoreMechanism(definition);
+    // The restart needs the data of a case only once, unless its last values differ from its best ones.
+    const tests = pick(selected);
+    const isKeptBefore = this.#parts.get(id)![0]!.pick !== pick && !tests.includes(selected.at(-1)!);
+    return tests.map((axis) => ({
+      definition,
+      axis,
+      ...(isKeptBefore && { isWorkload: false }),
+      ...(areSteps && { isStep: true }),
+    }));
   }
 
   /**

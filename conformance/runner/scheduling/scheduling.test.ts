@@ -4,7 +4,7 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { OperationFailed } from '../../driver/endings.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
@@ -14,7 +14,6 @@ import { startCluster } from '../execution/cluster-host.ts';
 import { execute } from '../execution/execute.ts';
 import { VersionProbe } from '../execution/version-probe.ts';
 import { claims, make, noting, verdictsOf, withSkippedSleeps } from '../testing/scheduled-cases.ts';
-import { ClusterPool } from './cluster-pool.ts';
 import { timeIsUp } from './run-record.ts';
 
 /** Ends the subject. */
@@ -217,46 +216,22 @@ describe('when the time is up before a repetition', () => {
   });
 });
 
-describe('with a time limit, on a cluster without failover', () => {
-  const named = (name, body = async () => 'right') =>
-    make(name, body, { id: `guarantees/${name}`, destructive: true });
-
-  /** Returns the names of the cases in the order of their attempts. */
-  async function orderOf(failover) {
-    const { subject, clock } = withSkippedSleeps();
-    const now = performance.now.bind(performance);
-    const spy = vi.spyOn(performance, 'now').mockImplementation(() => now() + clock.nowMs);
-    onTestFinished(() => spy.mockRestore());
-    const early = [named('killed-leader', failover), named('whole-restart'), named('empty-disk')];
-    early.push(
-      named('paused-leader', failover),
-      make('quick', async () => 'right'),
-    );
-    const late = [named('other')];
-    const order = [];
-    await verdictsOf(subject, [...early, ...late], {
-      plan: () => [early, late].map((cases) => ({ cases, isBrief: true })),
-      listener: { started: ({ id }) => order.push(id.split('/')[1]) },
-    });
-    return order.join(' ');
-  }
-
-  test('restart, wipe and the cases that have not run come before repetitions', async () => {
-    const never = ({ client }) => client.waitFor(promised('META-001', 'it'), async () => undefined);
-    expect(await orderOf(never)).toBe(
-      'whole-restart killed-leader empty-disk quick paused-leader killed-leader other paused-leader',
-    );
-  });
-});
-
-test('an urgent task starts without room once it is preferred', async () => {
-  const pool = new ClusterPool({ subject: { ...noting([]), openAnother: async () => noting([]) } }, 2);
+test('a case that only waits does not keep a fault from its cluster on a busy machine', async () => {
   const { promise: gate, resolve } = Promise.withResolvers<void>();
-  const order = [];
-  const task = (name, work) => ({ nodes: 3, run: async () => order.push(name) && !(await work?.()) });
-  const waiting = task('failover', () => pool.preferUrgent() ?? gate);
-  await pool.runAll([waiting, task('quick'), { ...task('restart', resolve), isUrgent: true }], () => true);
-  expect(order).toEqual(['failover', 'restart', 'quick']);
+  const cases = [
+    make('waits', ({ client }) => client.sleep(1).then(() => 'right'), { nodes: 2 }),
+    make('fault', async () => resolve() ?? 'right', { nodes: 2, destructive: true }),
+  ];
+  const wide = (): Subject => {
+    const inner = noting([], gate);
+    const call = async (operation, args) => {
+      const answer = await inner.call(operation, args);
+      if (operation !== 'cluster.start') return answer;
+      return { ok: { nodes: [1, 2].map((id) => ({ ...answer.ok.nodes[0], id })) } };
+    };
+    return { ...inner, call, capabilities: new Set([...inner.capabilities, 'nodes']), openAnother: async () => wide() };
+  };
+  expect(await verdictsOf(wide(), cases, { hasRoom: () => false })).toEqual(['fault pass', 'waits pass']);
 });
 
 test.each(['hasOwnControllers', 'linksCarryMetadata'] as const)(
@@ -270,11 +245,11 @@ test.each(['hasOwnControllers', 'linksCarryMetadata'] as const)(
   },
 );
 
-test('a later pass leaves out what an earlier one is still running on another cluster', async () => {
+test('a later entry leaves out what an earlier one is still running on another cluster', async () => {
   const { cases, gate } = meeting(2, { axes: { value: [1, 2] } });
   const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
-  const plan = (all) => [true, false].map((isBrief) => ({ cases: all, isBrief }));
-  expect(await verdictsOf(open(), [cases[0]], { plan })).toEqual(['0 pass', '0 pass']);
+  const short = { ...cases[0], id: 'fetch/long-poll' };
+  expect(await verdictsOf(open(), [short], { scope: 'whole' })).toEqual(Array(2).fill('fetch/long-poll pass'));
 });
 
 test('after a crash the remaining cases do not wait for the search for its cause', async () => {

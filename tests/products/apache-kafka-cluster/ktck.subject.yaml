@@ -6,14 +6,14 @@ source: https://github.com/apache/kafka
 kind: broker
 launch:
   argv: [./start]
-  ports: [peer]
+  ports: [peer, replication]
   env: { RELEASE: 4.3.1, SHORT_WAITS: yes }
   readyTimeoutMs: 300000
   stopTimeoutMs: 60000
 topology:
   nodes: [3]
   reuse: true
-control: [restart, kill, pause, wipe, powerLoss]
+control: [restart, kill, pause, wipe, powerLoss, partition]
 waits:
   failoverMs: 30000
   retentionMs: 10000

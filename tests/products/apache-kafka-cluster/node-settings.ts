@@ -32,6 +32,13 @@ function listeners(): Config {
       'advertised.listeners': `CONTROLLER://127.0.0.1:${env.KTCK_ADVERTISED_PORT_CLIENT}`,
       'inter.broker.listener.name': brokers === 1 && migrates ? 'PLAINTEXT' : 'BROKERS',
     };
+  // With `partition`, the other nodes must reach both listeners through their proxies.
+  if (env.KTCK_ROLES !== 'broker' && 'KTCK_PORT_REPLICATION' in env)
+    return {
+      listeners: `${client},BROKERS://127.0.0.1:${env.KTCK_PORT_REPLICATION},CONTROLLER://127.0.0.1:${env.KTCK_PORT_PEER}`,
+      'advertised.listeners': `${client},BROKERS://127.0.0.1:${env.KTCK_ADVERTISED_PORT_REPLICATION},CONTROLLER://127.0.0.1:${env.KTCK_ADVERTISED_PORT_PEER}`,
+      'inter.broker.listener.name': 'BROKERS',
+    };
   if (env.KTCK_ROLES !== 'broker')
     return {
       listeners: `${client},CONTROLLER://127.0.0.1:${env.KTCK_PORT_PEER}`,

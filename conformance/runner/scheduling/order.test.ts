@@ -3,17 +3,12 @@
  * Method  the order for durations made here, and a run that is stopped after its second case.
  */
 import { expect, test } from 'vitest';
-import { featureOfCase } from '../../../spec/features/index.ts';
 import { type CaseDefinition, defineCase } from '../../case.ts';
-import { durationsIn, recordedDurations } from '../durations.ts';
-import { groupCases } from '../plan.ts';
 import { parsePattern, wantsAxis } from '../selection.ts';
-import { outlineSuite } from '../suite.ts';
 import { crashingSubject } from '../testing/crashing.ts';
 import finds from './finds.json' with { type: 'json' };
 import { endedInTime } from './left-out.ts';
-import { bestValues, faultRounds, firstCases, groupsInOrder, withShortEnd } from './order.ts';
-import { mostRequirementsFirst, passesOf } from './passes.ts';
+import { bestValues, mostRequirementsFirst, worthOf } from './order.ts';
 import { Run } from './run.ts';
 import { timeIsUp } from './run-record.ts';
 
@@ -32,42 +27,12 @@ test('cases that check more in less time come first, repeated checks last', () =
   expect(ordered.map(({ id }) => id)).toEqual(['a/short', 'a/both', 'a/long', 'a/again']);
 });
 
-test('the first passes have each harmless case but those of quotas, and begin with quick faults and the first tests', async () => {
-  const suite = await outlineSuite();
-  const passes = passesOf(suite, recordedDurations, '4.3.1', (id) => id === 'guarantees/agreement');
-  const brief = passes.filter(({ isBrief }) => isBrief).flatMap(({ cases }) => cases);
-  expect(brief.map(({ id }) => id).sort()).toEqual(
-    suite
-      .filter(({ mayDamage, checks }) => !mayDamage && featureOfCase(checks)?.id !== 'quotas')
-      .map(({ id }) => id),
-  );
-  expect(passes.at(-1)).toEqual({ cases: suite, isBrief: false });
-  expect(passes[0].cases.map(({ id }) => id)).toEqual(
-    expect.arrayContaining([
-      faultRounds,
-      'guarantees/agreement',
-      'produce/read-your-write',
-      'compaction/tombstones',
-    ]),
-  );
-  const groups = groupsInOrder(groupCases(brief), ({ id }) => recordedDurations.of(id), 8);
-  expect(groups.slice(0, firstCases.length).map(({ cases }) => cases[0].id)).toEqual(firstCases);
-});
-
-test('a case that finds a known bug comes before one that finds none, unless it is much longer', () => {
+test('a case that finds a known bug is worth more than one that finds none', () => {
   const [id] = Object.entries(finds).find(([name, { bugs }]) => bugs > 0 && !name.includes('['));
-  const groups = groupCases(['a/none', id].map((each) => make(each, ['META-001'], { destructive: true })));
-  const firstWith = (ms) => groupsInOrder(groups, (each) => (each.id === id ? ms : 1), 8)[0].cases[0].id;
-  expect([firstWith(1), firstWith(1e7)]).toEqual([id, 'a/none']);
+  expect(worthOf(make(id, ['META-001']))).toBeGreaterThan(worthOf(make('a/none', ['META-001'])));
 });
 
-test('a whole run keeps the order of its first half, and ends with the shortest groups', () => {
-  const groups = groupCases([...'abcdefghijkl'].map((id) => make(id, ['META-001'], { destructive: true })));
-  const ordered = withShortEnd(groups, ({ id }) => id.codePointAt(0), 8);
-  expect(ordered.map(({ cases }) => cases[0].id).join('')).toBe('abcdeflkjihg');
-});
-
-test('a brief pass has the values that find known bugs, or else the newest version', () => {
+test('the best values are those that find known bugs, or else the newest version', () => {
   const [, id, situation] = Object.keys(finds)
     .map((name) => /^(.*)\[situation=([^,]*)]$/.exec(name))
     .find(Boolean);
@@ -80,9 +45,9 @@ test('a brief pass has the values that find known bugs, or else the newest versi
 test('a run whose time is up says what it left out', async () => {
   const limit = new AbortController();
   const cases = [
-    make('a/one', ['META-001'], { axes: { size: [1, 2] } }),
-    make('a/two', ['META-003']),
-    make('a/three', ['META-001', 'META-002']),
+    make('produce/read-your-write', ['META-001'], { axes: { size: [1, 2] } }),
+    make('fetch/long-poll', ['META-003']),
+    make('a/three', ['META-001', 'META-002'], { destructive: true }),
   ];
   let judged = 0;
   const run = new Run({
@@ -95,7 +60,8 @@ test('a run whose time is up says what it left out', async () => {
     seed: 1,
     timeoutScale: 1,
     failFast: false,
-    plan: (some) => passesOf(some, durationsIn({ 'a/one': 1, 'a/two': 2, 'a/three': 900 }), '4.3.1'),
+    scope: 'whole',
+    plan: (some) => [{ cases: some }],
     signal: limit.signal,
     listener: {
       opened: () => undefined,
@@ -106,14 +72,14 @@ test('a run whose time is up says what it left out', async () => {
     },
   });
   const { results, leftOut, notRun, stoppedEarly } = endedInTime(await run.go(), cases, 60_000);
-  expect(results.map(({ caseId, axes }) => [caseId, axes])).toEqual([
-    ['a/one', { size: 1 }],
-    ['a/two', {}],
+  expect(results.map(({ caseId, axes }) => [caseId, axes]).sort()).toEqual([
+    ['fetch/long-poll', {}],
+    ['produce/read-your-write', { size: 1 }],
   ]);
   expect(leftOut).toEqual({
     reason: '--budget 60s',
     cases: ['a/three'],
-    partly: ['a/one'],
+    partly: ['produce/read-your-write'],
     requirements: ['META-002'],
   });
   expect([notRun, stoppedEarly]).toEqual([undefined, undefined]);

@@ -1,0 +1,62 @@
+/** Tests `ktck run --quick` with the other flags of a run, on the simulated reference. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { caseName } from '../conformance/judging/result.ts';
+import { faultRounds, quickRounds } from '../conformance/runner/scheduling/quick-tests.ts';
+import { isrClaims } from '../tests/support/equal-nodes.ts';
+import { runInProcess } from '../tests/support/in-process.ts';
+import { readReport } from './io/read-report.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ktck-quick-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const ktck = (...args: string[]) => runInProcess(folder, args);
+const run = (out: string, ...args: string[]) => ktck('run', 'builtin:reference', '--out', out, ...args);
+const selected = ['--select', 'produce/invalid-acks', '--select', 'fetch/long-poll', '--select', 'offsets/by-time'];
+const reportIn = (path: string) => readReport(join(folder, path));
+const testsIn = (path: string): string[] =>
+  reportIn(path)
+    .cases.map(({ caseId, axes }) => caseName(caseId, axes))
+    .sort();
+
+test('runs only the best values of the selected cases, to their end', async () => {
+  const { status, stderr } = await run('quick', '--quick', ...selected);
+  expect(status, stderr).toBe(0);
+  const { header, summary, footer, cases } = reportIn('quick');
+  expect([header.invocation.quick, summary.leftOut, footer.complete]).toEqual([true, undefined, true]);
+  expect(cases.filter(({ caseId }) => caseId === 'produce/invalid-acks')).toHaveLength(1);
+});
+
+test('its shards have the same tests together', async () => {
+  for (const index of [1, 2]) await run(`shard-${index}`, '--quick', '--shard', `${index}/2`, ...selected);
+  const { status, stderr } = await ktck('merge', 'shard-1', 'shard-2', '--out', 'merged');
+  expect(status, stderr).toBe(0);
+  expect([testsIn('merged'), reportIn('merged').header.invocation.quick]).toEqual([testsIn('quick'), true]);
+});
+
+test('--continue keeps the flag, and does not add it to another run', async () => {
+  expect((await run('continued', '--continue', 'quick')).status).toBe(0);
+  expect([testsIn('continued'), reportIn('continued').header.invocation.quick]).toEqual([testsIn('quick'), true]);
+
+  await run('full', '--select', 'produce/invalid-acks[version=9]');
+  const { status, stderr } = await run('refused', '--quick', '--continue', 'full');
+  expect([status, stderr]).toEqual([64, expect.stringContaining('is not the report of a run with --quick')]);
+});
+
+test('plays a fixed number of rounds', async () => {
+  await run('rounds', '--quick', '--select', 'properties/fault-rounds');
+  expect(reportIn('rounds').cases.map(({ vacuity }) => vacuity.got.rounds)).toEqual([quickRounds(isrClaims)[faultRounds]]);
+});
+
+test.each([
+  [['builtin:reference', '--select', 'quotas/*'], 'matches no test of --quick'],
+  [['builtin:reference', '--select', 'produce/invalid-acks[version=9]'], 'chooses the parameters itself'],
+  [['builtin:reference', '--req', 'QTA-001'], 'has no test of --quick'],
+  [['builtin:reference', '--rerun-failed', 'quick'], 'cannot be used with'],
+  [['dir:.'], 'only for brokers and proxies'],
+])('refuses %j', async (args, reason) => {
+  const { status, stderr } = await ktck('run', '--quick', ...args);
+  expect([status, stderr]).toEqual([64, expect.stringContaining(reason)]);
+});

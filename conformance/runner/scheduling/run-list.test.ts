@@ -1,0 +1,138 @@
+/** Tests the list of a run on the real cases, and runs by it on a subject that only notes its operations. */
+import { describe, expect, test } from 'vitest';
+import { newestRelease } from '../../../spec/protocol/releases.ts';
+import { caseName } from '../../judging/result.ts';
+import { coreFaults, coreMechanisms } from '../../judging/verdict/core-faults.ts';
+import { durationsIn } from '../durations.ts';
+import { listedValuesOf } from '../plan.ts';
+import { selectCases } from '../selection.ts';
+import { outlineSuite } from '../suite.ts';
+import { make, noting, runOutcomeOf } from '../testing/scheduled-cases.ts';
+import { caseOfRow, quickCases, quickRows } from './quick-tests.ts';
+import { listOf } from './run-list.ts';
+
+const suite = await outlineSuite();
+const claims = { profiles: ['protocol', 'isr'], release: newestRelease };
+const subject = { capabilities: new Set(['lifecycle', 'config']), openAnother: () => undefined };
+
+/** Returns the names of the tests of each entry. Each API has the versions 1 and 2. */
+function entriesOf(more) {
+  const facts = { subject, claims, select: [], isConcurrent: true, leastNodes: 3, ...more };
+  const withVersions = (axes = {}) =>
+    Object.fromEntries(Object.entries(axes).map(([name, axis]) => [name, 'api' in axis ? [1, 2] : axis]));
+  const values = new Map(suite.map(({ id, axes }) => [id, listedValuesOf({ axes: withVersions(axes) })]));
+  return listOf(suite, facts).map(({ parts }) =>
+    parts.flatMap(({ definition: { id }, pick }) => pick(values.get(id)).map((axis) => caseName(id, axis))),
+  );
+}
+
+test('each core fault is a test, and the first three test every core mechanism', () => {
+  for (const { caseId, situation } of coreFaults) {
+    const { axes = {} } = suite.find(({ id }) => id === caseId);
+    expect(axes).toEqual(situation ? { situation: expect.arrayContaining([situation]) } : {});
+  }
+  expect(coreFaults.slice(0, 3).flatMap(({ tests }) => tests)).toEqual(
+    expect.arrayContaining(coreMechanisms),
+  );
+});
+
+describe('the list of all cases', () => {
+  const quick = entriesOf({ scope: 'quick' }).flat();
+  const whole = entriesOf({ scope: 'whole' }).flat();
+
+  test('has a case and a value for each row of the quick tests', () => {
+    for (const row of quickRows(suite, claims).aimed)
+      selectCases(suite, { select: [row], skip: [], reqs: [], levels: [] });
+    const named = Object.values(quickRows(suite, claims)).flat().map(caseOfRow);
+    expect(new Set(quick.map(caseOfRow))).toEqual(new Set(named));
+    expect(new Set(quickCases(suite, claims).map(({ id }) => id))).toEqual(new Set(named));
+  });
+
+  test('has each test once', () => {
+    expect(whole.toSorted()).toEqual(entriesOf({}).flat().toSorted());
+    expect(new Set(whole).size).toBe(whole.length);
+    expect(new Set(whole.map(caseOfRow)).size).toBe(suite.length);
+  });
+
+  test('begins with the quick tests, which have every core fault', () => {
+    const inFull = [...new Set(quick.map((name) => name.replace(/\[of=.*/, '')))];
+    expect(whole.slice(0, inFull.length)).toEqual(inFull);
+    const faults = coreFaults.map(({ caseId, situation }) => caseName(caseId, situation ? { situation } : {}));
+    expect(quick).toEqual(expect.arrayContaining(faults));
+  });
+
+  test('begins with a failover and the first tests of claimed features', () => {
+    const entries = entriesOf({ scope: 'quick', claims: { ...claims, features: ['durability'] } });
+    expect(entries.slice(0, 2)).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
+  });
+
+  test('has the same quick tests with any number of jobs and clusters, and with any durations', () => {
+    const oneCluster = { ...subject, openAnother: undefined };
+    const other = { subject: oneCluster, isConcurrent: false, leastNodes: 1, durations: durationsIn({}) };
+    expect(entriesOf({ scope: 'quick', ...other }).flat().toSorted()).toEqual(quick.toSorted());
+  });
+
+  test('keeps the waits for compaction behind the faults, if the subject has only one cluster', () => {
+    const names = entriesOf({ scope: 'quick', subject: { ...subject, openAnother: undefined } }).flat();
+    expect(names.indexOf('compaction/tombstones')).toBeGreaterThan(names.indexOf('isr/last-replica'));
+  });
+
+  test('ends with the cases that may damage their cluster', () => {
+    const isDamaging = (name) => suite.find(({ id }) => id === caseOfRow(name)).mayDamage === true;
+    const rest = whole.slice(quick.length).map(isDamaging);
+    expect(rest.slice(rest.indexOf(true))).not.toContain(false);
+  });
+});
+
+/** Returns the starts of clusters and the tests of a run in their order. */
+async function logOf(more, failing?: string) {
+  const log = [];
+  const body = async ({ axis }) => {
+    const name = axis.situation ?? `short-${axis.size}`;
+    log.push(name);
+    return name === failing ? 'wrong' : 'right';
+  };
+  const situations = (id, ...situation) => make('', body, { id, axes: { situation }, destructive: true });
+  const cases = [
+    make('', body, { id: 'produce/read-your-write', axes: { size: [1, 2] } }),
+    situations('situations/stop', 'unlisted', 'stopped'),
+    situations('situations/links', 'isolated'),
+  ];
+  await runOutcomeOf(noting(log), cases, { jobs: 1, skipsRestarts: true, ...more });
+  return log.join(' ');
+}
+
+test('the steps stay on their cluster until one fails', async () => {
+  expect(await logOf({ scope: 'quick' })).toBe('cluster isolated stopped cluster short-1');
+  expect(await logOf({ scope: 'quick' }, 'isolated')).toMatch(/^cluster isolated cluster stopped /);
+});
+
+test('a whole run goes on after the quick tests, and a budget does not change its order', async () => {
+  const whole = await logOf({ scope: 'whole' });
+  expect(whole.replaceAll('cluster ', '')).toMatch(/^isolated stopped short-1 (short-2 unlisted|unlisted short-2)$/);
+  expect(await logOf({ scope: 'whole', endMs: performance.now() + 1_000 })).toBe(whole);
+});
+
+test('a selection runs each case on one cluster', async () => {
+  expect(await logOf({})).toBe('cluster isolated cluster unlisted stopped cluster short-1 short-2');
+});
+
+test('a feature selects only its own faults', async () => {
+  expect(await logOf({ select: ['fencing'] })).toMatch(/^cluster isolated( cluster)*$/);
+});
+
+test('a quick run tells the number of its tests before the first one begins', async () => {
+  const events = [];
+  const expanded = (id, count) => events.push(count);
+  const listener = { expanded, counted: () => events.push('total'), started: () => events.push('test') };
+  await logOf({ scope: 'quick', listener });
+  expect(events.slice(0, 4)).toEqual([1, 1, 1, 'total']);
+  expect(events.filter((event) => event === 'test')).toHaveLength(3);
+});
+
+test('--fail-fast does not wait for a case under way', async () => {
+  const cases = [make('endless', () => new Promise(() => undefined)), make('failing', async () => 'wrong')];
+  const { results, stoppedEarly } = await runOutcomeOf(noting([]), cases, { failFast: true });
+  expect(results.map(({ verdict }) => verdict)).toEqual(['fail']);
+  expect(stoppedEarly).toContain('--fail-fast');
+});
