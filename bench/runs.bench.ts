@@ -51,8 +51,8 @@ function rowOf(name: string, { header, cases }: Report, ms: number, beside = 0):
 function wholeReport(path: string): Report {
   const report = readReport(path);
   const { header, summary, footer } = report;
-  const { select, skip, shard } = header.invocation;
-  if (!footer.complete || summary.leftOut || summary.notRun || shard || select.length + skip.length > 0)
+  const { select, skip, shard, quick } = header.invocation;
+  if (!footer.complete || summary.leftOut || summary.notRun || shard || quick || select.length + skip.length > 0)
     refuse(help, `${path} is not the report of a whole run.`);
   return report;
 }

@@ -9,6 +9,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { ownUsage } from '../cli/run/own-load.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
@@ -19,9 +20,11 @@ const help = `Times everyday commands in fresh clones of HEAD and of another com
 
   npm run bench -- waiting 9abf902b                          installation, list, explain, start and test
   npm run bench -- waiting 9abf902b --only start --turns 5   one of them, or ci; the default is 3 turns
-  npm run bench -- waiting 9abf902b --subject FILE           also a whole run on this subject (--only run)
+  npm run bench -- waiting 9abf902b --subject FILE           also ktck run --quick and a whole run on this subject, with
+                                                             their CPU time (--only quick, --only run)
   npm run bench -- waiting 9abf902b --write                  puts the rows into docs/generated/bench.md
 
+A commit without --quick runs with --budget 2m in its place.
 The output of each command and the report of each run stay in out/waiting. To compare the verdicts of two runs:
 
   npm run ktck -- diff out/waiting/run/before-1 out/waiting/run/now-1
@@ -41,6 +44,8 @@ interface Work {
   readonly argv: readonly string[];
   /** The command takes `--out`, and the exit codes 1 and 2 are its verdict on the subject. */
   readonly isRun?: boolean;
+  /** The flags of a run that depend on what the clone offers. */
+  readonly flagsIn?: (clone: string) => readonly string[];
   /** Folders of the clone that are deleted before each turn. */
   readonly without?: readonly string[];
   /** Its first appearance in the output gets a row too. */
@@ -49,6 +54,9 @@ interface Work {
 
 const root = join(import.meta.dirname, '..');
 const ktck = [process.execPath, 'cli/ktck.ts'];
+const hasQuickFlag = (cwd: string): boolean =>
+  execFileSync(process.execPath, ['cli/ktck.ts', 'run', '--help'], { cwd }).includes('--quick');
+
 const works: Readonly<Record<string, Work>> = {
   installation: {
     title: 'installation for `npm start`, with an empty cache',
@@ -65,6 +73,12 @@ const works: Readonly<Record<string, Work>> = {
   test: { title: '`npm test`', argv: ['npm', 'test'] },
   ci: { title: '`.ci/run`', argv: ['bash', '.ci/run'] },
   ...(flags.subject && {
+    quick: {
+      title: `\`--quick\`, or else \`--budget 2m\`, on ${basename(dirname(resolve(flags.subject)))}`,
+      argv: [...ktck, 'run', '--subject', resolve(flags.subject)],
+      isRun: true,
+      flagsIn: (clone) => (hasQuickFlag(clone) ? ['--quick'] : ['--budget', '2m']),
+    },
     run: {
       title: `a whole run on ${basename(dirname(resolve(flags.subject)))}`,
       argv: [...ktck, 'run', '--subject', resolve(flags.subject)],
@@ -89,14 +103,15 @@ function cloneOf(revision: string, cwd: string): string {
 }
 
 /**
- * The times until the end and until the milestone. The output is kept beside `out`, the folder for a report.
+ * The time until the end, and then the time until the milestone, or the CPU time of a run with its nodes. The
+ * output is kept beside `out`, the folder for a report.
  */
 async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> {
   const { title, argv, isRun, without = [], milestone } = work;
   for (const folder of without) rmSync(join(cwd, folder), { recursive: true, force: true });
-  const beganMs = performance.now();
+  const args = [...argv.slice(1), ...(work.flagsIn?.(cwd) ?? []), ...(isRun ? ['--out', out] : [])];
+  const [beganMs, cpuBeforeMs] = [performance.now(), ownUsage().cpuMs];
   const elapsed = (): number => (performance.now() - beganMs) / 1000;
-  const args = [...argv.slice(1), ...(isRun ? ['--out', out] : [])];
   const child = spawn(argv[0]!, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
   const log = `${out}.log`;
   for (const stream of [child.stdout, child.stderr])
@@ -109,7 +124,7 @@ async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> 
   process.stderr.write(`  ${basename(cwd)}: ${elapsed().toFixed(2)} s, exit code ${status}\n`);
   if (!(isRun ? [0, 1, 2] : [0]).includes(status))
     throw new Error(`${title} failed. Its output is in ${log}.`);
-  return [elapsed(), reached ?? Number.NaN];
+  return [elapsed(), isRun ? (ownUsage().cpuMs - cpuBeforeMs) / 1000 : (reached ?? Number.NaN)];
 }
 
 async function rowsOf(name: string, clones: readonly string[]): Promise<string[][]> {
@@ -125,7 +140,8 @@ async function rowsOf(name: string, clones: readonly string[]): Promise<string[]
     for (const [at, cwd] of clones.entries())
       times[at]!.push(await timesOf(work, cwd, join(outputs, `${basename(cwd)}-${turn}`)));
   }
-  return [work, work.milestone ?? []].flat().map(({ title }, column) => {
+  const second = work.isRun ? { title: '… its CPU time, with the nodes' } : work.milestone;
+  return [work, second ?? []].flat().map(({ title }, column) => {
     const [before, now] = times.map((own) => median(own.map((each) => each[column]!))) as [number, number];
     return [title, String(turns), before.toFixed(2), now.toFixed(2), (now / before).toFixed(2)];
   });

@@ -23,6 +23,7 @@ const commands: readonly Command[] = [
   { name: '--bugs planted', takes: ['only', 'jobs', 'seed', 'runs', 'minutes'], run: planted },
   { name: '--library --bugs', takes: ['from'], run: library },
   { name: '--library', takes: ['sample', 'seed'], run: library },
+  { name: '--bugs --quick', takes: ['own', 'only', 'select', 'jobs', 'continue'], run: search },
   { name: '--bugs', takes: ['own', ...ofSearches], run: search },
   { name: '--generated', takes: ['subject-file', 'sample', 'seed', ...ofSearches], run: search },
   { name: '--fields --reports', takes: ['sample', 'seed', 'only', 'select'], run: search },

@@ -30,6 +30,8 @@ Bugs that were written without a case run with only the means of a subject file:
   npm run mutants -- --bugs known                        each on its recorded case, then a search for the others (hours)
   npm run mutants -- --bugs known --own                  only on the recorded cases; exit code 1 if one is no longer found
   npm run mutants -- --bugs known --only isr-            bugs whose id contains it
+  npm run mutants -- --bugs known --quick                how many of them the tests of ktck run --quick find on three equal nodes;
+                                                         with --own only the quick tests of the recorded cases run
   npm run mutants -- --bugs held-out                     measures how many of 30 bugs a run finds on three brokers
 
 The cases for libraries run on both kinds:
@@ -87,7 +89,7 @@ const [on, text] = [{ type: 'boolean', default: false }, { type: 'string' }] as 
 export const { values: flags } = flagsOf(help, {
   options: {
     ...named(on, 'generated', 'library', 'fields', 'reports', 'limited', 'many-faults'),
-    ...named(on, 'own', 'changed', 'alone', 'subject-file', 'continue', 'write', 'ndjson'),
+    ...named(on, 'own', 'changed', 'alone', 'quick', 'subject-file', 'continue', 'write', 'ndjson'),
     ...named(text, 'bugs', 'share', 'jobs', 'sample', 'seed', 'from', 'runs', 'minutes'),
     ...named(text, 'count', 'cases', 'mutants', 'brokers'),
     ...named({ type: 'string', multiple: true }, 'only', 'id', 'select'),

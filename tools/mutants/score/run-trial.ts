@@ -3,7 +3,6 @@
  * reference.
  */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
-import type { CaseDefinition } from '../../../conformance/case.ts';
 import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
 import type { Claims } from '../../../conformance/judging/claims.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
@@ -12,7 +11,9 @@ import { withChangedMessages } from '../../../conformance/mutants/messages/chang
 import { withOtherValues } from '../../../conformance/mutants/messages/field-changes.ts';
 import type { Limitation } from '../../../conformance/mutants/messages/limitation.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
-import { loadCases } from '../../../conformance/runner/suite.ts';
+import { quickCases } from '../../../conformance/runner/scheduling/quick-tests.ts';
+import { selectCases } from '../../../conformance/runner/selection.ts';
+import { loadCases, outlineSuite } from '../../../conformance/runner/suite.ts';
 import { openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { simRun } from '../../../tests/support/sim-run.ts';
 import { openLikeExample } from './example-cluster.ts';
@@ -26,16 +27,16 @@ export interface Bench {
 }
 
 export async function runTrial(trial: Trial, bench: Bench): Promise<{ verdict: TrialVerdict }> {
-  const { caseId, release, mode, exampleProfiles, hasEqualNodes } = trial;
-  const definition = await caseOf(caseId.split('[')[0]!);
+  const { caseId, release, mode, exampleProfiles, hasEqualNodes, isQuick } = trial;
   const claims: Claims = { profiles: exampleProfiles ?? ['protocol', 'disk', 'apache'], release, mode };
+  const cases = await loadCases(isQuick ? await quickIdsOf(caseId, claims) : [caseId.split('[')[0]!]);
   const allowCrash = exampleProfiles === undefined;
   const openLikeSubjectFile = (): Promise<Subject> =>
     hasEqualNodes ? openEqualNodes(1) : openLikeExample(claims);
   const open = async (): Promise<Subject> =>
     watched(await (exampleProfiles ? openLikeSubjectFile() : openSimulated(claims)), bench);
   const reference = await open();
-  if (refusalOf(definition, reference, { ...claims, allowCrash })) return { verdict: 'inapplicable' };
+  if (cases.every((each) => refusalOf(each, reference, { ...claims, allowCrash }))) return { verdict: 'inapplicable' };
   // A run does not begin with a wrong ApiVersions, so fields change only from the start of the case on.
   const { switches, changesFields } = bench;
   const { on } = switches;
@@ -46,11 +47,12 @@ export async function runTrial(trial: Trial, bench: Bench): Promise<{ verdict: T
   const subject = changesFields ? withChangedMessages(reference, [switchedFields(switches)]) : reference;
   const openReference = (): Promise<Subject> => openUnchanged(open, switches);
   const options = { select: [caseId], claims, allowCrash, seed: 1, failFast: true, openReference };
+  const scope = isQuick ? 'quick' : undefined;
   try {
-    return { verdict: verdictOf((await simRun(subject, [definition], { started }, options)).results) };
+    return { verdict: verdictOf((await simRun(subject, cases, { started }, { ...options, scope })).results) };
   } catch (error) {
     // A whole run ends with an error only if its first cluster, the plain one, does not start.
-    const { config = {}, nodes = 1, controllers } = definition;
+    const { config = {}, nodes = 1, controllers } = cases[0]!;
     const isPlain = Object.keys(config).length === 0 && nodes === 1 && controllers === undefined;
     return { verdict: error instanceof SubjectUnavailable && isPlain ? 'crash' : 'inconclusive' };
   }
@@ -63,9 +65,10 @@ const switchedFields = (switches: Switches): Limitation => ({
       : undefined,
 });
 
-async function caseOf(id: string): Promise<CaseDefinition> {
-  const cases = await loadCases([id]);
-  return cases.find((definition) => definition.id === id)!;
+/** Returns the ids of the cases that match the pattern, and have a quick test. */
+async function quickIdsOf(pattern: string, claims: Claims): Promise<string[]> {
+  const selected = selectCases(await outlineSuite(), { select: [pattern], skip: [], reqs: [], levels: [] });
+  return quickCases(selected, claims).map(({ id }) => id);
 }
 
 const watched = (inner: Subject, { operationBegins }: Bench): Subject => ({

@@ -8,6 +8,7 @@ import { runBugs } from './bug-command.ts';
 import { runFields } from './field-mutants.ts';
 import { runReports } from './field-reports.ts';
 import { runGenerated } from './generated-mutants.ts';
+import { scoreQuickTests } from './quick-score.ts';
 import { bySubjectFile, withAllMeans } from './scores.ts';
 
 export async function runScore(): Promise<number> {
@@ -27,7 +28,9 @@ export async function runScore(): Promise<number> {
   };
   if (flags.reports) return await runReports(request);
   if (flags.bugs === 'known' || flags.bugs === 'held-out')
-    return await runBugs({ ...request, list: flags.bugs });
+    return await (flags.quick
+      ? scoreQuickTests({ ...request, list: flags.bugs, others: flags.select ?? ['*'] })
+      : runBugs({ ...request, list: flags.bugs }));
   if (!flags.generated) return await runFields(request);
   return await runGenerated({ ...request, score: flags['subject-file'] ? bySubjectFile : withAllMeans });
 }

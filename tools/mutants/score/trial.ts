@@ -28,6 +28,8 @@ export interface Trial extends Target, Switching {
   readonly exampleProfiles?: readonly Profile[] | undefined;
   /** The subject has three equal nodes instead of those of the example. */
   readonly hasEqualNodes?: boolean;
+  /** `caseId` is a pattern, and the trial has the tests of `ktck run --quick` that match it. */
+  readonly isQuick?: boolean;
 }
 
 /** One case for libraries. The whole case counts as one operation. */

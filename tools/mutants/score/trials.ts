@@ -32,6 +32,7 @@ export interface TrialOptions {
   readonly mutations?: readonly Mutation[];
   readonly exampleProfiles?: Trial['exampleProfiles'];
   readonly hasEqualNodes?: boolean;
+  readonly isQuick?: boolean;
   /** Mutants without a switch, by their ids. */
   readonly replacements?: ReadonlyMap<string, SourceChange>;
 }
@@ -43,7 +44,7 @@ export class Trials {
   readonly exampleProfiles: Trial['exampleProfiles'];
   readonly #mutations: readonly Mutation[] | undefined;
   readonly #replacements: TrialOptions['replacements'];
-  readonly #subject: Pick<Trial, 'exampleProfiles' | 'hasEqualNodes'>;
+  readonly #subject: Pick<Trial, 'exampleProfiles' | 'hasEqualNodes' | 'isQuick'>;
   readonly #journal: string;
   readonly #known = new Map<string, TrialResult>();
   /** With the mutants that are on at load; the one that was used last is at the end. */
@@ -55,11 +56,12 @@ export class Trials {
     mutations,
     exampleProfiles,
     hasEqualNodes = false,
+    isQuick = false,
     replacements,
   }: TrialOptions) {
     this.atLoad = new Set(replacements?.keys());
     this.#replacements = replacements;
-    this.#subject = { exampleProfiles, hasEqualNodes };
+    this.#subject = { exampleProfiles, hasEqualNodes, isQuick };
     this.jobs = jobs;
     this.exampleProfiles = exampleProfiles;
     this.#mutations = mutations;
