@@ -61,6 +61,15 @@ function ownSteps(root: string, changed: Changed): Step[] {
       faults: async () => (await import('./mutants/score/bug-lists.ts')).faultsOfBugs(),
     },
     {
+      name: 'kinds of cluster',
+      async faults() {
+        const { faultsOfKinds } = await import('../conformance/runner/cluster-kinds.ts');
+        const { outlineSuite } = await import('../conformance/runner/suite.ts');
+        return faultsOfKinds(await outlineSuite());
+      },
+      next: 'Use the settings of a kind in conformance/runner/cluster-kinds.ts, or add yours to a kind there.',
+    },
+    {
       name: 'generated files and width of comments',
       async faults() {
         const scope = scopeOf(changed, 'tools/comments/', 'biome.json');

@@ -26,7 +26,7 @@ const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; reado
   },
 };
 
-const acceptsSetting = (subject: Offers, name: string): boolean =>
+export const acceptsSetting = (subject: Offers, name: string): boolean =>
   subject.capabilities.has('config') && subject.configFault?.(name) === undefined;
 
 const needsTier = ({ needs = [] }: CaseOutline): boolean => needs.includes('remote');
@@ -37,7 +37,7 @@ export const workOf = (definition: CaseOutline): readonly BackgroundWork[] => [
   ...(needsTier(definition) ? (['tiering'] as const) : []),
 ];
 
-/** The broker settings of the cluster on which the case runs. */
+/** The broker settings that the case itself needs on this subject. */
 export function configOf(definition: CaseOutline, subject: Offers): Config {
   const { config = {}, optionalConfig = {} } = definition;
   const quicker = workWithoutStatedWait(definition, subject).flatMap((work) =>

@@ -17,8 +17,9 @@ import { appliesTo } from '../driver/subject/releases.ts';
 import type { Session } from '../driver/subject/session.ts';
 import { isClaimed } from '../judging/claims.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { configOf } from './background-work.ts';
+import { acceptsSetting, configOf } from './background-work.ts';
 import { brokersFor, formFor, lackOf, originalOf } from './case-needs.ts';
+import { kindOf } from './cluster-kinds.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
 
@@ -99,18 +100,28 @@ type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
 export const isSecured = ({ needs = [] }: CaseOutline): boolean =>
   needs.some((need) => securityCapabilities.includes(need));
 
-type Offers = Parameters<typeof configOf>[1] & Parameters<typeof brokersFor>[1];
+type Offers = Parameters<typeof configOf>[1] & Parameters<typeof brokersFor>[1] & Partial<Pick<Subject, 'clock'>>;
+
+/** Returns the settings of the case's kind of cluster, as far as a real subject accepts them. */
+function settingsOfKind(definition: CaseDefinition, subject: Offers): Group['config'] {
+  const kind = subject.clock === 'real' ? kindOf(definition) : undefined;
+  return Object.fromEntries(Object.entries(kind ?? {}).filter(([name]) => acceptsSetting(subject, name)));
+}
 
 /** Returns the settings, size and security of the cluster that the case needs. */
 function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
   const { controllers } = definition;
   return {
-    config: configOf(definition, subject),
+    config: { ...settingsOfKind(definition, subject), ...configOf(definition, subject) },
     nodes: brokersFor(definition, subject),
     ...(controllers === undefined ? {} : { controllers }),
     ...(isSecured(definition) && { secured: true }),
   };
 }
+
+/** Whether the cluster of the group has a setting for which one of its cases has not asked. */
+export const hasSettingsOfKind = ({ shared, cases, config }: Group, subject: Offers): boolean =>
+  shared && cases.some((each) => Object.keys(configOf(each, subject)).length < Object.keys(config).length);
 
 /** Whether the cluster has no settings, separate controllers or security. */
 export const isOrdinary = ({ config, controllers, secured }: GroupCluster): boolean =>

@@ -9,10 +9,11 @@
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { isFirstTest } from '../../judging/verdict/first-tests.ts';
+import { configOf } from '../background-work.ts';
 import { originalOf } from '../case-needs.ts';
 import { recordedDurations } from '../durations.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import { type AxisValues, type Group, groupCases, isOrdinary, listedValuesOf, sizeOf } from '../plan.ts';
+import { type AxisValues, type Group, groupCases, hasSettingsOfKind, isOrdinary, listedValuesOf, sizeOf } from '../plan.ts';
 import { parsePattern, parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
 import { bestValues, worthOf } from './order.ts';
 import { caseOfRow, quickRows, sharesOrdinaryCluster, stepRows } from './quick-tests.ts';
@@ -87,6 +88,21 @@ export const inOrderOfSuite = (cases: readonly CaseDefinition[], { subject }: Li
     ...group,
     parts: group.cases.map((definition) => ({ definition, pick: (selected) => [...selected] })),
   }));
+
+/**
+ * Divides an entry so that each case gets only its own settings, without the others of its kind. It returns
+ * no entries if that changes nothing.
+ */
+export function withOwnSettings(entry: Entry, { subject }: Pick<RunOptions, 'subject'>): Entry[] {
+  if (!hasSettingsOfKind(entry, subject)) return [];
+  const sets = grouped(entry.parts, ({ definition }) => JSON.stringify(configOf(definition, subject)));
+  return [...sets.values()].map((parts) => ({
+    ...entry,
+    config: configOf(parts[0]!.definition, subject),
+    cases: [...new Set(parts.map(({ definition }) => definition))],
+    parts,
+  }));
+}
 
 /** Returns those of the values that `--select` and `--skip` leave. */
 export function selectedValues(

@@ -24,6 +24,7 @@ import {
   expandAxes,
   type Group,
   groupCases,
+  hasSettingsOfKind,
   isOrdinary,
   listedValuesOf,
   type Refusal,
@@ -36,7 +37,7 @@ import { ClusterPool, type Task } from './cluster-pool.ts';
 import { Jobs } from './jobs.ts';
 import { faultRounds, quickRounds } from './quick-tests.ts';
 import { CaseRunner, type Elsewhere } from './run-cases.ts';
-import { type Entry, inOrderOfSuite, listOf, type Part, selectedValues } from './run-list.ts';
+import { type Entry, inOrderOfSuite, listOf, type Part, selectedValues, withOwnSettings } from './run-list.ts';
 import { RunRecord } from './run-record.ts';
 
 /** The outcome of a run, from which the reports are made. */
@@ -206,11 +207,7 @@ export class Run {
       list.flatMap(({ parts }) => parts),
       ({ definition }) => definition.id,
     );
-    const tasks = list.map((entry) => ({
-      ...this.#taskOf(entry, async (host) => await this.#runEntry(host, entry)),
-      fits: (host: ClusterHost) => this.#needsNoStart(host, entry),
-      isDone: () => entry.parts.every((part) => !this.#isOpen(part)),
-    }));
+    const tasks = list.map((entry) => this.#taskOfEntry(entry));
     if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
     if (this.#options.scope === 'quick' && first.runs()) this.#announceTests(cases, first.session);
 
@@ -218,6 +215,15 @@ export class Run {
     // A small fault must not end the run before the selected cases.
     const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
     await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
+  }
+
+  /** Makes the task of the pool that runs an entry of the list. */
+  #taskOfEntry(entry: Entry): Task {
+    return {
+      ...this.#taskOf(entry, async (host) => await this.#runEntry(host, entry)),
+      fits: (host) => this.#needsNoStart(host, entry),
+      isDone: () => entry.parts.every((part) => !this.#isOpen(part)),
+    };
   }
 
   /** Returns the list for these cases. A simulation needs none, unless it may end before its last case. */
@@ -232,7 +238,9 @@ export class Run {
   /** Returns the group whose cluster starts first: the smallest one, unless the probe cannot run there. */
   #groupOfFirstCluster(cases: readonly CaseDefinition[]): Group | undefined {
     const { probe, subject } = this.#options;
-    const [smallest] = groupCases(cases, subject).toSorted(
+    // The run ends if this cluster does not start, so it gets no settings that only its kind has.
+    const groups = groupCases(cases, subject).filter((group) => !hasSettingsOfKind(group, subject));
+    const [smallest] = groups.toSorted(
       (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
     );
     return smallest && ((probe?.isDone ?? true) || mayBeProbed(smallest)) ? smallest : undefined;
@@ -360,7 +368,10 @@ export class Run {
       if (!hasSettings || (await host.prepare({})) !== undefined) return false;
     }
     if (why !== undefined) {
-      for (const definition of open) this.#record.notStarted(definition, why);
+      // A setting that the subject refuses must cost only the cases that ask for it.
+      const divided = withOwnSettings(entry, this.#options);
+      for (const each of divided) this.#pool.runNext(this.#taskOfEntry(each));
+      if (divided.length === 0) for (const definition of open) this.#record.notStarted(definition, why);
       return true;
     }
 
