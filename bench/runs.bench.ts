@@ -52,7 +52,14 @@ function wholeReport(path: string): Report {
   const report = readReport(path);
   const { header, summary, footer } = report;
   const { select, skip, shard, quick } = header.invocation;
-  if (!footer.complete || summary.leftOut || summary.notRun || shard || quick || select.length + skip.length > 0)
+  if (
+    !footer.complete ||
+    summary.leftOut ||
+    summary.notRun ||
+    shard ||
+    quick ||
+    select.length + skip.length > 0
+  )
     refuse(help, `${path} is not the report of a whole run.`);
   return report;
 }

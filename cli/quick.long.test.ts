@@ -14,7 +14,14 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const ktck = (...args: string[]) => runInProcess(folder, args);
 const run = (out: string, ...args: string[]) => ktck('run', 'builtin:reference', '--out', out, ...args);
-const selected = ['--select', 'produce/invalid-acks', '--select', 'fetch/long-poll', '--select', 'offsets/by-time'];
+const selected = [
+  '--select',
+  'produce/invalid-acks',
+  '--select',
+  'fetch/long-poll',
+  '--select',
+  'offsets/by-time',
+];
 const reportIn = (path: string) => readReport(join(folder, path));
 const testsIn = (path: string): string[] =>
   reportIn(path)
@@ -38,7 +45,10 @@ test('its shards have the same tests together', async () => {
 
 test('--continue keeps the flag, and does not add it to another run', async () => {
   expect((await run('continued', '--continue', 'quick')).status).toBe(0);
-  expect([testsIn('continued'), reportIn('continued').header.invocation.quick]).toEqual([testsIn('quick'), true]);
+  expect([testsIn('continued'), reportIn('continued').header.invocation.quick]).toEqual([
+    testsIn('quick'),
+    true,
+  ]);
 
   await run('full', '--select', 'produce/invalid-acks[version=9]');
   const { status, stderr } = await run('refused', '--quick', '--continue', 'full');
@@ -47,7 +57,9 @@ test('--continue keeps the flag, and does not add it to another run', async () =
 
 test('plays a fixed number of rounds', async () => {
   await run('rounds', '--quick', '--select', 'properties/fault-rounds');
-  expect(reportIn('rounds').cases.map(({ vacuity }) => vacuity.got.rounds)).toEqual([quickRounds(isrClaims)[faultRounds]]);
+  expect(reportIn('rounds').cases.map(({ vacuity }) => vacuity.got.rounds)).toEqual([
+    quickRounds(isrClaims)[faultRounds],
+  ]);
 });
 
 test.each([

@@ -10,7 +10,12 @@ import {
   type Shard,
   shardText,
 } from '../../conformance/runner/scheduling/shards.ts';
-import { BadSelection, parsePatterns, type Selection, selectCases } from '../../conformance/runner/selection.ts';
+import {
+  BadSelection,
+  parsePatterns,
+  type Selection,
+  selectCases,
+} from '../../conformance/runner/selection.ts';
 import { loadCases, outlineSuite } from '../../conformance/runner/suite.ts';
 import { withPrerequisites } from '../../spec/features/index.ts';
 
@@ -45,7 +50,10 @@ export function inSteps<Case extends CaseFacts>(
 }
 
 /** Selects the cases of a run by its selection, `--quick` and its shard. */
-export function chosenCases<Case extends CaseOutline>(all: readonly Case[], request: CaseRequest): ChosenCases<Case> {
+export function chosenCases<Case extends CaseOutline>(
+  all: readonly Case[],
+  request: CaseRequest,
+): ChosenCases<Case> {
   const { selection, shard, quick, durations: measured = recordedDurations } = request;
   const selected = quick ? selectQuickCases(all, request) : selectCases(all, selection);
   const facts = quick ? { quick } : {};
@@ -71,11 +79,14 @@ function selectQuickCases<Case extends CaseOutline>(all: readonly Case[], reques
   const selected = quickOf(selection);
   for (const pattern of selection.select) {
     if (parsePatterns([pattern]).some(({ axes }) => axes.size > 0))
-      throw new BadSelection(`--quick chooses the parameters itself. To run "${pattern}", leave out --quick.`);
+      throw new BadSelection(
+        `--quick chooses the parameters itself. To run "${pattern}", leave out --quick.`,
+      );
     if (quickOf({ select: [pattern], skip: [], reqs: [], levels: [] }).length === 0)
       throw new BadSelection(`The pattern "${pattern}" matches no test of --quick. Leave out --quick.`);
   }
-  if (selected.length === 0) throw new BadSelection('The selection has no test of --quick. Leave out --quick.');
+  if (selected.length === 0)
+    throw new BadSelection('The selection has no test of --quick. Leave out --quick.');
   return selected;
 }
 

@@ -27,7 +27,6 @@ import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/
 import { firstOfEachAxis, shortFormOf, valuesOf, wholeFormOf } from '../../conformance/runner/plan.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
-import { quickDurations } from '../../conformance/runner/scheduling/quick-tests.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
@@ -138,7 +137,7 @@ async function runOnBroker(
   opened: Subject,
   opening: AdapterOptions,
 ): Promise<SubjectRun> {
-  const { selection, budget, quick } = request;
+  const { selection, budget } = request;
   const { seed } = opening;
   const stop = stopSignal(request.signal, budget);
   const { suite, cases: selected, facts } = await loadChosenCases(request);
@@ -156,8 +155,7 @@ async function runOnBroker(
           : each,
     );
   const cases = shortened(selected, claims.release);
-  const measured = request.durations ?? withSlowWork(recordedDurations, cases, subject);
-  const durations = quick ? quickDurations(cases, measured) : measured;
+  const durations = request.durations ?? withSlowWork(recordedDurations, cases, subject);
   const report = new RunReport(request);
   const { tally } = request.progress;
   for (const each of cases) {
@@ -201,7 +199,8 @@ async function runOnBroker(
     signal: stop.signal,
   };
   const debugged = new DebuggedRun(request, options, stop);
-  const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !options.scope && !budget;
+  const hasVariants =
+    request.address === 'builtin:reference' && request.release === undefined && !options.scope && !budget;
   const running = hasVariants
     ? (await import('./reference-variants.ts')).runInVariants(
         { ...options, cases: selected },
@@ -234,7 +233,10 @@ function scopeOf(request: RunRequest, { clock }: Subject): RunOptions['scope'] {
 /** Throws if `--quick` was given for a subject that is no broker. */
 function refuseQuick({ quick }: RunRequest): void {
   if (quick)
-    throw new CommandError(exitCodes.usage, '--quick is only for brokers and proxies: leave it out, or use --budget.');
+    throw new CommandError(
+      exitCodes.usage,
+      '--quick is only for brokers and proxies: leave it out, or use --budget.',
+    );
 }
 
 /** Returns the probe of the broker's API versions, unless the subject needs none or `--skip` excludes it. */

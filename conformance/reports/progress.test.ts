@@ -1,6 +1,7 @@
 /** Goal: a run says by time how far it is, and counts only failures as failed. Method: a fake clock. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { checked } from '../runner/testing/made-results.ts';
+import { Tally } from './tally.ts';
 import { Progress } from './terminal.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -42,6 +43,17 @@ test('a log gets a line every 15 seconds, also while no case ends', () => {
 
 test('a terminal gets one line that is written again every second', () => {
   expect(shown(true).at(-1)).toBe('2 tests done (25 %), 1 failed (PRD-002), 31 s; running a/slow');
+});
+
+test('a known total takes the place of the percentage, and a test that runs again counts once', () => {
+  const tally = new Tally();
+  tally.plan('a/two', 2, 1_000);
+  tally.showTotal();
+  for (const name of ['a/two[size=1]', 'a/two[size=1]']) {
+    tally.started(name);
+    tally.ended(name);
+  }
+  expect(tally.line(0)).toBe('1 of 2 tests done, 0 failed, 0 s');
 });
 
 test('progress that is only live leaves a log alone', () => {

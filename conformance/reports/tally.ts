@@ -1,9 +1,9 @@
 /**
  * How far a run is: its results so far, those that are to come, and the cases that are running.
  *
- * Shape   a case is planned with an estimate of its results, until its parameters are known, so only a quick
- *         run shows a total. The percentage counts the recorded times of the cases, and is left out where
- *         there are none.
+ * Shape   a case is planned with an estimate of its results, until its parameters are known. So only a quick
+ *         run shows a total. Other runs show a percentage of the recorded times of the cases, if there are
+ *         any.
  * Units   real milliseconds.
  */
 
@@ -77,7 +77,9 @@ export class Tally {
     const doneMs = sum((count) => count.planned && count.ms * Math.min(1, count.done / count.planned));
     const totalMs = sum((count) => count.planned && count.ms);
     const percent =
-      totalMs > 0 && this.#limitMs === undefined ? ` (${Math.floor((100 * doneMs) / totalMs)} %)` : '';
+      totalMs > 0 && this.#limitMs === undefined && !this.#ended
+        ? ` (${Math.floor((100 * doneMs) / totalMs)} %)`
+        : '';
     const violated = [...new Set(this.failed.values())];
     const total = sum(({ planned }) => planned);
     const done = this.#ended

@@ -60,7 +60,9 @@ export async function describedWaits(session: Session): Promise<Waits | undefine
   return waitsFrom(brokers);
 }
 
-/** Returns those of the named settings that a broker describes, or `undefined` without a readable response. */
+/**
+ * Returns those of the named settings that a broker describes, or `undefined` without a readable response.
+ */
 export async function describedSettings(
   session: Session,
   node: number,

@@ -100,7 +100,9 @@ type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
 export const isSecured = ({ needs = [] }: CaseOutline): boolean =>
   needs.some((need) => securityCapabilities.includes(need));
 
-type Offers = Parameters<typeof configOf>[1] & Parameters<typeof brokersFor>[1] & Partial<Pick<Subject, 'clock'>>;
+type Offers = Parameters<typeof configOf>[1] &
+  Parameters<typeof brokersFor>[1] &
+  Partial<Pick<Subject, 'clock'>>;
 
 /** Returns the settings of the case's kind of cluster, as far as a real subject accepts them. */
 function settingsOfKind(definition: CaseDefinition, subject: Offers): Group['config'] {

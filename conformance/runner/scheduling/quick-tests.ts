@@ -24,13 +24,12 @@ const roundsOnOneBroker = 'properties/fault-rounds-on-one-broker';
 
 /**
  * The cases that aim at one rule of a core mechanism, and are not among the short tests. Add a row for a case
- * that finds a bug which the other tests miss.
+ * that finds a bug which the other tests miss, unless its verdict depends on the speed of the machine.
  */
 const aimedTests: readonly string[] = [
   // Without faults
   'properties/mixed[history=1]',
   'markers/aborted-list',
-  'markers/waiting-reader',
   'markers/wakes',
   'transactions/timeout',
   'isr/read-from-follower',
@@ -146,7 +145,10 @@ export function quickRows(cases: readonly CaseOutline[], claims: Pick<Claims, 'f
 }
 
 /** Returns the cases that have a quick test. */
-export function quickCases<Case extends CaseOutline>(cases: readonly Case[], claims: Pick<Claims, 'features'>): Case[] {
+export function quickCases<Case extends CaseOutline>(
+  cases: readonly Case[],
+  claims: Pick<Claims, 'features'>,
+): Case[] {
   const ids = new Set(Object.values(quickRows(cases, claims)).flat().map(caseOfRow));
   return cases.filter(({ id }) => ids.has(id));
 }

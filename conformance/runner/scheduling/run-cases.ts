@@ -260,10 +260,7 @@ export class CaseRunner {
   }
 
   /** Completes the case of an attempt that has not lost the subject, or lets it run again. */
-  #completeOrRequeue(
-    { host, queue, crowded, repetitions, width }: Work,
-    found: FinishedAttempt,
-  ): void {
+  #completeOrRequeue({ host, queue, crowded, repetitions, width }: Work, found: FinishedAttempt): void {
     const { record } = this.#parts;
     const withFullWaits = { ...again(found), needsFullWaits: true };
     const canReplace = host.subject.capabilities.has('lifecycle') && spoilsCluster(found);

@@ -57,7 +57,9 @@ describe('the list of all cases', () => {
   test('begins with the quick tests, which have every core fault', () => {
     const inFull = [...new Set(quick.map((name) => name.replace(/\[of=.*/, '')))];
     expect(whole.slice(0, inFull.length)).toEqual(inFull);
-    const faults = coreFaults.map(({ caseId, situation }) => caseName(caseId, situation ? { situation } : {}));
+    const faults = coreFaults.map(({ caseId, situation }) =>
+      caseName(caseId, situation ? { situation } : {}),
+    );
     expect(quick).toEqual(expect.arrayContaining(faults));
   });
 
@@ -69,7 +71,11 @@ describe('the list of all cases', () => {
   test('has the same quick tests with any number of jobs and clusters, and with any durations', () => {
     const oneCluster = { ...subject, openAnother: undefined };
     const other = { subject: oneCluster, isConcurrent: false, leastNodes: 1, durations: durationsIn({}) };
-    expect(entriesOf({ scope: 'quick', ...other }).flat().toSorted()).toEqual(quick.toSorted());
+    expect(
+      entriesOf({ scope: 'quick', ...other })
+        .flat()
+        .toSorted(),
+    ).toEqual(quick.toSorted());
   });
 
   test('keeps the waits for compaction behind the faults, if the subject has only one cluster', () => {
@@ -109,7 +115,9 @@ test('the steps stay on their cluster until one fails', async () => {
 
 test('a whole run goes on after the quick tests, and a budget does not change its order', async () => {
   const whole = await logOf({ scope: 'whole' });
-  expect(whole.replaceAll('cluster ', '')).toMatch(/^isolated stopped short-1 (short-2 unlisted|unlisted short-2)$/);
+  expect(whole.replaceAll('cluster ', '')).toMatch(
+    /^isolated stopped short-1 (short-2 unlisted|unlisted short-2)$/,
+  );
   expect(await logOf({ scope: 'whole', endMs: performance.now() + 1_000 })).toBe(whole);
 });
 
@@ -123,7 +131,7 @@ test('a feature selects only its own faults', async () => {
 
 test('a quick run tells the number of its tests before the first one begins', async () => {
   const events = [];
-  const expanded = (id, count) => events.push(count);
+  const expanded = (_id, count) => events.push(count);
   const listener = { expanded, counted: () => events.push('total'), started: () => events.push('test') };
   await logOf({ scope: 'quick', listener });
   expect(events.slice(0, 4)).toEqual([1, 1, 1, 'total']);

@@ -13,7 +13,15 @@ import { configOf } from '../background-work.ts';
 import { originalOf } from '../case-needs.ts';
 import { recordedDurations } from '../durations.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import { type AxisValues, type Group, groupCases, hasSettingsOfKind, isOrdinary, listedValuesOf, sizeOf } from '../plan.ts';
+import {
+  type AxisValues,
+  type Group,
+  groupCases,
+  hasSettingsOfKind,
+  isOrdinary,
+  listedValuesOf,
+  sizeOf,
+} from '../plan.ts';
 import { parsePattern, parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
 import { bestValues, worthOf } from './order.ts';
 import { caseOfRow, quickRows, sharesOrdinaryCluster, stepRows } from './quick-tests.ts';
@@ -160,7 +168,10 @@ class EntryMaker {
     const cases = [...new Set(parts.map(({ definition }) => definition))];
     if (!this.#facts.scope || parts.length === 0) return this.entriesOf(parts);
 
-    const [group] = groupCases([cases.find(({ destructive }) => destructive) ?? cases[0]!], this.#facts.subject);
+    const [group] = groupCases(
+      [cases.find(({ destructive }) => destructive) ?? cases[0]!],
+      this.#facts.subject,
+    );
     return [{ ...group!, cases, parts, shared: false, areSteps: true }];
   }
 

@@ -37,7 +37,14 @@ import { ClusterPool, type Task } from './cluster-pool.ts';
 import { Jobs } from './jobs.ts';
 import { faultRounds, quickRounds } from './quick-tests.ts';
 import { CaseRunner, type Elsewhere } from './run-cases.ts';
-import { type Entry, inOrderOfSuite, listOf, type Part, selectedValues, withOwnSettings } from './run-list.ts';
+import {
+  type Entry,
+  inOrderOfSuite,
+  listOf,
+  type Part,
+  selectedValues,
+  withOwnSettings,
+} from './run-list.ts';
 import { RunRecord } from './run-record.ts';
 
 /** The outcome of a run, from which the reports are made. */
@@ -385,7 +392,9 @@ export class Run {
     return true;
   }
 
-  /** Whether the part may have a test to run: its case has such values, or has neither values nor a result. */
+  /**
+   * Whether the part may have a test to run: its case has such values, or has neither values nor a result.
+   */
   #isOpen({ definition: { id }, pick }: Part): boolean {
     const selected = this.#selected.get(id);
     return selected ? pick(selected).length > 0 : !this.#record.has(id, {});

@@ -229,7 +229,12 @@ test('a case that only waits does not keep a fault from its cluster on a busy ma
       if (operation !== 'cluster.start') return answer;
       return { ok: { nodes: [1, 2].map((id) => ({ ...answer.ok.nodes[0], id })) } };
     };
-    return { ...inner, call, capabilities: new Set([...inner.capabilities, 'nodes']), openAnother: async () => wide() };
+    return {
+      ...inner,
+      call,
+      capabilities: new Set([...inner.capabilities, 'nodes']),
+      openAnother: async () => wide(),
+    };
   };
   expect(await verdictsOf(wide(), cases, { hasRoom: () => false })).toEqual(['fault pass', 'waits pass']);
 });
@@ -249,7 +254,9 @@ test('a later entry leaves out what an earlier one is still running on another c
   const { cases, gate } = meeting(2, { axes: { value: [1, 2] } });
   const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
   const short = { ...cases[0], id: 'fetch/long-poll' };
-  expect(await verdictsOf(open(), [short], { scope: 'whole' })).toEqual(Array(2).fill('fetch/long-poll pass'));
+  expect(await verdictsOf(open(), [short], { scope: 'whole' })).toEqual(
+    Array(2).fill('fetch/long-poll pass'),
+  );
 });
 
 test('after a crash the remaining cases do not wait for the search for its cause', async () => {

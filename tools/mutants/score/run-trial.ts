@@ -36,7 +36,8 @@ export async function runTrial(trial: Trial, bench: Bench): Promise<{ verdict: T
   const open = async (): Promise<Subject> =>
     watched(await (exampleProfiles ? openLikeSubjectFile() : openSimulated(claims)), bench);
   const reference = await open();
-  if (cases.every((each) => refusalOf(each, reference, { ...claims, allowCrash }))) return { verdict: 'inapplicable' };
+  if (cases.every((each) => refusalOf(each, reference, { ...claims, allowCrash })))
+    return { verdict: 'inapplicable' };
   // A run does not begin with a wrong ApiVersions, so fields change only from the start of the case on.
   const { switches, changesFields } = bench;
   const { on } = switches;

@@ -1,18 +1,21 @@
 /** Tests that the other settings of its kind do not change the verdict of a case. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { allProfiles, briefSuite, lineOf, simRun } from '../../tests/support/sim-run.ts';
-import { clusterKinds, faultsOfKinds, kindOf } from './cluster-kinds.ts';
-import { make, noting, verdictsOf } from './testing/scheduled-cases.ts';
+import { clusterKinds, faultsOfKinds, kindOf } from '../../conformance/runner/cluster-kinds.ts';
+import { make, noting, verdictsOf } from '../../conformance/runner/testing/scheduled-cases.ts';
+import { allProfiles, briefSuite, lineOf, simRun } from '../support/sim-run.ts';
 
 const suite = await briefSuite();
 
-test.each(Object.entries(clusterKinds))('the cases of the kind "%s" pass with all its settings', async (_, config) => {
-  const cases = suite.filter((each) => kindOf(each) === config).map((each) => ({ ...each, config }));
-  const { results } = await simRun(await openSimulated(allProfiles), cases);
-  expect(results.length).toBeGreaterThan(1);
-  expect(results.filter(({ verdict }) => verdict !== 'pass').map(lineOf)).toEqual([]);
-});
+test.each(Object.entries(clusterKinds))(
+  'the cases of the kind "%s" pass with all its settings',
+  async (_, config) => {
+    const cases = suite.filter((each) => kindOf(each) === config).map((each) => ({ ...each, config }));
+    const { results } = await simRun(await openSimulated(allProfiles), cases);
+    expect(results.length).toBeGreaterThan(1);
+    expect(results.filter(({ verdict }) => verdict !== 'pass').map(lineOf)).toEqual([]);
+  },
+);
 
 test('a case needs a kind, unless it has a disturbing setting or a cluster of its own', () => {
   const config = { 'group.max.size': '3' };
@@ -41,7 +44,10 @@ async function runOfKind(refused?: string) {
 test('the cases of a kind share one cluster', async () => {
   const { verdicts, starts } = await runOfKind();
   expect(verdicts).toEqual(['0 pass', '1 pass', 'plain pass']);
-  expect(starts.map((names) => names.toSorted())).toEqual([[], Object.keys(clusterKinds['small limits']).sort()]);
+  expect(starts.map((names) => names.toSorted())).toEqual([
+    [],
+    Object.keys(clusterKinds['small limits']).sort(),
+  ]);
 });
 
 test('a setting that keeps the broker from starting costs only the cases that ask for it', async () => {
