@@ -185,6 +185,14 @@ export interface OpenEnded {
   needsNewCluster?: true;
 }
 
+/** @internal For a test that is played as a step, on the topics of the step before. */
+export interface StepContext {
+  /** Returns what the step before has handed over on this cluster, if anything, and only once. */
+  takeOver(): object | undefined;
+  /** Keeps these topics for the next step, unless this one fails. */
+  handOver(filled: object, topics: readonly string[]): void;
+}
+
 /** The argument of a case's `run`: a client, the cluster, `expect`, and seeded names and random numbers. */
 export interface CaseContext<Id = RequirementId> {
   readonly client: Client;
@@ -235,6 +243,8 @@ export interface CaseContext<Id = RequirementId> {
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
   /** @internal */
   readonly openEnded?: OpenEnded;
+  /** @internal */
+  readonly step?: StepContext;
   /**
    * Returns the latest requests and responses, for `after` of a check that is made later than its requests.
    */

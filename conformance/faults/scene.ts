@@ -12,7 +12,7 @@ import type { Brokers } from '../testkit/cluster/brokers.ts';
 import { auditLog } from './questions/audit.ts';
 import type { Derivation } from './questions/derived-answers.ts';
 import type { Judge } from './workload/judge.ts';
-import type { ByLog, Logs } from './workload/requests.ts';
+import { type ByLog, type Logs, ledBy } from './workload/requests.ts';
 import type { Workload } from './workload/workload.ts';
 import { isUnanswered } from './workload/writers.ts';
 
@@ -63,6 +63,8 @@ export interface SceneOptions {
   readonly isShort?: boolean;
   /** The questions are also asked before the first fault of the workload. */
   readonly asksBefore?: boolean;
+  /** Where leaders move on request, only the victim is asked for what follows from its batches. */
+  readonly asksOnlyVictim?: boolean;
   /** No broker is killed only to make another one the leader. */
   readonly keepsLeaders?: boolean;
 }
@@ -186,10 +188,12 @@ export class Scene {
    * `settled`.
    */
   async askSettled(logs: Logs = this.workload.available): Promise<void> {
-    await this.audit(
-      logs,
-      [...this.questions.values()].flatMap(({ atLeader = [] }) => atLeader),
-    );
+    const { brokers, workload, options, victim } = this;
+    const derivations = [...this.questions.values()].flatMap(({ atLeader = [] }) => atLeader);
+    if (!options.asksOnlyVictim || !workload.movesLeaders) await this.audit(logs, derivations);
+    else if (brokers.isWhole) await this.audit(await ledBy(brokers, logs, victim), derivations);
+    else await this.audit(logs);
+
     await this.ask('anyTime');
     for (const [name, { settled }] of this.questions)
       await this.#askOne(name, () =>

@@ -53,6 +53,7 @@ export const situations = {
     },
   },
   paused: { needs: pause, make: (scene) => fault.keepAway(scene, 'pause') },
+  'interrupted-catch-up': { needs: pause, make: fault.interruptCatchUp },
   'stalled-follower': { needs: pause, make: fault.stallFollower },
   'stale-last-replica': {
     needs: pause,

@@ -7,20 +7,22 @@
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause } from '../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import type { CaseContext, CaseDefinition } from '../case.ts';
+import type { CaseContext, CaseDefinition, StepContext } from '../case.ts';
 import { consequenceOf } from '../driver/checks/consequences.ts';
 import { differenceOf } from '../driver/checks/difference.ts';
 import { meaningOf } from '../driver/checks/meaning.ts';
 import { CaseEnded } from '../driver/endings.ts';
-import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
 import { partitionApis } from '../testkit/cluster/partition-requests.ts';
+import { fillStates } from './filling.ts';
 import { play, throwFirstEnding } from './play.ts';
 import { questions } from './questions.ts';
-import { Scene, type SceneOptions, type Situation } from './scene.ts';
+import { Scene, type Situation } from './scene.ts';
+import { type FilledTopics, SharedTopics } from './shared-topics.ts';
 import { means, missingApis, type SituationName, situationNames, situations } from './situations.ts';
 import { states } from './states.ts';
+import { questionsOfEveryStep, type Step, stepOf } from './step-table.ts';
 import type { Check, Judge } from './workload/judge.ts';
-import { advance, openTransactions } from './workload/progress.ts';
+import { topicsOf } from './workload/requests.ts';
 import { afterLoss, afterMove, afterRestart, idsOf, mayViolate, undisturbed } from './workload/rules.ts';
 import type { State } from './workload/state.ts';
 import { Workload } from './workload/workload.ts';
@@ -51,10 +53,6 @@ export const faultChecks: readonly RequirementId[] = [
   ...(['LOG-012', 'ELE-033', 'ISR-004', 'ISR-020', 'GUA-009', 'GUA-064'] as const),
   ...(['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'GUA-085', 'REP-018'] as const),
 ].filter((id) => !workloadChecks.includes(id));
-
-/** The longest time for writing one batch to each partition. */
-const longestWriteMs = 300;
-const fewestLogs = 6;
 
 /** Cleanings, deletions and snapshots of the metadata should happen during a situation. */
 export const frequentWork = {
@@ -90,43 +88,97 @@ export const tableOf = (
 });
 
 /**
- * Plays the named situation or pair on all states. The case is inapplicable if the subject lacks one of its
- * APIs.
+ * Plays the named situation or pair on all states, alone or as a step. The case is inapplicable if the
+ * subject lacks one of its APIs.
  */
 export async function runCells(context: CaseContext, names: readonly SituationName[]): Promise<void> {
   const rows: Situation[] = names.map((name) => situations[name]);
   const [api] = rows.flatMap((row) => missingApis(context.client, row));
   if (api) throw new CaseEnded({ kind: 'inapplicable', reason: `the subject does not offer ${api}` });
-  await playCells(context, rows, states);
+
+  const step = stepOf(context.axis.situation);
+  if (step && context.step) await playStep(context, context.step, rows, step);
+  else await playCells(context, rows, states);
 }
 
 /**
  * Fills partitions in the selected states, and plays the situation or pair with the selected questions. It
- * then throws the most important ending, or else deletes all topics but the first unless a check has failed.
- * A single situation that was missed makes the case untestable.
+ * then deletes all topics but the first, unless a check has failed.
  */
 export async function playCells(
   context: CaseContext,
   rows: readonly Situation[],
   offered: readonly State[],
 ): Promise<void> {
-  const { question } = context.axis;
+  const { situation, question } = context.axis;
+  const { workload, failed } = createWorkload(context);
+  const { isController } = stepOf(situation) ?? {};
+  const roles = await fillStates(workload, wantedStates(context, offered), { isController });
+
+  const scene = new Scene(workload, { ...roles, asksBefore: true });
+  await playAndReport(context, scene, rows, (name) => name === (question ?? name));
+
+  // The files of a failure stay, for --keep-data. The first topic stays for the final read of the runner.
+  if (failed.size === 0) await workload.topics.delete(workload.topics.created.slice(1));
+  if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
+}
+
+/**
+ * Plays the situation or pair with the questions of its step, on the topics of the step before if there are
+ * any. It hands them over to the next step if they are still usable, and deletes its other topics.
+ */
+async function playStep(
+  context: CaseContext,
+  sequence: StepContext,
+  rows: readonly Situation[],
+  step: Step,
+): Promise<void> {
+  const { isController, returns, questions: own } = step;
+  const isAsked = (name: string): boolean =>
+    own === 'all' || [...questionsOfEveryStep, ...own].includes(name);
+  const { workload, failed } = createWorkload(context);
+  const shared = new SharedTopics(workload, sequence.takeOver() as FilledTopics | undefined);
+  const roles = await shared.prepare({ isController, hasLargeBatches: isAsked('size-limit') });
+
+  const scene = new Scene(workload, {
+    ...roles,
+    asksBefore: true,
+    asksOnlyVictim: own !== 'all',
+    isShort: returns === 'after its session',
+  });
+  await playAndReport(context, scene, rows, isAsked);
+
+  const filled = shared.handOver();
+  const { created } = workload.topics;
+  const kept = filled ? topicsOf([...filled.firstLeaders.keys()]) : created.slice(0, 1);
+  if (failed.size === 0) await workload.topics.delete(created.filter((name) => !kept.includes(name)));
+  if (filled) sequence.handOver(filled, kept);
+  if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
+}
+
+/** Creates a workload that reports to the case. `failed` gets the causes of its violations. */
+function createWorkload(context: CaseContext): { workload: Workload; failed: ReadonlySet<string> } {
   const failed = new Set<string>();
   const workload: Workload = new Workload(
     createCaseJudge(context, failed, () => workload.rules === undisturbed),
   );
-  const wanted = wantedStates(context, offered);
-  const scene = new Scene(workload, { ...(await fillStates(workload, wanted)), asksBefore: true });
+  return { workload, failed };
+}
 
-  const asked = Object.entries(questions).filter(([name]) => name === (question ?? name));
-  await workload.attempt('situation', () => play(scene, Object.fromEntries(asked), rows[0]!, rows[1]));
+/** Plays the scene, reports what it has left out, and throws its most important ending. */
+async function playAndReport(
+  context: CaseContext,
+  scene: Scene,
+  [first, second]: readonly Situation[],
+  isAsked: (question: string) => boolean,
+): Promise<void> {
+  const { workload } = scene;
+  const asked = Object.fromEntries(Object.entries(questions).filter(([name]) => isAsked(name)));
+  await workload.attempt('situation', () => play(scene, asked, first!, second));
 
   context.evidence('partitions', workload.logs.length);
   reportUnanswered(scene);
   throwFirstEnding(workload);
-  // The files of a failure stay, for --keep-data. The first topic stays for the final read of the runner.
-  if (failed.size === 0) await workload.topics.delete(workload.topics.created.slice(1));
-  if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
 }
 
 /**
@@ -154,60 +206,6 @@ function reportUnanswered({ questions: asked, answered, judge }: Scene): void {
       `these checks, because there was no response to compare: ${names.join(', ')}`,
       [],
     );
-}
-
-/**
- * Creates the topics, and writes to one partition of each that a broker leads, and to one that it follows.
- * Returns that broker as `victim`, and a second one as `other`. It drops partitions if writes are slow.
- */
-export async function fillStates(
-  workload: Workload,
-  wanted: readonly State[],
-  withClients = true,
-): Promise<SceneOptions> {
-  const isReplicated = wanted[0]!.replicas > 1;
-  const topics = await workload.topics.create(wanted, ({ replicas }) => ({
-    // Enough for each order of two brokers.
-    partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
-    replicationFactor: isReplicated ? replicas : workload.judge.client.replicationFactor,
-  }));
-
-  const leaders = topics[0]!.partitions.map(({ leader }) => leader);
-  const [victim, other] = [...new Set([...leaders, ...workload.brokers.running])] as [number, number];
-  for (const topic of topics) {
-    const find = (leader: number, follower: number): PartitionView | undefined =>
-      topic.partitions.find((one) => one.leader === leader && one.replicas.includes(follower));
-    const led = find(victim, other) ?? find(victim, victim) ?? topic.partitions[0]!;
-    for (const view of new Set([led, find(other, victim) ?? led])) workload.add(topic, view);
-  }
-
-  await workload.plain.write(workload.logs[0]!, 1);
-  await workload.attemptOrKeepPlain('first records', async () => {
-    await dropLogsIfSlow(workload);
-    if (withClients) await workload.openClients(victim);
-    await openTransactions(workload);
-    await advance(workload, workload.intact, true);
-  });
-  return { victim, other };
-}
-
-/**
- * Measures a write to all partitions, and keeps only the first ones if that is slow. A situation has about a
- * hundred such writes.
- */
-async function dropLogsIfSlow({ judge, plain, logs }: Workload): Promise<void> {
-  const { client } = judge;
-  let fastestMs = Number.POSITIVE_INFINITY;
-  for (let count = 0; count < 4 && fastestMs > longestWriteMs; count++) {
-    const { monotonicMs } = await client.now();
-    await plain.writeAll(logs, 1);
-    fastestMs = Math.min(fastestMs, (await client.now()).monotonicMs - monotonicMs);
-  }
-  if (fastestMs <= longestWriteMs || client.clock !== 'real') return;
-  const { length } = logs;
-  const dropped = logs.splice(Math.max(fewestLogs, Math.floor((length * longestWriteMs) / fastestMs)));
-  if (dropped.length > 0)
-    judge.noteGap('time', `${dropped.length} of ${length} partitions, because writes are slow`, []);
 }
 
 /**

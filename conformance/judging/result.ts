@@ -242,8 +242,10 @@ export interface CaseResult {
   readonly axes: Readonly<Record<string, string | number | boolean>>;
   /** Of a case with parameters: how many combinations of their values apply to the subject. */
   readonly parameterSets?: number;
-  /** A parameter has limited the case to a part of its work. */
+  /** A parameter, or its place in a sequence of steps, has limited the case to a part of its work. */
   readonly isShortened?: true;
+  /** It ran as a step: on topics that it may share with other steps, and with a share of the questions. */
+  readonly isStep?: true;
   /** The requirements of its `gaps`, except of those that are required. */
   readonly cannotMeet?: readonly string[];
   /**

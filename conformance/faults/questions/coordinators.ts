@@ -2,7 +2,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
-import type { Partition } from '../../testkit/cluster/partition-requests.ts';
+import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdRequest, tryProducerId } from '../../testkit/producers/producer-ids.ts';
 import type { Moments, Scene } from '../scene.ts';
 import { committedOffset } from '../workload/group.ts';
@@ -38,7 +38,8 @@ export function groups(scene: Scene): Moments {
     async settled() {
       const { group, logs, transactional } = workload;
       if (group === undefined || !scene.hasCoordinators) return;
-      const { rules, partition: first } = logs[0]!;
+      const { rules } = logs[0]!;
+      const first = new Partition(brokers, logs[0]!.partition.topic);
       if (group.offsets.size > 0) await group.heartbeat(rules);
       for (const [partition, { last, repeated }] of group.offsets) {
         const place = [group.coordinator, partition] as const;

@@ -1,6 +1,6 @@
 /** Questions that go to each broker, whichever role it has. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import type { Moments, Scene } from '../scene.ts';
 import type { KnownLog } from '../workload/known-log.ts';
@@ -100,7 +100,7 @@ export function latestOffsets({ workload, brokers }: Scene): Moments {
 
 /**
  * Checks that whatever a follower returns to consumers is true. Once the cluster has settled, it also checks
- * that followers serve Fetch and know the log's offsets, where that is required.
+ * the errors and the offsets in these responses. A follower may send every consumer to the leader instead.
  */
 export function followers(scene: Scene): Moments {
   const { workload, brokers } = scene;
@@ -121,14 +121,17 @@ export function followers(scene: Scene): Moments {
     async settled(logs) {
       if (brokers.client.version('Fetch', 12) < 11 || brokers.hasIncompleteIsr) return;
       for (const node of brokers.running) {
-        const followed = async (): Promise<Logs> => await ledElsewhere(scene, logs, node);
-        const errors = async (): Promise<ByLog<string>> => {
-          const asked = await followed();
-          return errorsOf(asked, await fetchAll(node, asked, ({ end }) => end));
+        const fetchFollowed = async (): Promise<[served: Logs, rows: ByLog<FetchedRow>]> => {
+          const asked = await ledElsewhere(scene, logs, node);
+          const rows = await fetchAll(node, asked, ({ end }) => end);
+          const refused = logsWhere(rows, ({ errorCode }) => errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER);
+          const served = asked.filter((log) => !refused.includes(log));
+          return [served, new Map([...rows].filter(([log]) => served.includes(log)))];
         };
+        const errors = async (): Promise<ByLog<string>> => errorsOf(...(await fetchFollowed()));
         const knowsOffsets = async (): Promise<ByLog<boolean>> =>
           mapped(
-            await fetchAll(node, await followed(), ({ end }) => end),
+            (await fetchFollowed())[1],
             ({ errorCode, highWatermark, logStartOffset = 0n }, log) =>
               errorCode !== errorCodes.NONE ||
               // After a truncation, a follower of Apache Kafka learns the high watermark only with the next

@@ -7,6 +7,7 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import { burstConnections, burstOf } from '../workload/burst.ts';
 import type { SentBatch } from '../workload/known-log.ts';
 import { type ByLog, type Logs, logsWhere } from '../workload/requests.ts';
 import { type BatchOptions, nameOf, Writer } from '../workload/writers.ts';
@@ -16,8 +17,6 @@ import type { RoundSession } from './session.ts';
 /** No burst begins beyond these, because the journal keeps every record in memory. */
 const mostRecords = 100_000;
 const mostBursts = 16;
-const burstConnections = 16;
-const largestBurstRecordBytes = 32_768;
 /** Together they fill a small segment. */
 const [batchesPerState, recordsPerBatch] = [3, 8];
 /** The two oldest and the three newest idempotent producers send their batches again in each round. */
@@ -72,11 +71,9 @@ export class Producers {
     const { log } = session;
     if (this.#writtenBursts >= mostBursts || log.sent.size > mostRecords) return;
 
-    const { client, cluster, noteGap } = session.judge;
-    const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
+    const { noteGap } = session.judge;
+    const { count, paddingBytes, timeoutMs } = burstOf(session.judge);
     const start = Number(log.end);
-    const count = Math.max(writes, Math.ceil(bytes / largestBurstRecordBytes));
-    const paddingBytes = Math.ceil(bytes / count);
     let left = count;
 
     const writers = Array.from({ length: burstConnections }, () =>
@@ -84,7 +81,7 @@ export class Producers {
         while (left > 0 && isWanted() && (await this.write(node, { paddingBytes }))) left--;
       }),
     );
-    await session.within(cluster.burst ? 120_000 : 8_000, () => writers.every((hasEnded) => hasEnded()));
+    await session.within(timeoutMs, () => writers.every((hasEnded) => hasEnded()));
     if (left > 0 && isWanted())
       noteGap('time', 'a part of a burst of writes, which the leader did not acknowledge in time', []);
 

@@ -8,8 +8,10 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
 import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { Scene } from '../scene.ts';
+import { addBurstLog, writeBurst } from '../workload/burst.ts';
 import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
+import type { Workload } from '../workload/workload.ts';
 import { areLedSoon, durableLogs, expectHandOver, hold, mayHold } from './failover.ts';
 import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, strand, writeOnce } from './unreplicated.ts';
@@ -17,6 +19,8 @@ import { loseWithRequests, noteDivergence, strand, writeOnce } from './unreplica
 /** Longer than voters wait for their leader, and shorter than a session. */
 const awayMs = 2_500;
 const lateMs = 700;
+/** The repair must come before the start of a node times out. */
+const silentStartMs = 20_000;
 export const effectiveCut =
   'a cut with an effect: the isolated leader still acknowledges records. Brokers must reach each other only ' +
   'at the ports in KTCK_NODES_… or KTCK_ADVERTISED_PORT_…';
@@ -60,6 +64,27 @@ export async function keepAway(scene: Scene, how: 'kill' | 'stop' | 'pause'): Pr
   await loseWithRequests(scene, how, scene.victim);
   if (how === 'stop') await expectHandOver(scene);
   await hold(scene);
+}
+
+/**
+ * Keeps the victim away until the others have taken a snapshot, and disturbs its return twice. It is killed
+ * while its leader may be sending it that snapshot, and paused right after its start. No later restart may
+ * heal what it has then got wrong.
+ */
+export async function interruptCatchUp(scene: Scene): Promise<void> {
+  const { workload, judge, victim } = scene;
+  const log = await addBurstLog(workload);
+  await keepAway(scene, 'pause');
+  if (workload.endings.has('failover')) return;
+
+  await writeBurst(workload, log);
+  await judge.client.sleep(awayMs);
+  await scene.lose('kill', victim);
+
+  await scene.bringBack(victim);
+  await scene.lose('pause', victim);
+  await writeOnce(scene);
+  await judge.client.sleep(lateMs);
 }
 
 /**
@@ -107,18 +132,42 @@ function giveUpUnreplicated(scene: Scene): void {
 
 /**
  * Pauses the only other replica of some partitions, brings the victim back, and tries elections and writes.
- * The victim must not lead these partitions. The other broker stays paused. It does nothing after a failed
- * failover.
+ * The victim must not lead these partitions. The other broker stays paused, unless the victim waits for it.
+ * It does nothing after a failed failover.
  */
 export async function returnAsLastReplica(scene: Scene): Promise<void> {
   if (scene.workload.endings.has('failover')) return;
   await scene.lose('pause', scene.other);
-  await scene.bringBack(scene.victim);
+  if (!(await returnsWithoutOther(scene))) {
+    const text = 'the checks of a last replica, because its broker stayed silent until the others ran';
+    return scene.judge.noteGap('not-occurred', text, ['ELE-033']);
+  }
+
   await areLedSoon(scene, durableLogs(scene));
   await scene.judge.client.sleep(lateMs);
   await electWhereLeaderless(scene.workload);
   await writeOnce(scene);
   await scene.ask('anyTime');
+}
+
+/**
+ * Brings the victim back, and returns whether it serves while the other broker is away. Otherwise it brings
+ * back that one too: a voter that has lost its disk may stay silent until it has heard from a majority.
+ */
+async function returnsWithoutOther(scene: Scene): Promise<boolean> {
+  const { client } = scene.judge;
+  let hasEnded = false;
+  const returning = scene.bringBack(scene.victim).finally(() => {
+    hasEnded = true;
+  });
+  // A simulated start ends by itself. The error of a real one is thrown below.
+  returning.catch(() => undefined);
+  const isSilent =
+    client.clock === 'real' && !(await client.within(silentStartMs, async () => hasEnded, Boolean));
+
+  if (isSilent) await scene.bringBack(scene.other);
+  await returning;
+  return !isSilent;
 }
 
 /** Pauses the victim while another leader gets records that it cannot replicate to it. */
@@ -212,7 +261,7 @@ export async function loseController(scene: Scene): Promise<void> {
  */
 export async function killWithController(scene: Scene): Promise<void> {
   if (scene.judge.cluster.controllers.length === 0)
-    scene.victim = (await controllerAmong(scene, scene.brokers.running)) ?? scene.victim;
+    scene.victim = (await controllerAmong(scene.workload, scene.brokers.running)) ?? scene.victim;
   await withoutControllers(scene, 'kill', async () => await loseWithRequests(scene, 'kill', scene.victim));
   await hold(scene);
 }
@@ -225,7 +274,7 @@ export async function replaceController(scene: Scene): Promise<void> {
   const { cluster, client } = scene.judge;
   if (cluster.controllers.length < 3) await withoutControllers(scene, 'kill');
   else {
-    const active = (await controllerAmong(scene, cluster.controllers)) ?? cluster.controllers[0]!;
+    const active = (await controllerAmong(scene.workload, cluster.controllers)) ?? cluster.controllers[0]!;
     scene.afterRepair.push(async () => await cluster.start(active));
     await cluster.stop(active, 'kill');
   }
@@ -239,9 +288,10 @@ export async function replaceController(scene: Scene): Promise<void> {
  * names any broker.
  */
 export async function controllerAmong(
-  { brokers, workload }: Scene,
+  workload: Workload,
   nodes: readonly number[],
 ): Promise<number | undefined> {
+  const { brokers } = workload;
   const id = workload.offers('DescribeQuorum')
     ? (await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1))?.topics[0]?.partitions[0]?.leaderId
     : (await brokers.call(undefined, 'Metadata', { topics: [] }, 12))?.controllerId;

@@ -16,7 +16,7 @@ import { isCommitted } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { withComparisons } from './comparisons.ts';
 import type { Check, Judge } from './judge.ts';
-import { isAfterLoss, type Rules, undisturbed } from './rules.ts';
+import { afterMove, isAfterLoss, type Rules, undisturbed } from './rules.ts';
 import { isDurable, isTombstone, type State } from './state.ts';
 
 export interface Transaction {
@@ -126,6 +126,25 @@ export class KnownLog {
     if (!this.isRetired)
       this.#judge.advise(requirement, what, actual, expected, this.#meaningWithPartition(meaning));
   };
+
+  /**
+   * Takes over what the clients of an earlier step knew about the same partition. Its records have survived
+   * the faults of that step, so a later loss counts under the next fault.
+   */
+  continueFrom(earlier: KnownLog): void {
+    const { end, newest, startAtLeast, startAtMost, lastLeader } = earlier;
+    const { wasCleaned, wasReassigned, hasCancelledMove } = earlier;
+    Object.assign(this, { end, newest, startAtLeast, startAtMost, lastLeader });
+    Object.assign(this, { wasCleaned, wasReassigned, hasCancelledMove });
+
+    for (const node of earlier.lostPower) this.lostPower.add(node);
+    for (const [record, time] of earlier.appendTimes) this.appendTimes.set(record, time);
+    for (const [value, batch] of earlier.sent) this.sent.set(value, batch);
+    for (const [offset, { value }] of earlier.promised) {
+      const wasOnlyRead = this.state.replicas === 3 && !this.sent.get(value)?.isAcknowledged;
+      this.promised.set(offset, { value, requirement: wasOnlyRead ? afterMove.keepsRead : undefined });
+    }
+  }
 
   /** An offset from which a Fetch gets the last few records. */
   get nearEnd(): bigint {

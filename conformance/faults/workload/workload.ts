@@ -65,7 +65,10 @@ export class Workload {
   }
 
   /** Adds a partition to the workload, and returns its log. */
-  add({ state, name }: Omit<StateTopic, 'partitions'>, { partition, replicas }: PartitionView): KnownLog {
+  add(
+    { state, name }: Omit<StateTopic, 'partitions'>,
+    { partition, replicas }: Pick<PartitionView, 'partition' | 'replicas'>,
+  ): KnownLog {
     const log = new KnownLog(new Partition(this.brokers, name, partition), state, replicas, this.judge);
     log.rules = exceptFailed(rulesFor(state, this.#rules), this.#failedWithoutFault);
     this.logs.push(log);

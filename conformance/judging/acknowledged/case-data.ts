@@ -313,7 +313,7 @@ export class CaseData {
       counts.unread += unread + log.unserved + log.displaced.length;
     }
 
-    const { calls } = this.journal;
+    const calls = this.journal.ownCalls;
     const { faults, withoutEffect } = faultKinds(calls);
     const failed = failedFault(calls);
     // What was read has not survived the fault that was asked for.

@@ -107,7 +107,9 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
       totals.some((total) => total > totals.length) ||
       results.some(
         (each) =>
-          each.isShortened || each.claimedNotExercised || (each.endedEarly && each.verdict === 'warn'),
+          (each.isShortened && !each.isStep) ||
+          each.claimedNotExercised ||
+          (each.endedEarly && each.verdict === 'warn'),
       ),
     breaksFeature: failsFirstTest(results),
     hasOnlyWrongCodes: failed.length > 0 && failed.every(failsOnlyOnCodes),

@@ -36,6 +36,7 @@ import type { ClusterHost } from './cluster-host.ts';
 import type { CutOff } from './cut-off.ts';
 import { isWorthKeeping } from './restarts.ts';
 import type { JudgedRun, RunOptions } from './run-options.ts';
+import type { Inheritance } from './step-sequence.ts';
 
 /** In real time. A quicker read is awaited, because it tells whether records are lost or have only moved. */
 const slowReadMs = 1_000;
@@ -54,6 +55,8 @@ interface Surroundings {
   readonly awaitOthers: (() => Promise<void>) | undefined;
   readonly cutOff: CutOff;
   readonly waitWatcher: WaitWatcher;
+  /** In a step, the journal that it continues and the topics that it judges besides its own. */
+  readonly earlier?: Inheritance | undefined;
 }
 
 export class DataAttempt {
@@ -80,19 +83,21 @@ export class DataAttempt {
   /** Starts the journal of the attempt, and a checker that judges only the topics of this case. */
   constructor({ watch, session }: ClusterHost, attempted: Attempted, surroundings: Surroundings) {
     const { definition, axis } = attempted;
-    const { prefix, subject } = surroundings;
-    const journal = new Journal(watch, session);
+    const { prefix, subject, earlier } = surroundings;
+    const journal = earlier?.journal ?? new Journal(watch, session);
+    earlier?.journal.beginStep();
     // Bursts must not displace the old records, which the rounds of faults ask for.
     if (definition.isOpenEnded) journal.scopes().topics.mostOffsets = Number.POSITIVE_INFINITY;
     if (definition.isOpenEnded) journal.archive = new FrameArchive();
 
     const stem = topicStemOf(definition, axis);
     // A case that starts again with other topics adds `b-` to its prefix.
-    const isJudged = (topic: string): boolean =>
+    const isOwn = (topic: string): boolean =>
       topic
         .split(prefix)[1]
         ?.replace(/^(b-)+/, '')
         .startsWith(stem) ?? false;
+    const isJudged = (topic: string): boolean => isOwn(topic) || (earlier?.topics.includes(topic) ?? false);
     // An announcement stores no journal, which would be outdated by the next round.
     const storedJournal = (): Uint8Array | undefined => {
       if (this.#isConcluded) this.#storedJournal ??= journalToBytes({ journal, session, isJudged });
@@ -136,7 +141,7 @@ export class DataAttempt {
     await this.#findDisturbance(trace, failed);
     if (cutOff.isDue) return await this.conclude();
 
-    const hadFault = isAfterFault && data.journal.calls.length > 0;
+    const hadFault = isAfterFault && data.journal.ownCalls.length > 0;
     const isRead = hadFault || this.#mayHideLoss(trace, failed);
     if (isRead) {
       const timer = setTimeout(() => this.announce(trace), slowReadMs);
@@ -200,7 +205,7 @@ export class DataAttempt {
   /** Reads the data back, after ending the faults if there were any. */
   async #read(crashed: number | undefined): Promise<void> {
     const { data } = this;
-    await (data.journal.calls.length > 0 ? data.readAfterFaults(crashed) : data.readWithoutFault());
+    await (data.journal.ownCalls.length > 0 ? data.readAfterFaults(crashed) : data.readWithoutFault());
     this.#wasRead = true;
   }
 
@@ -242,6 +247,16 @@ export class DataAttempt {
       data.hasMoved ||
       data.acknowledged.findings.length > 0
     );
+  }
+
+  /** Whether the attempt has violated no MUST, and all its data was there at the end. */
+  isSound({ observations }: Trace): boolean {
+    const { claims } = this.#surroundings.options;
+    const isViolated = observations.some(
+      ({ passed, requirement: id }) =>
+        !passed && requirements[id].level === 'MUST' && isEnforced(requirements[id], claims),
+    );
+    return !isViolated && this.#verdict.outcome === 'kept' && !this.isCutOff;
   }
 
   /** Whether the last verdict on the data has found a violation. */
@@ -298,8 +313,8 @@ export class DataAttempt {
     if (this.isKept) journal.dropFrames();
 
     const off = this.#whyOff === undefined ? [] : [`the check of acknowledged data: ${this.#whyOff}`];
-    const { faults, withoutEffect } = faultKinds(journal.calls);
-    const idle = faultWithoutEffect(journal.calls);
+    const { faults, withoutEffect } = faultKinds(journal.ownCalls);
+    const idle = faultWithoutEffect(journal.ownCalls);
     return {
       isLogChecked:
         (this.#wasRead || !journal.hasWritten) &&
@@ -313,7 +328,7 @@ export class DataAttempt {
       readBack,
       faults: [...faults, ...withoutEffect],
       whyUnread: this.data.unreadable && isWrong ? undefined : whyUnread,
-      gaps: [...off, ...leftOut, ...incompleteFaults(journal.calls)].map(gapOfChecker),
+      gaps: [...off, ...leftOut, ...incompleteFaults(journal.ownCalls)].map(gapOfChecker),
       noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,
       refusal: this.refusal,
       isPending,

@@ -1,6 +1,7 @@
 /** Runs one attempt of a case on a cluster, and gives the record all that is known about it. */
 import type { CaseDefinition, OpenEnded } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
+import { entryOf } from '../../driver/map-entries.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
 import { showsWrongData } from '../../judging/diagnosis/checks.ts';
@@ -19,6 +20,7 @@ import { type Executed, execute } from '../execution/execute.ts';
 import { Recorder } from '../execution/recording/recorder.ts';
 import { LastRequests, RequestKinds } from '../execution/request-kinds.ts';
 import type { RunOptions } from '../execution/run-options.ts';
+import { type StepAttempt, StepSequence } from '../execution/step-sequence.ts';
 import { judgeExecution } from '../execution/unusable-answers.ts';
 import type { AxisValues } from '../plan.ts';
 import { Job, type Jobs } from './jobs.ts';
@@ -36,6 +38,8 @@ export interface Planned {
   readonly needsFullWaits?: boolean;
   /** For rounds of faults that go on with a new cluster. */
   readonly firstRound?: number | undefined;
+  /** It is played as a step of `faults/step-table.ts`, on the topics of the step before. */
+  readonly isStep?: boolean;
 }
 
 export interface FinishedAttempt extends Planned, Suspected {
@@ -83,6 +87,7 @@ export class CaseAttempts {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
   readonly #lastRequests = new LastRequests();
+  readonly #sequences = new Map<ClusterHost, StepSequence>();
   /** How often each case has run with its axis values. */
   readonly #attempts = new Map<string, number>();
   /** The user's topics that no case has used yet. */
@@ -103,6 +108,19 @@ export class CaseAttempts {
     given: Given = {},
   ): Promise<FinishedAttempt> {
     return await this.#parts.underWay.run((cutOff) => this.#attempt(host, planned, { place, given, cutOff }));
+  }
+
+  /** Ends the steps on this host, if there were any. After a cut-off their topics are left over. */
+  async finishSteps(host: ClusterHost): Promise<void> {
+    const sequence = this.#sequences.get(host);
+    this.#sequences.delete(host);
+    if (!this.#parts.record.isCutOff) await sequence?.finish();
+  }
+
+  /** Begins a step on the host, if the test is one. */
+  #beginStep(host: ClusterHost, planned: Planned): StepAttempt | undefined {
+    if (!isStep(planned)) return undefined;
+    return entryOf(this.#sequences, host, () => new StepSequence(host, this.#parts.record.leftovers)).begin();
   }
 
   /**
@@ -143,7 +161,7 @@ export class CaseAttempts {
     const evidence = listener.keepEvidence({
       executed,
       judgement,
-      ...(!definition.isOpenEnded && { recorder }),
+      ...(!definition.isOpenEnded && !isStep(planned) && { recorder }),
       observed: data.observed,
     });
     const timing = { startedAt, durationMs: record.elapsedMs - startedAt, attempt };
@@ -162,6 +180,7 @@ export class CaseAttempts {
       ...judged,
       ...(isOutage(judged) && { reason: `${judged.reason}; the last requests that it answered: ${before}` }),
       ...(firstRound !== undefined && { firstRound }),
+      ...(isStep(planned) && ({ isStep: true, isShortened: true } as const)),
     };
     const hasSharedFault = !(place instanceof Job) && place.hasMetFault;
     const facts = { own, data: data.facts(data.isKept), disturbance: data.disturbance, hasSharedFault };
@@ -231,7 +250,9 @@ export class CaseAttempts {
       caseName(definition.id, axis),
       () => factsOfWait(data.observed),
     );
+    const step = this.#beginStep(host, planned);
     const data: DataAttempt = new DataAttempt(host, planned, {
+      earlier: step?.earlier,
       waitWatcher,
       options,
       prefix,
@@ -256,10 +277,11 @@ export class CaseAttempts {
       noteLate: waitWatcher.noteLate,
     };
 
-    const run: CaseDefinition['run'] = (context) => definition.run({ ...context, openEnded });
+    const added = definition.isOpenEnded ? { openEnded } : step && { step: step.context };
+    const run: CaseDefinition['run'] = (context) => definition.run({ ...context, ...added });
     host.exits.noteBegun(definition);
     const executed = await execute({
-      definition: definition.isOpenEnded ? { ...definition, run } : definition,
+      definition: added ? { ...definition, run } : definition,
       axis,
       session: { ...recorder.session, journal: data.observed.journal },
       seed: options.seed,
@@ -271,7 +293,10 @@ export class CaseAttempts {
       waitWatcher,
       onViolation: definition.isOpenEnded ? data.announce : undefined,
       debugging: options.debugging?.(host.subject),
-      afterCase: data.afterCase,
+      afterCase: async (trace, names, unmet) => {
+        await data.afterCase(trace, names, unmet);
+        step?.end(data.observed.journal, data.isSound(trace), names);
+      },
       limitMs: timeLimitOf(definition, host.subject, options.timeoutScale),
     });
 
@@ -313,6 +338,9 @@ export class CaseAttempts {
     return { name, inPlaceOf: ending.refusedTopic };
   }
 }
+
+/** Whether the test is played as a step. The form of a situation for a single node never is. */
+const isStep = (planned: Planned): boolean => planned.isStep === true && (planned.definition.nodes ?? 1) > 1;
 
 /** Whether other cases may have used up a limit or a quota that the case needs. */
 export const isCrowded = ({ verdict, ending }: CaseResult): boolean =>

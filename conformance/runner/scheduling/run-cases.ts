@@ -159,6 +159,7 @@ export class CaseRunner {
     if (why !== undefined)
       for (const each of work.repetitions) this.#parts.record.complete(each.definition.id, each.axis);
     await kept.finish();
+    await this.#attempts.finishSteps(host);
     return work.forNewCluster;
   }
 

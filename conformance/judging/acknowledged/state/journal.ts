@@ -39,6 +39,7 @@ export class Journal implements ExchangeObserver {
   /** Of the exchanges that have kept their frames, by their response. */
   readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
   #pendingBytes = 0;
+  #attemptBeganMs = 0;
 
   constructor(
     watch: ClusterWatch,
@@ -61,6 +62,17 @@ export class Journal implements ExchangeObserver {
         atMs: sinceBegin(call.atMs),
         doneMs: sinceBegin(call.doneMs ?? call.atMs),
       }));
+  }
+
+  /** Those of `calls` that belong to the present attempt. They differ only in a sequence of steps. */
+  get ownCalls(): ControlCall[] {
+    return this.calls.filter(({ atMs }) => atMs > this.#attemptBeganMs);
+  }
+
+  /** Goes on for the next step on the same topics, and frees the frames of the earlier ones. */
+  beginStep(): void {
+    this.dropFrames();
+    this.#attemptBeganMs = this.nowMs();
   }
 
   /** Returns the time since the journal began. */

@@ -34,7 +34,7 @@ export function playedFaults(
 ): PlayedFault[] {
   return faultsOfFeature(feature?.id).flatMap((fault): PlayedFault[] => {
     const { name, caseId } = fault;
-    const ofCase = run.cases.filter((each) => each.caseId === caseId && !each.isShortened);
+    const ofCase = run.cases.filter((each) => each.caseId === caseId && (each.isStep || !each.isShortened));
     // A case that is skipped as a whole has one result without parameters.
     const result =
       ofCase.find((each) => playsFault(each, fault)) ??

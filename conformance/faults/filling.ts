@@ -1,0 +1,114 @@
+/** Creates the topics of the states, gives the brokers their roles, and writes the first records. */
+
+import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
+import { controllerAmong } from './steps/faults.ts';
+import { advance, openTransactions } from './workload/progress.ts';
+import type { State } from './workload/state.ts';
+import type { StateTopic } from './workload/topics.ts';
+import type { Workload } from './workload/workload.ts';
+
+/** The broker that a situation is about, and a second one, which leads partitions that the first follows. */
+export interface Roles {
+  readonly victim: number;
+  readonly other: number;
+}
+
+interface Filling {
+  /** Otherwise only the plain producer writes. */
+  readonly withClients?: boolean;
+  /** Whether the victim should be the active controller. By default it is the first leader. */
+  readonly isController?: boolean | undefined;
+}
+
+/** The longest time for writing one batch to each partition. */
+const longestWriteMs = 300;
+const fewestLogs = 6;
+
+/**
+ * Creates the topics, and writes to one partition of each that the victim leads, and to one that it follows.
+ * It drops partitions if writes are slow.
+ */
+export async function fillStates(
+  workload: Workload,
+  wanted: readonly State[],
+  { withClients = true, isController }: Filling = {},
+): Promise<Roles> {
+  const topics = await createStates(workload, wanted);
+  const roles = await chooseRoles(workload, topics[0]!.partitions, isController);
+  for (const topic of topics)
+    for (const view of partitionsFor(roles, topic.partitions)) workload.add(topic, view);
+  await writeFirstRecords(workload, withClients ? roles.victim : undefined);
+  return roles;
+}
+
+/** Creates a topic for each state, with enough partitions for each order of two brokers. */
+export async function createStates(workload: Workload, wanted: readonly State[]): Promise<StateTopic[]> {
+  const isReplicated = wanted.some(({ replicas }) => replicas > 1);
+  return await workload.topics.create(wanted, ({ replicas }) => ({
+    partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
+    replicationFactor: isReplicated ? replicas : workload.judge.client.replicationFactor,
+  }));
+}
+
+/**
+ * Chooses the victim among the leaders of these partitions: the first one that is or is not the controller,
+ * as wanted, or else the first one.
+ */
+export async function chooseRoles(
+  workload: Workload,
+  partitions: readonly Pick<PartitionView, 'leader'>[],
+  isController: boolean | undefined,
+): Promise<Roles> {
+  const { running } = workload.brokers;
+  const leaders = partitions.map(({ leader }) => leader).filter((node) => running.includes(node));
+  const hasChoice = isController !== undefined && workload.judge.cluster.controllers.length === 0;
+  const controller = hasChoice ? await controllerAmong(workload, running) : undefined;
+  const wanted = leaders.filter((node) => (node === controller) === isController).slice(0, 1);
+
+  const [victim, other] = [...new Set([...wanted, ...leaders, ...running])] as [number, number];
+  return { victim, other };
+}
+
+/** Selects a partition that the victim leads, and one that it follows, if the topic has them. */
+export function partitionsFor<View extends Pick<PartitionView, 'leader' | 'replicas'>>(
+  { victim, other }: Roles,
+  partitions: readonly View[],
+): View[] {
+  const find = (leader: number, follower: number): View | undefined =>
+    partitions.find((one) => one.leader === leader && one.replicas.includes(follower));
+  const led = find(victim, other) ?? find(victim, victim) ?? partitions[0]!;
+  return [...new Set([led, find(other, victim) ?? led])];
+}
+
+/**
+ * Writes segments, transactions and a commit to new topics. The clients get their coordinators on this
+ * broker; without one, only the plain producer writes.
+ */
+export async function writeFirstRecords(workload: Workload, coordinator: number | undefined): Promise<void> {
+  await workload.plain.write(workload.logs[0]!, 1);
+  await workload.attemptOrKeepPlain('first records', async () => {
+    await dropLogsIfSlow(workload);
+    if (coordinator !== undefined) await workload.openClients(coordinator);
+    await openTransactions(workload);
+    await advance(workload, workload.intact, true);
+  });
+}
+
+/**
+ * Measures a write to all partitions, and keeps only the first ones if that is slow. A situation has about a
+ * hundred such writes.
+ */
+async function dropLogsIfSlow({ judge, plain, logs }: Workload): Promise<void> {
+  const { client } = judge;
+  let fastestMs = Number.POSITIVE_INFINITY;
+  for (let count = 0; count < 4 && fastestMs > longestWriteMs; count++) {
+    const { monotonicMs } = await client.now();
+    await plain.writeAll(logs, 1);
+    fastestMs = Math.min(fastestMs, (await client.now()).monotonicMs - monotonicMs);
+  }
+  if (fastestMs <= longestWriteMs || client.clock !== 'real') return;
+  const { length } = logs;
+  const dropped = logs.splice(Math.max(fewestLogs, Math.floor((length * longestWriteMs) / fastestMs)));
+  if (dropped.length > 0)
+    judge.noteGap('time', `${dropped.length} of ${length} partitions, because writes are slow`, []);
+}

@@ -1,0 +1,139 @@
+/**
+ * The topics that the steps of one sequence share.
+ *
+ * Shape   a step gets the partitions and what was written to them, but has its own clients. It works on two
+ *         partitions of each topic, as a situation alone does. The journal reads the others back.
+ */
+
+import { grouped } from '../driver/grouped.ts';
+import { chooseRoles, createStates, partitionsFor, type Roles, writeFirstRecords } from './filling.ts';
+import { states } from './states.ts';
+import { moveLeaders } from './steps/moves.ts';
+import type { KnownLog } from './workload/known-log.ts';
+import { advance, openTransactions } from './workload/progress.ts';
+import { type ByLog, describe, topicsOf } from './workload/requests.ts';
+import { afterMove } from './workload/rules.ts';
+import type { State } from './workload/state.ts';
+import { needsIsr } from './workload/topics.ts';
+import type { Workload } from './workload/workload.ts';
+
+/** What a step leaves to the next one. */
+export interface FilledTopics extends Pick<Workload, 'audits' | 'isAfterKill'> {
+  /** Each partition, with the broker that led it when it was new. */
+  readonly firstLeaders: ByLog<number>;
+}
+
+interface Wishes {
+  readonly isController: boolean | undefined;
+  readonly hasLargeBatches: boolean;
+}
+
+/** Its limit is lowered only once, and every later audit would read its large batch. */
+const isOfOneStep = ({ largeBatchBytes }: State): boolean => largeBatchBytes !== undefined;
+
+/** Says in the result which states the earlier steps have not passed on. */
+function noteMissingStates({ logs, judge }: Workload): void {
+  const names = states
+    .filter((state) => !isOfOneStep(state) && (!needsIsr(state) || judge.enforces('ELE-033')))
+    .filter((state) => !logs.some((log) => log.state === state))
+    .map(({ name }) => name);
+  if (names.length > 0)
+    judge.noteGap('not-occurred', `the states that an earlier step has left out: ${names.join(', ')}`, []);
+}
+
+/** The shared topics during one step. */
+export class SharedTopics {
+  readonly #workload: Workload;
+  readonly #earlier: FilledTopics | undefined;
+  readonly #firstLeaders = new Map<KnownLog, number>();
+
+  constructor(workload: Workload, earlier: FilledTopics | undefined) {
+    this.#workload = workload;
+    this.#earlier = earlier;
+  }
+
+  /**
+   * Takes over the topics of the earlier step or creates them, chooses the roles and the partitions, and lets
+   * the clients write to these.
+   */
+  async prepare({ isController, hasLargeBatches }: Wishes): Promise<Roles> {
+    const workload = this.#workload;
+    if (this.#earlier) await this.#takeOver(this.#earlier);
+
+    const missing = states.filter((state) => (isOfOneStep(state) ? hasLargeBatches : !this.#earlier));
+    for (const topic of await createStates(workload, missing))
+      for (const view of topic.partitions) this.#firstLeaders.set(workload.add(topic, view), view.leader);
+
+    const roles = await this.#selectPartitions(isController);
+    await (this.#earlier ? this.#writeWithNewClients(roles) : writeFirstRecords(workload, roles.victim));
+    return roles;
+  }
+
+  /**
+   * Returns what the next step can use, or `undefined` if this one has given up a replicated partition or
+   * the replicas are not in sync. It forgets the log start offsets of the partitions that were not in use.
+   */
+  handOver(): FilledTopics | undefined {
+    const { logs, brokers, audits, isAfterKill } = this.#workload;
+    const shared = [...this.#firstLeaders].filter(([{ state }]) => !isOfOneStep(state));
+    const retired = shared.map(([log]) => log).filter(({ isRetired }) => isRetired);
+    if (brokers.hasIncompleteIsr || retired.some(({ state }) => state.replicas > 1)) return undefined;
+
+    for (const [log] of shared.filter(([each]) => !logs.includes(each))) {
+      log.startAtLeast = 0n;
+      for (const node of logs[0]!.lostPower) log.lostPower.add(node);
+    }
+    const kept = topicsOf(logs).filter((topic) => !topicsOf(retired).includes(topic));
+    const firstLeaders = new Map(shared.filter(([{ partition }]) => kept.includes(partition.topic)));
+    return { firstLeaders, audits, isAfterKill };
+  }
+
+  /** Adds all partitions to the workload, and gives each its first leader again where the subject can. */
+  async #takeOver({ firstLeaders, audits, isAfterKill }: FilledTopics): Promise<void> {
+    const workload = this.#workload;
+    workload.rules = afterMove;
+    workload.audits = audits;
+    workload.isAfterKill = isAfterKill;
+    for (const [earlier, leader] of firstLeaders) {
+      const { state, replicas, partition } = earlier;
+      const log = workload.add({ state, name: partition.topic }, { partition: partition.index, replicas });
+      log.continueFrom(earlier);
+      this.#firstLeaders.set(log, leader);
+    }
+    workload.topics.created.push(...topicsOf(workload.logs));
+    noteMissingStates(workload);
+
+    await workload.untilInSync();
+    await moveLeaders(workload, (_candidates, _leader, log) => this.#firstLeaders.get(log));
+  }
+
+  /** Chooses the roles by the present leaders, and leaves only their partitions in the workload. */
+  async #selectPartitions(isController: boolean | undefined): Promise<Roles> {
+    const workload = this.#workload;
+    const { logs, brokers } = workload;
+    const views = await describe(brokers, logs);
+    const placed = logs.map((log) => ({
+      log,
+      replicas: log.replicas,
+      leader: views.get(log)?.leader ?? this.#firstLeaders.get(log)!,
+    }));
+    const topics = [...grouped(placed, ({ log }) => log.partition.topic).values()];
+
+    const roles = await chooseRoles(workload, topics[0]!, isController);
+    const selected = topics.flatMap((partitions) => partitionsFor(roles, partitions));
+    logs.splice(0, logs.length, ...selected.map(({ log }) => log));
+    return roles;
+  }
+
+  /** Gives each client some state, and fills the partitions that no earlier step has used. */
+  async #writeWithNewClients({ victim }: Roles): Promise<void> {
+    const workload = this.#workload;
+    const empty = workload.logs.filter(({ end }) => end === 0n);
+    await workload.attemptOrKeepPlain('first records', async () => {
+      await workload.openClients(victim);
+      await openTransactions(workload);
+      await advance(workload, empty, true);
+      await workload.fill(workload.intact, 2);
+    });
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Passes the filled topics and the journal from one step of `faults/step-table.ts` to the next one.
+ *
+ * Shape   a step that gets none fills its own. That is so on a new cluster, and after a step that has failed.
+ */
+
+import type { StepContext } from '../../case.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { Reader, withoutResult } from '../../judging/acknowledged/reader.ts';
+import type { Journal } from '../../judging/acknowledged/state/journal.ts';
+import type { ClusterHost } from './cluster-host.ts';
+import { tidyUp } from './execute.ts';
+
+/** What a step has left on its cluster. */
+export interface Inheritance {
+  readonly session: Session;
+  readonly journal: Journal;
+  readonly topics: readonly string[];
+  /** Only the cases read it. */
+  readonly filled: object;
+}
+
+/** One attempt that is played as a step. */
+export interface StepAttempt {
+  readonly earlier: Inheritance | undefined;
+  readonly context: StepContext;
+  /**
+   * Keeps what the case has handed over if `isSound`, and takes those topics out of `names`, which are
+   * deleted. It adds the topics of earlier steps that are no longer needed.
+   */
+  end(journal: Journal, isSound: boolean, names: Set<string>): void;
+}
+
+/** The steps on one host. */
+export class StepSequence {
+  readonly #host: ClusterHost;
+  /** The topics that the run reports if they outlive it. */
+  readonly #leftovers: Set<string>;
+  #last: Inheritance | undefined;
+  #undeleted: readonly string[] = [];
+
+  constructor(host: ClusterHost, leftovers: Set<string>) {
+    this.#host = host;
+    this.#leftovers = leftovers;
+  }
+
+  /** Begins a step. If its case ends before it takes the topics, they stay for the next one. */
+  begin(): StepAttempt {
+    const { session } = this.#host;
+    const earlier = this.#last?.session === session ? this.#last : undefined;
+    let next: Pick<Inheritance, 'filled' | 'topics'> | undefined = earlier;
+    this.#last = undefined;
+
+    const context: StepContext = {
+      takeOver() {
+        const { filled } = next ?? {};
+        next = undefined;
+        return filled;
+      },
+      handOver(filled, topics) {
+        next = { filled, topics };
+      },
+    };
+    const end: StepAttempt['end'] = (journal, isSound, names) => {
+      this.#last = isSound && next ? { ...next, session, journal } : undefined;
+      for (const topic of this.#undeleted) names.add(topic);
+      this.#noteUndeleted(this.#last?.topics ?? []);
+      for (const topic of this.#undeleted) names.delete(topic);
+    };
+    return { earlier, context, end };
+  }
+
+  /** Ends the sequence, and deletes its topics if they would outlive the cluster. */
+  async finish(): Promise<void> {
+    const host = this.#host;
+    this.#last = undefined;
+    if (!host.keepsTopics || !host.runs()) return;
+
+    const { client } = new Reader(host.session);
+    this.#noteUndeleted(await tidyUp(host.session, client, new Set(this.#undeleted)));
+    await client.dispose().catch(withoutResult);
+  }
+
+  #noteUndeleted(topics: readonly string[]): void {
+    for (const topic of this.#undeleted) this.#leftovers.delete(topic);
+    this.#undeleted = topics;
+    if (this.#host.keepsTopics) for (const topic of topics) this.#leftovers.add(topic);
+  }
+}
