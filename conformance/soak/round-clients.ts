@@ -39,6 +39,7 @@ export class RoundClients {
     this.#parts = parts;
     this.#nodes = judge.cluster.nodes;
     this.#session = new RoundSession(judge, findings);
+    this.#session.followsFaults = watch.calls.length > 0;
     this.#clients = new Clients(this.#session);
     this.#followedMs = watch.nowMs();
 

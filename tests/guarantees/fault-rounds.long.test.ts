@@ -232,11 +232,32 @@ test('an old state that a node soon corrects passes, and no kind of client is le
   expect([verdict, leftOut, left < 0]).toEqual(['pass', undefined, true]);
 });
 
-test('an answer that is wrong without a fault is left out', async () => {
-  const wrong = changing('DescribeGroups', 'groups', { members: [] });
-  expect(await run(playing({}), () => wrong(() => true))).toMatchObject({
-    verdict: 'pass',
-    leftOut: [expect.stringContaining('the description of a stable group')],
+/** DescribeConfigs returns a week as `retention.ms` of the topics that change, while `isWrong` says so. */
+const forgettingSettings = (isWrong) => ({
+  apis: ['DescribeConfigs'],
+  response: (body) =>
+    withRows(body, 'results.configs', (row) =>
+      row.name === 'retention.ms' && row.value.startsWith('8640000') && isWrong() ? { ...row, value: '604800000' } : row,
+    ),
+});
+
+describe('an answer that is wrong before the first fault', () => {
+  const always = (limitation) => () => limitation(() => true);
+
+  test.each([
+    ['GRP-022', changing('DescribeGroups', 'groups', { members: [] })],
+    ['GOF-004', changing('OffsetFetch', 'topics.partitions', { committedOffset: 77n })],
+    ['PIPE-011', changing('OffsetCommit', 'topics.partitions', { errorCode: -1 })],
+    ['LOF-008', changing('ListOffsets', 'topics.partitions', { timestamp: 5n })],
+  ])('fails %s, and the faults go on', async (requirement, wrong) => {
+    const { failed, faults } = await run(playing({}), always(wrong));
+    expect([failed[0], faults.kill]).toEqual([requirement, 1]);
+  });
+
+  test('is undecided if it may lag for longer than the rounds wait', async () => {
+    const { failed, gaps } = await run(playing({}), always(forgettingSettings));
+    expect(failed).toEqual([]);
+    expect(gaps).toContainEqual(expect.objectContaining({ cause: 'undecided', requirements: ['CFG-007'] }));
   });
 });
 
@@ -273,12 +294,19 @@ describe('a wrong answer that a lag may explain', () => {
     expect(lateWaits[0].text).toMatch(/number of partitions .*2, not 3.*goes on with its faults/);
   });
 
-  test('has no verdict if a later fault corrects it', async () => {
+  test('is undecided if a later fault corrects it', async () => {
     const wrong = hidingPartition((hasStopped) => hasStopped() && !hasStopped(4));
     expect(await run(rounds, wrong)).toMatchObject({
-      verdict: 'pass',
-      leftOut: [expect.stringContaining('a later fault may have corrected')],
+      failed: [],
+      gaps: [{ cause: 'undecided', requirements: ['GUA-010'] }],
     });
+  });
+
+  test('is decided before the next fault if it comes again', async () => {
+    const afterTwoOfThreeStops = (hasStopped) =>
+      forgettingSettings(() => Array.from({ length: 20 }).findIndex((_, at) => !hasStopped(at + 1)) % 3 !== 0);
+    const { failed } = await run(playing(...Array(6).fill({})), afterTwoOfThreeStops);
+    expect(failed).toEqual(['GUA-010']);
   });
 
   test('leaves the time between the faults as it is', async () => {

@@ -16,8 +16,9 @@ export function newGroup({ brokers, partition, judge }: RoundSession, name: stri
   return new Group(new Coordinator(brokers, 'group', id), judge.advise);
 }
 
-/** Returns whether the group can commit an offset and fetch it before any fault. */
-export async function canCommit({ partition }: RoundSession, group: Group): Promise<boolean> {
+/** Returns whether the group can commit an offset and fetch it before any fault. A wrong offset is reported. */
+export async function canCommit(session: RoundSession, group: Group): Promise<boolean> {
+  const { partition } = session;
   const { brokers } = partition;
   const node = await brokers.firstUse(() => brokers.findCoordinator('group', group.coordinator.key));
   if (node === undefined) return false;
@@ -25,7 +26,12 @@ export async function canCommit({ partition }: RoundSession, group: Group): Prom
   const offset = await brokers.firstUse(async () =>
     (await group.commitAt(node, partition)) ? group.offsetAt(node, partition) : undefined,
   );
-  return offset !== undefined && offset === group.offsets.get(partition)?.last;
+  if (offset === undefined) return false;
+
+  const expected = group.offsets.get(partition)?.last;
+  const meaning = { api: 'OffsetFetch', after: session.exchangeOf(node, 'OffsetFetch') };
+  if (offset !== expected) session.reportBeforeFaults('GOF-004', 'the last committed offset', offset, expected, meaning);
+  return offset === expected;
 }
 
 /** Checks the offset of a group without a commit since the first fault. Returns whether the node has one. */

@@ -3,7 +3,8 @@
  *
  * Shape   no wrong answer delays the next fault. It counts at once if its node proves its role by
  *         acknowledging a write, and then repeats it. So does a fenced write that was accepted. Any other one
- *         is postponed, and counts if it outlasts a wait after the last fault.
+ *         is postponed, and counts if it outlasts a wait after the last fault. If it outlasts the usual lag
+ *         and a later fault corrects it, it is undecided, and the next such answer is decided at once.
  */
 import { show } from '../../driver/checks/values.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -11,8 +12,8 @@ import { promised } from '../../driver/waits.ts';
 import { provesRole } from './cycles/proving-writes.ts';
 import { Routes } from './cycles/routes.ts';
 import type { StaggeredClients } from './cycles/staggered-clients.ts';
-import { type Answer, isRight, type SteppingClient } from './cycles/stepping-client.ts';
-import { lastingAnswers } from './lasting-answers.ts';
+import { type Answer, isAcceptedFencedWrite, isProvable, isRight, type SteppingClient } from './cycles/stepping-client.ts';
+import { correctedAnswers, lastingAnswers } from './lasting-answers.ts';
 import { answersOf, lastedMsOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
 import type { RoundSession } from './session.ts';
 import type { Stalls } from './stalls.ts';
@@ -39,6 +40,8 @@ export class StateComparison {
   readonly #kinds: () => readonly StaggeredClients[];
   readonly #recovery: Recovery;
   readonly #postponed = new PostponedAnswers();
+  /** The questions whose wrong answer has outlasted the usual lag, and was right after a later fault. */
+  readonly #corrected = new Set<string>();
   #nodes: readonly number[] = [];
 
   constructor(session: RoundSession, kinds: () => readonly StaggeredClients[], recovery: Recovery) {
@@ -67,7 +70,8 @@ export class StateComparison {
     if (late.length > 0) await this.#advance(late, routes, answers);
 
     const lasting = this.#postponed.all.filter((each) => each.lasting);
-    if (await this.#isLastChanceFor(lasting)) await this.decidePostponed(lasting);
+    const hasRecurred = answersOf(lasting).some(({ question, isUnconfirmed }) => !isUnconfirmed && this.#corrected.has(question.what));
+    if (hasRecurred || (await this.#isLastChanceFor(lasting))) await this.decidePostponed(lasting);
   }
 
   /**
@@ -124,18 +128,20 @@ export class StateComparison {
     const remaining = await this.#askAgain(before);
     await this.#retireConfirmed(remaining);
 
+    const outlasting = this.#ofActiveKinds(answersOf(entries.filter(({ lasting }) => lasting)));
+    for (const answer of correctedAnswers(outlasting, remaining)) this.#noteCorrected(answer);
     const emptied = this.#postponed.update(entries, this.#ofActiveKinds(remaining));
-    const corrected = emptied.flatMap(({ lasting, answers }) => (lasting ? answers.slice(0, 1) : []));
-    for (const { question } of this.#ofActiveKinds(corrected).filter(isServed))
-      this.#session.judge.noteGap(
-        'not-occurred',
-        `the verdict on one wrong answer about ${question.what}, which a later fault may have corrected`,
-        [],
-      );
 
     const nowMs = await this.#session.nowMs();
     for (const entry of entries.filter((each) => !emptied.includes(each) && !each.lasting))
       if (nowMs - entry.sinceMs >= this.#settleMs) this.#noteLasting(entry);
+  }
+
+  /** Leaves an answer undecided that has outlasted the usual lag, and is right after a later fault. */
+  #noteCorrected({ question: { requirement, what, expected }, actual, node }: Answer): void {
+    if (node === undefined || this.#corrected.has(what)) return;
+    this.#corrected.add(what);
+    this.#session.leaveUndecided(requirement, `${what}, which a later fault may have corrected`, actual, expected);
   }
 
   /** Says that the run is waiting for the right answer, unless only the silence of a node keeps it open. */
@@ -165,7 +171,7 @@ export class StateComparison {
   async #ask(routes: Routes, clients?: readonly SteppingClient[]): Promise<Answer[]> {
     const kinds = clients ? this.#active : this.#stepping;
     const answers = (await Promise.all(kinds.map((kind) => kind.ask(routes, clients)))).flat();
-    this.#retire(answers.filter(({ question, actual }) => question.isFencedWrite && actual === 'accepted'));
+    this.#retire(answers.filter(isAcceptedFencedWrite));
     return answers;
   }
 
@@ -274,9 +280,6 @@ export class StateComparison {
 }
 
 const isServed = ({ node }: Answer): boolean => node !== undefined;
-
-/** Whether a write that the node acknowledges leaves no excuse for this wrong answer. */
-const isProvable = ({ isFinal, question }: Answer): boolean => isFinal === true && !question.mayLag;
 
 const requirementOf = ({ node, question }: Answer): Answer['question']['requirement'] =>
   node === undefined ? 'GUA-096' : question.requirement;

@@ -23,3 +23,14 @@ function remainderOf(wrong: Answer, answers: readonly Answer[]): Answer[] {
 export const lastingAnswers = (wrong: readonly Answer[], answers: readonly Answer[]): Answer[] => [
   ...new Set(wrong.flatMap((each) => remainderOf(each, answers))),
 ];
+
+/** Returns the wrong answers of which nothing is left among the lasting ones. */
+export const correctedAnswers = (wrong: readonly Answer[], lasting: readonly Answer[]): Answer[] =>
+  wrong.filter(({ client, question, node }) =>
+    lasting.every(
+      (each) =>
+        each.client !== client ||
+        each.question.what !== question.what ||
+        (question.at === 'broker' && each.node !== node),
+    ),
+  );

@@ -3,8 +3,8 @@
  * in-sync replicas.
  *
  * Shape   during the rounds the clients only write to them, and the journal judges. They are audited on a
- *         repaired cluster, on which a situation can also be played. An answer that is wrong before the first
- *         fault is left to other cases.
+ *         repaired cluster, on which a situation can also be played. A requirement that is violated before
+ *         the first fault is reported once, and is not judged after it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause } from '../../../spec/requirements/clauses.ts';
@@ -59,6 +59,9 @@ export class LogStates {
     durableTopics.push(...workload.logs.map(({ partition }) => partition.topic));
     workload.rules = afterLoss();
     if (workload.endings.size === 0) return;
+
+    for (const { ending } of workload.endings.values())
+      if (ending.kind === 'unexpected') this.#session.reportEnding(ending);
     workload.logs.length = 0;
     judge.noteGap(
       'not-offered',
@@ -131,7 +134,7 @@ export class LogStates {
 
     if (phase === 0) {
       this.#wrongWithoutFault.add(requirement);
-      judge.noteGap('not-occurred', `${what}, which was not right before the first fault`, []);
+      this.#session.reportBeforeFaults(named, what, actual, expected, meaning);
     } else if (this.#isJudging && !hasWrongData) judge.advise(named, what, actual, expected, meaning);
   };
 }

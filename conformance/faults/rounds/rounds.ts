@@ -39,11 +39,13 @@ export class Rounds {
   #lastOut: readonly number[] = [];
   #replicas: readonly number[] = [];
 
-  /** `findings` counts those of the checker of acknowledged data. `trials` are those of earlier rounds. */
-  constructor(judge: Judge, findings: () => number, trials?: Trials) {
+  /** `findings` counts those of the checker of acknowledged data. `trials` are those of earlier rounds.
+ * `followsFaults` is false only on a cluster that has had no fault. */
+  constructor(judge: Judge, findings: () => number, trials?: Trials, followsFaults = true) {
     this.#judge = judge;
     this.#nodes = judge.cluster.nodes;
     this.#session = new RoundSession(judge, findings);
+    this.#session.followsFaults = followsFaults;
     this.#clients = new Clients(this.#session, trials);
     this.#faults = new LastingFaults(judge, this.#session);
     this.progress = new Progress(this.#session, this.#clients, this.#faults);

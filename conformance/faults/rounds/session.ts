@@ -1,11 +1,15 @@
 /**
  * What the clients of the rounds have in common: their partition, their connections, and where they report.
  */
+import type { Unexpected } from '../../driver/endings.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { errorName } from '../../../spec/protocol/errors.ts';
+import { UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
+import { splitClause } from '../../../spec/requirements/clauses.ts';
 import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
-import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { Meaning } from '../../driver/checks/meaning.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
+import { show } from '../../driver/checks/values.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
@@ -17,7 +21,7 @@ import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { targetState } from '../states.ts';
-import type { Judge } from '../workload/judge.ts';
+import type { Check, Judge } from '../workload/judge.ts';
 import { KnownLog } from '../workload/known-log.ts';
 import { RoundBrokers } from './round-brokers.ts';
 import { StorageFailures } from './storage-failures.ts';
@@ -36,6 +40,9 @@ export const secondTopicLimitBytes = 4_096;
 
 const ignore = (): void => undefined;
 
+/** A cluster without a fault answers no valid request with one of these. */
+const errorsOfFailure: readonly unknown[] = [UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION];
+
 export class RoundSession extends ConcurrentClient {
   readonly judge: Judge;
   /** The partition at whose leader the faults aim. */
@@ -48,6 +55,10 @@ export class RoundSession extends ConcurrentClient {
   /** The topic with a partition for each client that needs its own. */
   readonly secondTopic: string;
   secondTopicPartitions = 0;
+  /** Whether the subject accepts `max.message.bytes` for that topic. */
+  secondTopicHasLimit = false;
+  /** Earlier faults have hit this cluster, so that it may still be recovering before the first one of these. */
+  followsFaults = false;
   /** The topics with records that no fault may lose. */
   readonly durableTopics: string[] = [];
   /** False once a fault may have removed the only copy of the state of a coordinator. */
@@ -67,7 +78,7 @@ export class RoundSession extends ConcurrentClient {
   #names = 0;
   #records = 0;
   readonly #reported = new Set<string>();
-  /** The errors of each API before the first fault. Other cases report them. */
+  /** The errors of each API before the first fault, which are no effect of faults. */
   readonly #usualErrors = new Set<string>();
 
   /** `findings` counts the violations of acknowledged data in the journal. */
@@ -90,7 +101,7 @@ export class RoundSession extends ConcurrentClient {
     return this.#findings() > this.#findingsBeforeFaults;
   }
 
-  /** Notes that the faults begin. Data that has gone wrong before is left to other cases. */
+  /** Notes that the faults begin. Data that has gone wrong before fails the case, but does not end the rounds. */
   beginFaults(): void {
     this.#findingsBeforeFaults = this.#findings();
   }
@@ -193,13 +204,41 @@ export class RoundSession extends ConcurrentClient {
   }
 
   /**
-   * Checks that clients go on after the error of a response, unless it also occurred before the first fault.
+   * Reports a wrong answer from before the first fault, under the requirement that applies without one. On a
+   * cluster that may still be recovering it stays undecided.
+   */
+  readonly reportBeforeFaults: Check = (named, what, actual, expected, meaning) => {
+    const { requirement } = splitClause<RequirementId>(named);
+    if (this.followsFaults) return this.leaveUndecided(requirement, what, actual, expected);
+    this.judge.advise(named, what, actual, expected, { trigger: requirements[requirement].trigger, ...meaningOf(meaning) });
+  };
+
+  /** Reports the ending of a preparation as a wrong answer, unless a response or a state was only late. */
+  reportEnding({ diagnosis, message, requirement = 'PIPE-011' }: Unexpected): void {
+    if (['no-answer', 'closed', 'timed-out'].includes(diagnosis)) return;
+    const meaning = { message, question: diagnosis };
+    this.reportBeforeFaults(requirement, 'the result of a request before the first fault', message, 'a success', meaning);
+  }
+
+  /** Notes a wrong answer that the rounds cannot decide. The run does not pass with it. */
+  leaveUndecided(requirement: RequirementId, what: string, actual: unknown, expected: unknown): void {
+    const text = `a wrong answer about ${what} (got ${show(actual)}, expected ${show(expected)})`;
+    this.judge.noteGap('undecided', text, [requirement]);
+  }
+
+  /**
+   * Checks that clients go on after the error of a response. Before the first fault an error shows what the
+   * subject refuses, and is wrong only if it says that the broker has failed.
    */
   #checkError(node: number, api: Api, response: Tree): void {
     const listed: readonly unknown[] | undefined = faultErrors[api as keyof typeof faultErrors];
     const code = listed && firstErrorOf(response);
     if (api === 'Produce' && !code) this.storage.noteWrite(node);
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
+    if (this.phase === 0 && errorsOfFailure.includes(code)) {
+      const meaning = { api, question: api, after: this.exchangeOf(node, api) };
+      this.reportBeforeFaults('PIPE-011', `the error of ${api} at node ${node}`, errorName(Number(code)), 'NONE', meaning);
+    }
     if (!code || this.storage.excusesError(node) || this.#usualErrors.has(`${api} ${code}`)) return;
 
     const actual = errorName(Number(code)) ?? code;

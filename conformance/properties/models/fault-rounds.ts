@@ -5,11 +5,11 @@
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { boundaryNames } from '../../faults/rounds/boundary-table.ts';
-import { afterFailover, afterRestart } from '../../faults/rounds/requirements.ts';
+import { afterFailover, afterRestart, beforeFaults } from '../../faults/rounds/requirements.ts';
 import { possibleValues, type Round, simplestRound } from '../../faults/rounds/round.ts';
 import type { Rounds } from '../../faults/rounds/rounds.ts';
 import { boundaryChoices, boundaryRoles, roundSituations } from '../../faults/rounds/sequence.ts';
-import { faultChecks, workloadChecks } from '../../faults/table.ts';
+import { brokerChecks, faultChecks, workloadChecks } from '../../faults/table.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { between, type Field, type Fields, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Model, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';
@@ -25,8 +25,9 @@ const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-
 function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Model<RoundSeries> {
   const checks: RequirementId[] = [...ofAcknowledgedData, 'GUA-097', ...(nodes > 1 ? ofFailover : [])];
   const compared = [
+    ...beforeFaults,
     ...afterFailover,
-    ...(nodes > 1 ? [...workloadChecks, ...faultChecks] : Object.values(afterRestart)),
+    ...(nodes > 1 ? [...workloadChecks, ...faultChecks] : [...brokerChecks, ...Object.values(afterRestart)]),
   ];
   return {
     name,

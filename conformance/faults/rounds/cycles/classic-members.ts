@@ -83,6 +83,7 @@ class Membership implements Cycle {
 
     const heartbeat = question({
       ...about,
+      withoutFault: 'GRP-029',
       what: 'the heartbeat of a member of a stable group',
       request: member.heartbeatRequest(judge.client.version('Heartbeat', 4)),
       read: outcome,
@@ -90,6 +91,7 @@ class Membership implements Cycle {
     });
     const staleCommit = question({
       ...about,
+      withoutFault: 'GOF-005',
       what: 'a commit with an earlier generation',
       request: member.commitRequest(judge.client.version('OffsetCommit', 8), partition.topic, 0n, earlier),
       read: acceptance,
@@ -141,6 +143,7 @@ class Membership implements Cycle {
   #sameOrigins(): Question {
     return question({
       requirement: 'GRP-034',
+      withoutFault: 'GRP-022',
       what: 'the client id and the host of a member',
       at: this.#at,
       mayLag: 'briefly',

@@ -46,6 +46,7 @@ class ConsumerMembership implements Cycle {
 
     const heartbeat = question({
       requirement: 'GUA-033',
+      withoutFault: 'PIPE-011',
       what: `the heartbeat of a member with the consumer protocol${this.#session.consumerSessionMs ? '' : assumption}`,
       at: this.#at,
       request: this.#request({ topicPartitions: [] }),

@@ -33,6 +33,8 @@ export interface Step {
 /** A request that changes nothing on a correct cluster, with its right answer. */
 export interface Question<Name extends Api = Api> {
   readonly requirement: RequirementId;
+  /** The requirement that applies before the first fault, if it is another one. */
+  readonly withoutFault?: RequirementId;
   /** A noun phrase that is the same for all clients. */
   readonly what: string;
   readonly at: Role;

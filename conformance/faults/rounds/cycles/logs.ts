@@ -30,6 +30,7 @@ async function append(
 function questionsAbout(at: Partition, offset: bigint, { value, timestamp }: RecordSpec): Question[] {
   const content = question({
     requirement: 'GUA-014',
+    withoutFault: 'PRD-009',
     what: 'an acknowledged record that is fetched by its offset',
     at,
     mayLag: true,
@@ -90,9 +91,9 @@ function oversizedBatch(session: RoundSession, at: Partition): Cycle {
   const send = async (node: number): Promise<boolean> => {
     const request = at.produceRequest(batch([await session.newRecord(2 * secondTopicLimitBytes)]));
     const what = 'a batch above max.message.bytes';
-    questions = [
-      question({ requirement: 'GUA-010', what, at, request, read: acceptance, expected: 'refused' }),
-    ];
+    const rules = { requirement: 'GUA-010', withoutFault: 'PRD-017' } as const;
+    if (session.secondTopicHasLimit)
+      questions = [question({ ...rules, what, at, request, read: acceptance, expected: 'refused' })];
     return (await append(session, node, at, [await session.newRecord()])) !== undefined;
   };
   return { steps: [{ at, send }], questions: () => questions };

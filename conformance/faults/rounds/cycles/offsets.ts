@@ -56,6 +56,7 @@ class Offsets implements Cycle {
       const ofOffset = question({
         ...asked,
         requirement: offset < 0 ? this.#deletedBy : 'GUA-030',
+        withoutFault: offset < 0 ? this.#deletedBy : 'GOF-004',
         what: offset < 0 ? 'a deleted offset' : 'the last committed offset',
         read: ({ topics }) => Number(topics?.[0]?.partitions[0]?.committedOffset ?? -1),
         expected: offset,

@@ -1,15 +1,15 @@
 /**
  * The clients of one kind, each at another step of the cycle, so that every state meets every fault.
  *
- * Shape   one client first goes through a whole cycle without a fault. Steps and answers that are wrong even
- *         then are left out, because other cases report them.
+ * Shape   one client first goes through a whole cycle without a fault. An answer that is wrong even then
+ *         is reported, and its question is not asked after faults.
  */
 import { endingOf } from '../../../driver/endings.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { RoundSession } from '../session.ts';
 import type { CycleKind } from './cycle.ts';
 import { Routes } from './routes.ts';
-import { type Answer, isRight, SteppingClient } from './stepping-client.ts';
+import { type Answer, isAcceptedFencedWrite, isProvable, isRight, SteppingClient } from './stepping-client.ts';
 import type { Trial, Trials } from './trial.ts';
 
 /** A simulation spends its time on requests, and not on failovers. */
@@ -55,7 +55,7 @@ export class StaggeredClients {
     if (this.#trial.hasFailed) return;
     const [first, ...others] = this.#all;
     const tasks = [this.#tryCycle(first!), ...others.map((client) => this.#reachDueStep(client))];
-    const [works] = await Promise.all(tasks.map((task) => task.catch(asUnserved)));
+    const [works] = await Promise.all(tasks.map((task) => task.catch((error) => this.#asUnserved(error))));
 
     const { noteGap } = this.#session.judge;
     this.isActive = works!;
@@ -63,7 +63,7 @@ export class StaggeredClients {
     if (!works)
       noteGap('not-offered', `${this.kind.name}, which the subject did not serve before the first fault`, []);
     for (const what of this.#trial.skipped)
-      noteGap('not-occurred', `${what}, which was not right before the first fault`, []);
+      noteGap('not-occurred', `${what} after faults, which was not right before the first one`, []);
   }
 
   /** Asks the questions of its clients, or of those among the given ones. */
@@ -105,18 +105,51 @@ export class StaggeredClients {
    * answers are skipped from then on.
    */
   async #tryCycle(client: SteppingClient): Promise<boolean> {
+    const { cluster } = this.#session.judge;
+    const lagEndMs = (await this.#session.nowMs()) + cluster.scaled(cluster.waits.failoverMs ?? thresholds.failoverMs);
+
     while (client.taken < client.steps.length) {
       client.scheduleStep();
       if (!(await this.#reachDueStep(client))) return false;
 
-      let wrong: Answer[] = [];
-      await this.#retry(async (routes) => {
-        wrong = (await client.ask(routes, this.#trial.skipped)).filter((answer) => !isRight(answer));
-        return wrong.every(({ isFinal }) => isFinal);
-      });
-      for (const { question } of wrong) this.#trial.skipped.add(question.what);
+      for (const answer of await this.#wrongAnswersOf(client, lagEndMs)) {
+        if (!this.#trial.skipped.has(answer.question.what)) this.#report(answer);
+        this.#trial.skipped.add(answer.question.what);
+      }
     }
     return true;
+  }
+
+  /**
+   * Asks the client's questions until no lag can explain the wrong answers, and returns these. Answers that
+   * may lag for long are repeated until `lagEndMs`, and all others for a few seconds.
+   */
+  async #wrongAnswersOf(client: SteppingClient, lagEndMs: number): Promise<Answer[]> {
+    const accepted: Answer[] = [];
+    let wrong: Answer[] = [];
+    const ask = async (routes: Routes): Promise<boolean> => {
+      const answers = await client.ask(routes, this.#trial.skipped);
+      accepted.push(...answers.filter(isAcceptedFencedWrite));
+      wrong = answers.filter((answer) => !isRight(answer));
+      return wrong.every(isProvable);
+    };
+
+    do await this.#retry(ask);
+    while (wrong.some(({ node, isFinal }) => node !== undefined && !isFinal) && (await this.#session.nowMs()) < lagEndMs);
+    return [...accepted, ...wrong];
+  }
+
+  /** Reports an answer of the trial. One that no node has served is no wrong answer. */
+  #report(answer: Answer): void {
+    const { question, node, actual, isFinal, after = [] } = answer;
+    const { withoutFault = question.requirement, what, expected, request } = question;
+    if (node === undefined) return;
+
+    if (!isFinal && !isAcceptedFencedWrite(answer)) this.#session.leaveUndecided(withoutFault, what, actual, expected);
+    else {
+      const meaning = { api: request[0], question: what, after, compares: 'other' } as const;
+      this.#session.reportBeforeFaults(withoutFault, `${what} at node ${node}`, actual, expected, meaning);
+    }
   }
 
   /** Lets the client take its due steps, with retries for a few seconds, and returns whether it has. */
@@ -130,14 +163,18 @@ export class StaggeredClients {
     const endMs = (await session.nowMs()) + thresholds.settleMs;
     for (let pauseMs = 2 * session.intervalMs; ; pauseMs *= 2) {
       if (await attempt(new Routes(session, session.judge.cluster.nodes))) return true;
-      if ((await session.nowMs()) + pauseMs > endMs) return false;
-      await session.sleep(pauseMs);
+
+      const leftMs = endMs - (await session.nowMs());
+      if (leftMs <= 0) return false;
+      await session.sleep(Math.ceil(Math.min(pauseMs, leftMs)));
     }
   }
-}
 
-/** Takes an unreadable response for a feature that does not work. */
-function asUnserved(error: unknown): false {
-  if (endingOf(error)?.kind !== 'unexpected') throw error;
-  return false;
+  /** Reports an unreadable response, and takes it for a feature that does not work. */
+  #asUnserved(error: unknown): false {
+    const ending = endingOf(error);
+    if (ending?.kind !== 'unexpected') throw error;
+    this.#session.reportEnding(ending);
+    return false;
+  }
 }

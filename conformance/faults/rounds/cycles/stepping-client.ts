@@ -26,6 +26,12 @@ export interface Answer {
 export const isRight = ({ actual, question }: Answer): boolean =>
   isDeepStrictEqual(actual, question.expected);
 
+/** Whether no lag explains this answer, if it is wrong and its node has the role. */
+export const isProvable = ({ isFinal, question }: Answer): boolean => isFinal === true && !question.mayLag;
+
+export const isAcceptedFencedWrite = ({ question, actual }: Answer): boolean =>
+  question.isFencedWrite === true && actual === 'accepted';
+
 export class SteppingClient {
   /** The number of steps of its cycle that it has taken, and the number that it should have. */
   taken = 0;

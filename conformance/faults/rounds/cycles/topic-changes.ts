@@ -71,6 +71,7 @@ class TopicChanges implements Cycle {
   #partitionCount(expected: number): Question {
     return question({
       ...ofEachBroker,
+      withoutFault: expected === 0 ? 'TOP-010' : 'TOP-030',
       what: `the number of partitions of a ${expected === 0 ? 'deleted topic' : 'topic'}`,
       request: this.#session.metadataRequest([this.#name]),
       read: (response) => {
@@ -89,6 +90,7 @@ class TopicChanges implements Cycle {
     const resources = [{ ...this.#resource, configurationKeys: [setting] }];
     return question({
       ...ofEachBroker,
+      withoutFault: 'CFG-007',
       what: `${setting} of a topic`,
       request: ['DescribeConfigs', version, { resources }],
       read: ({ results: [result] }) => {

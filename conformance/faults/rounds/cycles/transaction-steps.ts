@@ -173,6 +173,7 @@ class TransactionSteps {
     const isCommitted = expected >= 0n;
     const asked = question({
       requirement: 'GUA-037',
+      withoutFault: 'TXN-012',
       what: `the offset of ${isCommitted ? 'a committed' : 'an open or aborted'} transaction`,
       at: { keyType: 'group', key },
       ...(isCommitted && { mayLag: true }),
@@ -188,6 +189,7 @@ class TransactionSteps {
     const expected = `at least ${this.#stableEnd}`;
     return question({
       requirement: 'GUA-035',
+      withoutFault: 'TXN-005',
       what: 'the last stable offset after the end of a transaction',
       at: this.#partition,
       mayLag: true,
@@ -204,6 +206,7 @@ class TransactionSteps {
   #fencing(fenced: TransactionalProducer): Question {
     return question({
       requirement: 'GUA-036',
+      withoutFault: 'TXN-003',
       what: 'AddPartitionsToTxn of a fenced producer',
       at: this.#coordinator,
       request: fenced.addRequest([[this.#partition.topic, this.#partition.index]]),
