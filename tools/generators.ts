@@ -26,6 +26,7 @@ import { typeFiles } from './operations/type-files.ts';
 import { libraryExamples, libraryLineSchema, requirementsJson } from './operations-page.ts';
 import { publishedLedger } from './products/published-ledger.ts';
 import { schemaFiles } from './schemas/index.ts';
+import { verdictsPath, withVerdictTables } from './verdict-tables.ts';
 
 export interface Generator {
   readonly name: string;
@@ -69,6 +70,12 @@ const operations: Generator = {
     ]),
 };
 
+const verdictTables: Generator = {
+  name: 'verdicts',
+  generate: async (root) =>
+    new Map([[verdictsPath, withVerdictTables(readFileSync(join(root, verdictsPath), 'utf8'))]]),
+};
+
 /** Sequence diagrams in chapters. */
 const recordings: Generator = {
   name: 'recordings',
@@ -109,6 +116,7 @@ export const generators: readonly Generator[] = [
   recordings,
   finds,
   pictures,
+  verdictTables,
 ];
 
 /**

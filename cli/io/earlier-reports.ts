@@ -5,6 +5,7 @@
  * Shape   pure functions. The file stays as it is.
  */
 
+import type { Shown } from '../../conformance/judging/acknowledged/state/effects.ts';
 import {
   isCutShort,
   isViolation,
@@ -13,6 +14,7 @@ import {
 } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult, Report } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { coreFaults, playsFault } from '../../conformance/judging/verdict/core-faults.ts';
 import { withGaps, withRequiredGap } from '../../conformance/judging/verdict/result-gaps.ts';
 
 /**
@@ -26,7 +28,8 @@ export function upgraded(report: Report): Report {
     .map(
       (result): CaseResult => (mayLackParameters(result, report) ? { ...result, isShortened: true } : result),
     )
-    .map(withFormerGaps);
+    .map(withFormerGaps)
+    .map(withFormerEvidence);
   const requirements = assess({ ...report, cases }).requirements.filter(
     ({ id, state }) => stored.has(id) || (id === readableResponse && state === 'covered-fail'),
   );
@@ -97,4 +100,22 @@ function withFormerGaps(result: CaseResult): CaseResult {
   );
   const partial = withGaps(result, parts);
   return claimedNotExercised ? withRequiredGap(partial, 'not-occurred', reason) : partial;
+}
+
+/**
+ * Gives a result the evidence that earlier releases have assumed: each recorded fault has counted, and so has
+ * the effect of a core fault or a failover whose test has run. Some recorded faults only with a final read.
+ */
+function withFormerEvidence(result: CaseResult): CaseResult {
+  const { caseId, shown, faults, readBack } = result;
+  const kinds = faults ?? (readBack && [...readBack.faults, ...(readBack.withoutEffect ?? [])]);
+  if (shown !== undefined) return result;
+
+  const ofFailover = { effect: 'failover', faults: ['kill'] } as const;
+  const ofCore = coreFaults.find((fault) => playsFault(result, fault))?.shows;
+  const wanted = caseId === 'guarantees/killed-leader' ? ofFailover : ofCore;
+  const assumed: Shown[] = kinds?.map((fault) => ({ effect: 'response', fault })) ?? [];
+  if (wanted && ['pass', 'warn'].includes(result.verdict))
+    assumed.push({ effect: wanted.effect, ...(wanted.faults && { fault: wanted.faults[0]! }) });
+  return kinds || assumed.length > 0 ? { ...result, shown: assumed } : result;
 }

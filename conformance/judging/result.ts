@@ -17,6 +17,7 @@ import type { LogContradiction } from '../driver/responses/contradictions.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
 import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
 import type { ReadBack } from './acknowledged/case-data.ts';
+import type { Shown } from './acknowledged/state/effects.ts';
 import type { Account } from './timeline/account.ts';
 
 /**
@@ -246,7 +247,7 @@ export interface CaseResult {
   readonly isShortened?: true;
   /** It ran as a step: on topics that it may share with other steps, and with a share of the questions. */
   readonly isStep?: true;
-  /** The requirements of its `gaps`, except of those that are required. */
+  /** The requirements of the gaps in `leftOut`. */
   readonly cannotMeet?: readonly string[];
   /**
    * How its logs have differed from what the broker had acknowledged. Failures with the same one share an
@@ -282,7 +283,7 @@ export interface CaseResult {
   readonly isDrawn?: true;
   /** What the test could not do or decide. */
   readonly gaps?: readonly Gap[];
-  /** The texts of its `gaps`, except those that are required. */
+  /** The texts of those `gaps` that are parts which did not run. */
   readonly leftOut?: readonly string[];
   /** An election or a stall during the attempt that the case had not caused. */
   readonly disturbance?: string;
@@ -299,6 +300,8 @@ export interface CaseResult {
    * that found nothing to remove. Reports of earlier releases lack them.
    */
   readonly faults?: readonly string[];
+  /** What the cluster has done in response to its faults, in all attempts. Only a test of a broker has it. */
+  readonly shown?: readonly Shown[];
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];

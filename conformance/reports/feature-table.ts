@@ -57,7 +57,7 @@ function hasLine(result: FeatureResult): boolean {
 function faultsText({ faults, state, isAbsent, isLeftOut, isSelected }: FeatureResult): string {
   if (faults.length === 0 || isAbsent || !isSelected || (state === 'not tested' && !isLeftOut)) return '';
 
-  const played = faults.filter((fault) => fault.state === 'passed' || fault.state === 'not passed');
+  const played = faults.filter((fault) => fault.state !== 'not run' && fault.state !== 'skipped');
   const names = played.map((fault) => (fault.state === 'passed' ? fault.name : `${fault.name} (not passed)`));
   if (played.length > 0) return `faults: ${names.join(', ')}`;
 

@@ -145,6 +145,23 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
     }
   });
 
+  test('a report of an earlier release is judged by the faults of its final reads', async () => {
+    const { report } = await run(['log/killed']);
+    const stateAfter = (...faults) => {
+      const cases = report.cases.map(({ shown: _shown, faults: _faults, ...result }) => ({
+        ...result,
+        readBack: { ...result.readBack, faults, withoutEffect: [] },
+      }));
+      const { summary } = upgraded({ ...report, cases });
+      return summary.requirements.find(({ id }) => id === 'RCV-001');
+    };
+    expect(stateAfter('kill').reason ?? '').not.toContain('after a kill');
+    expect(stateAfter('restart')).toMatchObject({
+      state: 'undecided',
+      reason: expect.stringContaining('after a kill'),
+    });
+  });
+
   test('a feature has a tick only with all its cases and APIs', async () => {
     expect((await run(['fencing'])).text).toContain('✓ Epoch fencing');
     const cut = await run(['fencing'], { tests: 5 });

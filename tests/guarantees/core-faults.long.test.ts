@@ -78,7 +78,7 @@ test('a feature runs its faults, and has a tick only if they have passed', async
   );
   expect(tableWith(() => [])).toMatch(/~ Epoch fencing.*the fault "isolated leader" has not run/);
   expect(tableWith((each) => ({ ...each, verdict: 'inconclusive' }))).toMatch(
-    /~ Epoch fencing.*has not passed/,
+    /~ Epoch fencing.*was not shown/,
   );
   expect(tableWith((each) => ({ ...each, verdict: 'untestable' }))).toMatch(/✓ Epoch fencing/);
 });

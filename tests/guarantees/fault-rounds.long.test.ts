@@ -237,7 +237,9 @@ const forgettingSettings = (isWrong) => ({
   apis: ['DescribeConfigs'],
   response: (body) =>
     withRows(body, 'results.configs', (row) =>
-      row.name === 'retention.ms' && row.value.startsWith('8640000') && isWrong() ? { ...row, value: '604800000' } : row,
+      row.name === 'retention.ms' && row.value.startsWith('8640000') && isWrong()
+        ? { ...row, value: '604800000' }
+        : row,
     ),
 });
 
@@ -304,7 +306,9 @@ describe('a wrong answer that a lag may explain', () => {
 
   test('is decided before the next fault if it comes again', async () => {
     const afterTwoOfThreeStops = (hasStopped) =>
-      forgettingSettings(() => Array.from({ length: 20 }).findIndex((_, at) => !hasStopped(at + 1)) % 3 !== 0);
+      forgettingSettings(
+        () => Array.from({ length: 20 }).findIndex((_, at) => !hasStopped(at + 1)) % 3 !== 0,
+      );
     const { failed } = await run(playing(...Array(6).fill({})), afterTwoOfThreeStops);
     expect(failed).toEqual(['GUA-010']);
   });

@@ -3,7 +3,12 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { preparation } from '../../driver/waits.ts';
 import { describedMs } from '../../testkit/cluster/broker-timers.ts';
-import { createTopic, acceptedConfigs, durability, tryCreateTopic } from '../../testkit/cluster/durable-topics.ts';
+import {
+  acceptedConfigs,
+  createTopic,
+  durability,
+  tryCreateTopic,
+} from '../../testkit/cluster/durable-topics.ts';
 import { type ClientState, clientTable, cycleTable, type RoundClient, works } from './client-table.ts';
 import { Consumers } from './consumers.ts';
 import { StaggeredClients } from './cycles/staggered-clients.ts';
@@ -91,7 +96,12 @@ export class Clients implements ClientState {
     // Groups commit offsets for two partitions.
     const partitions = Math.max(2, session.secondTopicPartitions);
     const limit = { 'max.message.bytes': `${secondTopicLimitBytes}` };
-    const accepted = await acceptedConfigs(partition.brokers, { name, partitions, replicationFactor, configs: limit });
+    const accepted = await acceptedConfigs(partition.brokers, {
+      name,
+      partitions,
+      replicationFactor,
+      configs: limit,
+    });
     session.secondTopicHasLimit = 'max.message.bytes' in accepted;
     const optionalConfigs = { ...(replicationFactor === 3 && durability), ...accepted };
     if (

@@ -16,7 +16,9 @@ export function newGroup({ brokers, partition, judge }: RoundSession, name: stri
   return new Group(new Coordinator(brokers, 'group', id), judge.advise);
 }
 
-/** Returns whether the group can commit an offset and fetch it before any fault. A wrong offset is reported. */
+/**
+ * Returns whether the group can commit an offset and fetch it before any fault. A wrong offset is reported.
+ */
 export async function canCommit(session: RoundSession, group: Group): Promise<boolean> {
   const { partition } = session;
   const { brokers } = partition;
@@ -30,7 +32,8 @@ export async function canCommit(session: RoundSession, group: Group): Promise<bo
 
   const expected = group.offsets.get(partition)?.last;
   const meaning = { api: 'OffsetFetch', after: session.exchangeOf(node, 'OffsetFetch') };
-  if (offset !== expected) session.reportBeforeFaults('GOF-004', 'the last committed offset', offset, expected, meaning);
+  if (offset !== expected)
+    session.reportBeforeFaults('GOF-004', 'the last committed offset', offset, expected, meaning);
   return offset === expected;
 }
 

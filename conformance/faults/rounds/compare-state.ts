@@ -12,7 +12,13 @@ import { promised } from '../../driver/waits.ts';
 import { provesRole } from './cycles/proving-writes.ts';
 import { Routes } from './cycles/routes.ts';
 import type { StaggeredClients } from './cycles/staggered-clients.ts';
-import { type Answer, isAcceptedFencedWrite, isProvable, isRight, type SteppingClient } from './cycles/stepping-client.ts';
+import {
+  type Answer,
+  isAcceptedFencedWrite,
+  isProvable,
+  isRight,
+  type SteppingClient,
+} from './cycles/stepping-client.ts';
 import { correctedAnswers, lastingAnswers } from './lasting-answers.ts';
 import { answersOf, lastedMsOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
 import type { RoundSession } from './session.ts';
@@ -70,7 +76,9 @@ export class StateComparison {
     if (late.length > 0) await this.#advance(late, routes, answers);
 
     const lasting = this.#postponed.all.filter((each) => each.lasting);
-    const hasRecurred = answersOf(lasting).some(({ question, isUnconfirmed }) => !isUnconfirmed && this.#corrected.has(question.what));
+    const hasRecurred = answersOf(lasting).some(
+      ({ question, isUnconfirmed }) => !isUnconfirmed && this.#corrected.has(question.what),
+    );
     if (hasRecurred || (await this.#isLastChanceFor(lasting))) await this.decidePostponed(lasting);
   }
 
@@ -141,7 +149,12 @@ export class StateComparison {
   #noteCorrected({ question: { requirement, what, expected }, actual, node }: Answer): void {
     if (node === undefined || this.#corrected.has(what)) return;
     this.#corrected.add(what);
-    this.#session.leaveUndecided(requirement, `${what}, which a later fault may have corrected`, actual, expected);
+    this.#session.leaveUndecided(
+      requirement,
+      `${what}, which a later fault may have corrected`,
+      actual,
+      expected,
+    );
   }
 
   /** Says that the run is waiting for the right answer, unless only the silence of a node keeps it open. */

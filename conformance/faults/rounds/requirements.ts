@@ -21,7 +21,14 @@ const general = [
 ] as const;
 
 /** Those under which the questions count before the first fault, besides the general ones. */
-export const beforeFaults: readonly RequirementId[] = ['GOF-005', 'GRP-029', 'PIPE-011', 'PRD-009', 'PRD-017', 'TXN-003'];
+export const beforeFaults: readonly RequirementId[] = [
+  'GOF-005',
+  'GRP-029',
+  'PIPE-011',
+  'PRD-009',
+  'PRD-017',
+  'TXN-003',
+];
 
 export const afterFailover: readonly RequirementId[] = [
   ...general,

@@ -40,7 +40,7 @@ export class Rounds {
   #replicas: readonly number[] = [];
 
   /** `findings` counts those of the checker of acknowledged data. `trials` are those of earlier rounds.
- * `followsFaults` is false only on a cluster that has had no fault. */
+   * `followsFaults` is false only on a cluster that has had no fault. */
   constructor(judge: Judge, findings: () => number, trials?: Trials, followsFaults = true) {
     this.#judge = judge;
     this.#nodes = judge.cluster.nodes;

@@ -1,15 +1,16 @@
 /**
  * What the clients of the rounds have in common: their partition, their connections, and where they report.
  */
-import type { Unexpected } from '../../driver/endings.ts';
+
 import { isDeepStrictEqual } from 'node:util';
 import { errorName } from '../../../spec/protocol/errors.ts';
+import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import { UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import { splitClause } from '../../../spec/requirements/clauses.ts';
-import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import { show } from '../../driver/checks/values.ts';
+import type { Unexpected } from '../../driver/endings.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
@@ -57,7 +58,9 @@ export class RoundSession extends ConcurrentClient {
   secondTopicPartitions = 0;
   /** Whether the subject accepts `max.message.bytes` for that topic. */
   secondTopicHasLimit = false;
-  /** Earlier faults have hit this cluster, so that it may still be recovering before the first one of these. */
+  /**
+   * Earlier faults have hit this cluster, so that it may still be recovering before the first one of these.
+   */
   followsFaults = false;
   /** The topics with records that no fault may lose. */
   readonly durableTopics: string[] = [];
@@ -101,7 +104,9 @@ export class RoundSession extends ConcurrentClient {
     return this.#findings() > this.#findingsBeforeFaults;
   }
 
-  /** Notes that the faults begin. Data that has gone wrong before fails the case, but does not end the rounds. */
+  /**
+   * Notes that the faults begin. Data that has gone wrong before fails the case, but does not end the rounds.
+   */
   beginFaults(): void {
     this.#findingsBeforeFaults = this.#findings();
   }
@@ -210,14 +215,23 @@ export class RoundSession extends ConcurrentClient {
   readonly reportBeforeFaults: Check = (named, what, actual, expected, meaning) => {
     const { requirement } = splitClause<RequirementId>(named);
     if (this.followsFaults) return this.leaveUndecided(requirement, what, actual, expected);
-    this.judge.advise(named, what, actual, expected, { trigger: requirements[requirement].trigger, ...meaningOf(meaning) });
+    this.judge.advise(named, what, actual, expected, {
+      trigger: requirements[requirement].trigger,
+      ...meaningOf(meaning),
+    });
   };
 
   /** Reports the ending of a preparation as a wrong answer, unless a response or a state was only late. */
   reportEnding({ diagnosis, message, requirement = 'PIPE-011' }: Unexpected): void {
     if (['no-answer', 'closed', 'timed-out'].includes(diagnosis)) return;
     const meaning = { message, question: diagnosis };
-    this.reportBeforeFaults(requirement, 'the result of a request before the first fault', message, 'a success', meaning);
+    this.reportBeforeFaults(
+      requirement,
+      'the result of a request before the first fault',
+      message,
+      'a success',
+      meaning,
+    );
   }
 
   /** Notes a wrong answer that the rounds cannot decide. The run does not pass with it. */
@@ -237,7 +251,13 @@ export class RoundSession extends ConcurrentClient {
     if (this.phase === 0) this.#usualErrors.add(`${api} ${code}`);
     if (this.phase === 0 && errorsOfFailure.includes(code)) {
       const meaning = { api, question: api, after: this.exchangeOf(node, api) };
-      this.reportBeforeFaults('PIPE-011', `the error of ${api} at node ${node}`, errorName(Number(code)), 'NONE', meaning);
+      this.reportBeforeFaults(
+        'PIPE-011',
+        `the error of ${api} at node ${node}`,
+        errorName(Number(code)),
+        'NONE',
+        meaning,
+      );
     }
     if (!code || this.storage.excusesError(node) || this.#usualErrors.has(`${api} ${code}`)) return;
 

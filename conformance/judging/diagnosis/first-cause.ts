@@ -3,7 +3,7 @@
  *
  * Shape   pure functions. A wrong response that the checks below the case have found counts if the case goes
  *         wrong at a request that depends on it, if the case is about its requirement, or if it shows a wrong
- *         log. Other cases keep their verdicts.
+ *         log. In other cases it is a gap.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -16,6 +16,7 @@ import type { Consequence } from '../../driver/checks/meaning.ts';
 import { same, show } from '../../driver/checks/values.ts';
 import type { RecentExchanges, TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
+import type { Gap } from '../../driver/gaps.ts';
 import type { Reach, Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
 import type { CheckResult } from '../result.ts';
 import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
@@ -272,4 +273,28 @@ export function failedObservations(
     ...wrongResponses.map(observationOf).filter(counts),
     ...observations.filter(({ passed }) => !passed),
   ];
+}
+
+/**
+ * Returns a gap for each requirement of which the checks below the case have found a certain violation that
+ * does not count in this case. The case keeps its verdict, but the run cannot pass with such an answer.
+ */
+export function gapsOfWrongResponses(
+  { wrongResponses = [], enforces }: Checked,
+  checks: readonly CheckResult[],
+): Gap[] {
+  const uncounted = wrongResponses
+    .filter(({ needsFailure }) => !needsFailure)
+    .map(observationOf)
+    .filter(({ requirement }) => enforces(requirement))
+    .filter(
+      ({ requirement }) => !checks.some(({ req, verdict }) => req === requirement && verdict !== 'pass'),
+    );
+
+  const first = new Map(uncounted.toReversed().map((each) => [each.requirement, each]));
+  return [...first.values()].map(({ requirement, at, actual, expected }) => ({
+    cause: 'undecided',
+    text: `a wrong answer that it does not test (${at}: got ${actual}, expected ${expected}); --req ${requirement} tests it`,
+    requirements: [requirement],
+  }));
 }

@@ -2,22 +2,29 @@
  * Turns a report into the states of requirements and features, the next stage and the exit code. Every
  * command and format asks here; an import rule keeps the folder `run` private.
  */
+
 import { requirementIds, requirements } from '../../../spec/requirements/index.ts';
 import type { RequirementState, Summary } from '../result.ts';
 import { type CaseOutcomes, caseOutcomes } from './case-outcomes.ts';
 import { type Demands, type Exit, exitOf } from './run/exit.ts';
-import { type FeatureResult, featureResults } from './run/features.ts';
+import { advertisedBy, type FeatureResult, featureResults } from './run/features.ts';
 import { type NextStage, nextStage } from './run/next-stage.ts';
+import { type PlayedFault, playedFaults } from './run/played-faults.ts';
 import { quickOutcome, quickRunText } from './run/quick-run.ts';
 import { requirementStates } from './run/requirements.ts';
 import { cutsOf, hasMutants, type RunFacts } from './run/run-facts.ts';
 
+export { type Answer, answerOf, exitRules } from './run/exit.ts';
 export { ownTitle } from './run/features.ts';
 export { selectingFlags } from './run/run-facts.ts';
-export type { FeatureResult, RunFacts };
+export type { FeatureResult, PlayedFault, RunFacts };
 
 export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly features: readonly FeatureResult[];
+  /** Only a run on a broker has them, and `npm start` has none. */
+  readonly coreFaults: readonly PlayedFault[];
+  /** The ids of the known bugs because of which tests have left something out. */
+  readonly avoidedBugs: readonly string[];
   readonly nextStage: NextStage | undefined;
   /** The flags and events that have kept cases from running. */
   readonly cuts: readonly string[];
@@ -42,10 +49,15 @@ export function assess(
     return { id, level, profile, state: state as RequirementState, ...(reason && { reason }) };
   });
 
-  const features = featureResults({ ...run, requirements: states, outcomes, quick });
+  const hasFaults = advertisedBy(run) && !quick && run.cases.length > 0;
+  const coreFaults = hasFaults ? playedFaults({ ...run, outcomes }) : [];
+  const avoided = run.cases.flatMap(({ gaps = [] }) => gaps.flatMap(({ knownBug }) => knownBug ?? []));
+  const features = featureResults({ ...run, requirements: states, outcomes, quick, coreFaults });
   return {
     requirements: states,
     features,
+    coreFaults,
+    avoidedBugs: [...new Set(avoided)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })),
     nextStage: nextStage(run),
     cuts: [quick ? quickRunText : [], cutsOf(run)].flat(),
     ...exitOf(run, features, demands),

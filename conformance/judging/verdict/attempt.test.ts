@@ -1,6 +1,7 @@
 /**
  * Tests the exit code for every combination of verdicts, and the verdict for single observations.
  */
+
 import { describe, expect, test } from 'vitest';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
@@ -11,6 +12,7 @@ import type { Claims } from '../claims.ts';
 import { type CaseResult, type Verdict, verdicts } from '../result.ts';
 import { assess } from './assessment.ts';
 import { judge, type Trace } from './attempt.ts';
+import { withRequiredGap } from './result-gaps.ts';
 import { exitOf } from './run/exit.ts';
 
 const result = (verdict: Verdict, extra: Partial<CaseResult> = {}): CaseResult => ({
@@ -54,18 +56,9 @@ describe('exit codes', () => {
     }
   });
 
-  test.each([
-    ['isolated', 'pass', 0],
-    ['isolated', 'untestable', 2],
-    ['slow-link', 'pass', 2],
-  ] as const)('without a killed leader, %s with %s gives exit code %i', (situation, verdict, exitCode) => {
-    const cases = [result(verdict, { caseId: 'situations/links', axes: { situation } })];
-    const leftOut = { reason: '--budget 120s', cases: [], requirements: ['GUA-013'] } as never;
-    expect(exitOf({ cases, summary: { leftOut } }, [], {}).exitCode).toBe(exitCode);
-  });
-
   test('an unused capability makes the result undecided only if it was claimed', () => {
-    expect(assess({ cases: [result('untestable', { claimedNotExercised: true })] }).exitCode).toBe(2);
+    const missed = withRequiredGap(result('untestable'), 'not-occurred', 'it was throttled');
+    expect(assess({ cases: [missed] }).exitCode).toBe(2);
     expect(
       assess({ cases: [result('untestable', { level: 'SHOULD' })] }, { strict: true, needsResult: false })
         .exitCode,

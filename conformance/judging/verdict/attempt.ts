@@ -18,7 +18,7 @@ import type { Awaited } from '../../driver/waits.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import { checksOf, heldNames, showsWrongData, triggerIn } from '../diagnosis/checks.ts';
 import { exchangeOf, framesOfEnding } from '../diagnosis/exchanges.ts';
-import type { Checked, Observations } from '../diagnosis/first-cause.ts';
+import { type Checked, gapsOfWrongResponses, type Observations } from '../diagnosis/first-cause.ts';
 import type { CaseResult, CheckResult, Verdict } from '../result.ts';
 
 /** The observations of one run of a case, and how it ended. */
@@ -51,11 +51,12 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   const checked = { ...trace, definition, ending, enforces };
   const checks = checksOf(checked);
 
-  const { extent, contradictions, gaps = [] } = trace;
+  const { extent, contradictions, gaps: parts = [] } = trace;
+  const gaps = [...parts, ...gapsOfWrongResponses(checked, checks)];
   const decided = { ...verdictOf(checked, checks), checks, ...(extent && { extent }), contradictions, gaps };
   const hasNoVerdict = decided.verdict === 'untestable' || decided.verdict === 'inconclusive';
   if (hasNoVerdict && trace.unsettledError) decided.ending &&= { ...decided.ending, isTransient: true };
-  if (decided.verdict === 'pass' && gaps.length === 0) return decided;
+  if (decided.verdict === 'pass' && parts.length === 0) return decided;
 
   const hasEnded = ['fail', 'warn'].includes(decided.verdict) && (ending ?? trace.fault) !== undefined;
   const judgement: Judgement = { ...decided, ...(hasEnded && { endedEarly: true }) };

@@ -10,12 +10,16 @@ import { failedChecks, isFollowUp } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { CaseResult, RequirementState } from '../result.ts';
 import { failsFirstTest } from './first-tests.ts';
+import { gapRules } from './gap-rules.ts';
 import { unplayedFaults } from './unplayed-faults.ts';
 
 export interface CaseOutcome {
   /** The number of its results with each verdict. */
   readonly counts: Readonly<Record<string, number>>;
-  /** The `checkedState` of each of its requirements, and `disputed` for others that its failures dispute. */
+  /**
+   * The `checkedState` of each of its requirements, and `disputed` for those that its failures or gaps
+   * dispute.
+   */
   readonly states: Readonly<Record<string, string>>;
   /** For a requirement that has held: the faults that it speaks of, and under which it was not checked. */
   readonly unplayed?: Readonly<Record<string, readonly Fault[]>>;
@@ -77,10 +81,17 @@ function failsOnlyOnCodes(result: CaseResult): boolean {
 /** Combines the results of one case, one for each set of parameters, into its outcome. */
 function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome {
   const ids = [...new Set(results.flatMap(({ reqs }) => reqs))].filter((id) => id in requirements);
-  const stateOf = (id: string): RequirementState => {
+  const gaps = results.flatMap(({ gaps = [] }) => gaps).filter(({ isRequired }) => !isRequired);
+  const stateOf = (id: string): string => {
     const state = checkedState(id, results, claims);
+    if (state === 'covered-fail' || state === 'covered-warn' || state === 'excluded') return state;
+
+    const byGaps = gaps.flatMap(({ cause, requirements }) =>
+      requirements.includes(id) ? gapRules[cause].state : [],
+    );
+    if (byGaps.includes('disputed')) return 'disputed';
     // One known client that lacks a version leaves a sentence about all of them open.
-    const isOpen = results.some(({ lacks, cannotMeet }) => lacks ?? cannotMeet?.includes(id));
+    const isOpen = byGaps.length > 0 || results.some(({ lacks }) => lacks);
     return state === 'covered-pass' && isOpen ? 'untestable' : state;
   };
 
@@ -94,7 +105,10 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
   });
 
   const failed = results.filter(({ verdict }) => verdict === 'fail');
-  const disputed = failed.flatMap(failedChecks).flatMap(({ disputes }) => disputes ?? []);
+  const disputed = [
+    ...failed.flatMap(failedChecks).flatMap(({ disputes }) => disputes ?? []),
+    ...gaps.flatMap(({ cause, requirements }) => (gapRules[cause].state === 'disputed' ? requirements : [])),
+  ];
   const totals = results.flatMap(({ parameterSets }) => parameterSets ?? []);
   return {
     counts: countBy(results, ({ verdict }) => verdict),

@@ -4,7 +4,9 @@
  * Shape   a run begins with these faults, in this order. `--select FEATURE` includes those of the feature,
  *         and the feature does not conform without the ones that its subject offers.
  */
+
 import type { FeatureId } from '../../../spec/features/index.ts';
+import type { Effect } from '../acknowledged/state/effects.ts';
 import type { CaseResult } from '../result.ts';
 
 /** They come first in a run and in its summary. */
@@ -19,6 +21,14 @@ export const coreMechanisms: readonly FeatureId[] = [
   'compaction',
 ];
 
+/** Says for each effect that it was not observed. */
+export const missingEffects = {
+  failover: 'no other node acknowledged a write while the leader was away',
+  move: 'no other node acknowledged a write after the move',
+  recovery: 'the restarted node served no record that was written before',
+  'new-topic': 'no topic was created while a controller was away',
+} as const satisfies Partial<Record<Effect, string>>;
+
 export interface CoreFault {
   /** A noun phrase for the summary. */
   readonly name: string;
@@ -27,37 +37,46 @@ export interface CoreFault {
   readonly situation?: string;
   /** The features whose bugs it exposes. Durability is storage in any format. */
   readonly tests: readonly FeatureId[];
+  /** The evidence without which it has not passed: an effect, of one of these kinds of faults if any. */
+  readonly shows: { readonly effect: keyof typeof missingEffects; readonly faults?: readonly string[] };
   /** Its test sends only a few requests, so a short run plays it before the short tests. */
   readonly isLight?: boolean;
 }
 
-/** The first fault. Its test passes only if another broker takes over from the leader. */
-export const isolatedLeader: CoreFault = {
-  name: 'isolated leader',
-  caseId: 'situations/links',
-  situation: 'isolated',
-  tests: ['fencing', 'replication', 'leader-and-isr', 'compaction'],
-};
-
 export const coreFaults: readonly CoreFault[] = [
-  isolatedLeader,
+  {
+    name: 'isolated leader',
+    caseId: 'situations/links',
+    situation: 'isolated',
+    tests: ['fencing', 'replication', 'leader-and-isr', 'compaction'],
+    shows: { effect: 'failover', faults: ['partition'] },
+  },
   {
     name: 'stopped broker',
     caseId: 'situations/stop',
     situation: 'stopped',
     tests: ['membership', 'replication', 'requests', 'storage', 'indexing'],
+    shows: { effect: 'failover', faults: ['restart'] },
   },
-  { name: 'torn log', caseId: 'log/written-after-recovery', tests: ['storage', 'durability'], isLight: true },
+  {
+    name: 'torn log',
+    caseId: 'log/written-after-recovery',
+    tests: ['storage', 'durability'],
+    shows: { effect: 'recovery', faults: ['power loss', 'kill'] },
+    isLight: true,
+  },
   {
     name: 'diverged log',
     caseId: 'situations/pause',
     situation: 'truncated',
     tests: ['fencing', 'replication', 'indexing', 'compaction'],
+    shows: { effect: 'failover', faults: ['pause'] },
   },
   {
     name: 'outdated controller',
     caseId: 'guarantees/lost-controllers',
     tests: ['controllers'],
+    shows: { effect: 'new-topic' },
     isLight: true,
   },
   {
@@ -65,19 +84,27 @@ export const coreFaults: readonly CoreFault[] = [
     caseId: 'situations/admin',
     situation: 'moved-leader',
     tests: ['fencing', 'leader-and-isr', 'requests'],
+    shows: { effect: 'move' },
   },
   {
     name: 'killed broker',
     caseId: 'situations/kill',
     situation: 'killed',
     tests: ['membership', 'replication'],
+    shows: { effect: 'failover', faults: ['kill'] },
   },
-  { name: 'reloaded index', caseId: 'index/across-restarts', tests: ['indexing'] },
+  {
+    name: 'reloaded index',
+    caseId: 'index/across-restarts',
+    tests: ['indexing'],
+    shows: { effect: 'recovery' },
+  },
   {
     name: 'clean restart',
     caseId: 'situations/stop',
     situation: 'restarted-cleanly',
     tests: ['storage', 'compaction'],
+    shows: { effect: 'recovery', faults: ['restart'] },
   },
 ];
 

@@ -27,6 +27,7 @@ export interface DataFacts {
   readonly readBack: ReadBack | undefined;
   /** The kinds of faults that the runner has performed since the attempt began. */
   readonly faults?: readonly string[];
+  readonly shown?: CaseResult['shown'];
   /** The parts of the check that were not done. */
   readonly gaps: readonly Gap[];
   /** Why the last read has left data undecided. */
@@ -89,7 +90,7 @@ const asWrongOffset = (check: CheckResult): CheckResult =>
  */
 export function withData(own: CaseResult, data: DataFacts | undefined): CaseResult {
   if (data === undefined) return own;
-  const { evidence, readBack, faults, whyUnread, noEffect, refusal, isPending } = data;
+  const { evidence, readBack, faults, shown, whyUnread, noEffect, refusal, isPending } = data;
 
   // A user's own case may lose data on purpose.
   const isOwn = isOwnCase(own.caseId);
@@ -116,6 +117,7 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
     evidence: [...evidence, ...earlier],
     ...(readBack && { readBack }),
     ...(faults && { faults }),
+    ...(shown && { shown }),
     ...(whyUnread && !isOwn && { whyUnread }),
   };
 

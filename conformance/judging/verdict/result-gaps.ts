@@ -13,14 +13,14 @@ function withOnlyGaps(result: CaseResult, gaps: readonly Gap[]): CaseResult {
     claimedNotExercised: _claimed,
     ...rest
   } = result;
-  const parts = gaps.filter(({ isRequired }) => !isRequired);
+  const parts = gaps.filter(({ cause, isRequired }) => !isRequired && cause !== 'undecided');
   const cannotMeet = [...new Set(parts.flatMap(({ requirements }) => requirements))];
   return {
     ...rest,
     ...(gaps.length > 0 && { gaps }),
     ...(parts.length > 0 && { leftOut: parts.map(({ text }) => text) }),
     ...(cannotMeet.length > 0 && { cannotMeet }),
-    ...(parts.length < gaps.length && { claimedNotExercised: true }),
+    ...(gaps.some(({ isRequired }) => isRequired) && { claimedNotExercised: true }),
   };
 }
 

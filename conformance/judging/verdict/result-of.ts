@@ -7,6 +7,7 @@
  */
 
 import type { Cause } from '../../driver/endings.ts';
+import { distinctShown } from '../acknowledged/state/effects.ts';
 import { unreadableKey } from '../acknowledged/unreadable.ts';
 import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../diagnosis/checks.ts';
@@ -17,6 +18,7 @@ import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from '.
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, harmsRecords, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
+import { withGaps } from './result-gaps.ts';
 import { classifyResponse, mayMeanLoss, withTransient } from './rule.ts';
 
 /** Everything that is known about one attempt. */
@@ -165,7 +167,17 @@ function combineAttempts(
   const checks = result.checks.map((check) =>
     isNotRepeated(check, telling) ? { ...check, isNotRepeated: true as const } : check,
   );
-  return { ...result, checks, ...(readBack && { readBack }), otherAttempts };
+  const effects =
+    attempts.some((each) => each.shown) && distinctShown(attempts.flatMap((each) => each.shown ?? []));
+  // No retry clears a wrong answer.
+  const doubts = attempts.flatMap(({ gaps = [] }) => gaps.filter(({ cause }) => cause === 'undecided'));
+  return {
+    ...withGaps(result, doubts),
+    checks,
+    ...(readBack && { readBack }),
+    ...(effects && { shown: effects }),
+    otherAttempts,
+  };
 }
 
 /**

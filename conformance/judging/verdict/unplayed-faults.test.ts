@@ -11,6 +11,7 @@ const passed = (id, caseId, recorded) => ({
   ...checked((expect) => expect(id, 1, 'a value').equals(1), { id: caseId }),
   ...recorded,
 });
+const after = (faults) => ({ shown: faults.map((fault) => ({ effect: 'response', fault })) });
 const deciding = (id, recorded) =>
   [...new Set(decidingCases[id].flat())].map((caseId) => passed(id, caseId, recorded));
 const standing = (id, cases) => assess({ cases }).requirements.find((each) => each.id === id);
@@ -25,36 +26,28 @@ test.each([
   ['GUA-085', ['power loss'], ['kill']],
   ['ACK-002', ['restart', 'kill'], ['restart', 'pause']],
 ])('%s is met after %j, and undecided after %j', (id, enough, tooFew) => {
-  expect(standing(id, deciding(id, { faults: enough })).state).toBe('covered-pass');
-  expect(standing(id, deciding(id, { faults: tooFew })).state).toBe('undecided');
+  expect(standing(id, deciding(id, after(enough))).state).toBe('covered-pass');
+  expect(standing(id, deciding(id, after(tooFew))).state).toBe('undecided');
 });
 
 test('another case can play the missing fault, but only if the requirement has held there', () => {
-  const restarted = deciding('ACK-002', { faults: ['restart'] });
-  const killed = passed('ACK-002', 'a/killed', { faults: ['kill'] });
+  const restarted = deciding('ACK-002', after(['restart']));
+  const killed = passed('ACK-002', 'a/killed', after(['kill']));
   expect(standing('ACK-002', [...restarted, killed]).state).toBe('covered-pass');
 
   const unread = { ...killed, verdict: 'inconclusive' };
-  const paused = { ...killed, faults: ['pause'] };
-  const ofOtherRule = passed('ACK-001', 'a/other', { faults: ['kill'] });
+  const paused = { ...killed, ...after(['pause']) };
+  const ofOtherRule = passed('ACK-001', 'a/other', after(['kill']));
   expect(standing('ACK-002', [...restarted, unread, paused, ofOtherRule])).toMatchObject({
     state: 'undecided',
     reason: 'its cases passed, but no test has checked it after a kill',
   });
 });
 
-test('a report of an earlier release is judged by the faults of its final reads, if it has any', () => {
-  const after = (...faults) => ({ readBack: { found: 1, lost: 0, unread: 0, faults } });
-  const states = [after('kill'), after('restart'), {}].map(
-    (recorded) => standing('RCV-001', deciding('RCV-001', recorded)).state,
-  );
-  expect(states).toEqual(['covered-pass', 'undecided', 'covered-pass']);
-});
-
 test.each([[[]], [['restart']], [['restart', 'kill']]])(
   'published verdicts agree with the run after %j',
   (faults) => {
-    const cases = deciding('ACK-002', { faults });
+    const cases = deciding('ACK-002', after(faults));
     const origin = { digest: '-', date: '2026-12-26', commit: '0123abcd' };
     const lines = [...caseOutcomes(cases)].map(([id, outcome]) => [id, caseLine({ ...origin, ...outcome })]);
     expect(requirementsOfLines(Object.fromEntries(lines))).toEqual(assess({ cases }).requirements);

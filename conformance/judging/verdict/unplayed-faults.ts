@@ -1,4 +1,4 @@
-/** Compares the faults that a requirement speaks of with those that the runner has recorded for a result. */
+/** Compares the faults that a requirement speaks of with those that its results have shown. */
 import { type Fault, faultsOfRequirement } from '../../../spec/requirements/faults.ts';
 import type { CaseResult } from '../result.ts';
 
@@ -19,18 +19,13 @@ const faults: Readonly<Record<Fault, { readonly kinds: readonly string[]; readon
 };
 
 /**
- * Whether the runner has performed the fault during this result. Reports of earlier releases have recorded
- * faults only with a final read. A result without any record, also one of a library, is taken to have had its
- * faults.
+ * Returns the faults of the requirement after which the cluster has answered in none of these results. A
+ * result without a cluster, such as that of a library, has no faults to show.
  */
-function hasPlayed({ faults: performed, readBack }: CaseResult, fault: Fault): boolean {
-  const recorded = performed ?? (readBack && [...readBack.faults, ...(readBack.withoutEffect ?? [])]);
-  return recorded?.some((kind) => faults[fault].kinds.includes(kind)) ?? true;
-}
-
-/** Returns the faults of the requirement that none of these results has had. */
 export const unplayedFaults = (id: string, results: readonly CaseResult[]): Fault[] =>
-  faultsOfRequirement(id).filter((fault) => !results.some((result) => hasPlayed(result, fault)));
+  faultsOfRequirement(id).filter((wanted) =>
+    results.every(({ shown }) => shown?.every(({ fault = '' }) => !faults[wanted].kinds.includes(fault))),
+  );
 
 /** Says why a requirement is undecided without these faults. */
 export const unplayedText = (unplayed: readonly Fault[]): string =>

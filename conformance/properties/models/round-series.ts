@@ -113,7 +113,12 @@ export class RoundSeries {
       offers: (capability) => capability !== 'wipe' && capability !== 'powerLoss' && stage.offers(capability),
     };
 
-    const rounds = new Rounds(start === 0 ? stage : later, () => openEnded?.findings() ?? 0, this.#trials, start > 0);
+    const rounds = new Rounds(
+      start === 0 ? stage : later,
+      () => openEnded?.findings() ?? 0,
+      this.#trials,
+      start > 0,
+    );
     rounds.progress.leftMs = () => openEnded?.leftMs?.() ?? openEnded?.runLeftMs() ?? Infinity;
     rounds.progress.isShortOfTime = () => (openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
     rounds.onRound = (how, { out, restarted }) =>

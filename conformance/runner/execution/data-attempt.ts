@@ -327,6 +327,7 @@ export class DataAttempt {
       evidence,
       readBack,
       faults: [...faults, ...withoutEffect],
+      shown: journal.shown,
       whyUnread: this.data.unreadable && isWrong ? undefined : whyUnread,
       gaps: [...off, ...leftOut, ...incompleteFaults(journal.ownCalls)].map(gapOfChecker),
       noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,

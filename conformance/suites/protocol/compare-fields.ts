@@ -73,7 +73,6 @@ async function compareField(
   const what = `${api} with ${field}=${value}`;
   const requests = combinedRequests({ ...body, [field]: value });
 
-  // Other cases report a broker that gets single entries wrong.
   const before = await state();
   const expected: string[][] = [];
   for (const request of requests) {
@@ -83,7 +82,9 @@ async function compareField(
     expected.push(results);
   }
   if (!sameValue(await state(), before))
-    return noteGap('not-occurred', `${what}, which changes the state with one entry`, []);
+    return noteGap('undecided', `${what}, which changes the state even with one entry`, [
+      rules[field] ?? 'RSP-022',
+    ]);
 
   for (const [at, request] of requests.entries()) {
     const results = await settledResults(context, fieldState, [request]);

@@ -111,9 +111,11 @@ export async function compareNames(context: CaseContext, noun: string, kind: Kin
     return (await client.within(thresholds.metadataMs, read, Boolean)) === originalValue;
   };
 
-  // Other cases report a broker that stores nothing, or ignores this name altogether.
-  if (!(await storesOriginal()) || (await compareWith('unrelated')))
+  // A broker that stores nothing, or ignores this name altogether, has another bug than a loose comparison.
+  if (!(await storesOriginal()) || (await compareWith('unrelated'))) {
+    noteGap('undecided', `why the subject does not keep even unrelated ${noun}s apart`, ['WIRE-024']);
     untestable(`the subject does not keep even unrelated ${noun}s apart`);
+  }
 
   let isIntact = true;
   let lacksOriginal = false;

@@ -9,7 +9,13 @@ import { thresholds } from '../../../driver/thresholds.ts';
 import type { RoundSession } from '../session.ts';
 import type { CycleKind } from './cycle.ts';
 import { Routes } from './routes.ts';
-import { type Answer, isAcceptedFencedWrite, isProvable, isRight, SteppingClient } from './stepping-client.ts';
+import {
+  type Answer,
+  isAcceptedFencedWrite,
+  isProvable,
+  isRight,
+  SteppingClient,
+} from './stepping-client.ts';
 import type { Trial, Trials } from './trial.ts';
 
 /** A simulation spends its time on requests, and not on failovers. */
@@ -106,7 +112,8 @@ export class StaggeredClients {
    */
   async #tryCycle(client: SteppingClient): Promise<boolean> {
     const { cluster } = this.#session.judge;
-    const lagEndMs = (await this.#session.nowMs()) + cluster.scaled(cluster.waits.failoverMs ?? thresholds.failoverMs);
+    const lagEndMs =
+      (await this.#session.nowMs()) + cluster.scaled(cluster.waits.failoverMs ?? thresholds.failoverMs);
 
     while (client.taken < client.steps.length) {
       client.scheduleStep();
@@ -135,7 +142,10 @@ export class StaggeredClients {
     };
 
     do await this.#retry(ask);
-    while (wrong.some(({ node, isFinal }) => node !== undefined && !isFinal) && (await this.#session.nowMs()) < lagEndMs);
+    while (
+      wrong.some(({ node, isFinal }) => node !== undefined && !isFinal) &&
+      (await this.#session.nowMs()) < lagEndMs
+    );
     return [...accepted, ...wrong];
   }
 
@@ -145,7 +155,8 @@ export class StaggeredClients {
     const { withoutFault = question.requirement, what, expected, request } = question;
     if (node === undefined) return;
 
-    if (!isFinal && !isAcceptedFencedWrite(answer)) this.#session.leaveUndecided(withoutFault, what, actual, expected);
+    if (!isFinal && !isAcceptedFencedWrite(answer))
+      this.#session.leaveUndecided(withoutFault, what, actual, expected);
     else {
       const meaning = { api: request[0], question: what, after, compares: 'other' } as const;
       this.#session.reportBeforeFaults(withoutFault, `${what} at node ${node}`, actual, expected, meaning);

@@ -101,6 +101,43 @@ export function faultKinds(calls: readonly ControlCall[]): Record<'faults' | 'wi
   };
 }
 
+/** A fault that the adapter has performed. */
+export interface PerformedFault {
+  readonly kind: string;
+  /** The nodes that it has stopped, paused or cut off. Of a link these are both ends. */
+  readonly away: readonly number[];
+  readonly stopped: number | undefined;
+  readonly fromMs: number;
+  /** When its repair began; `Infinity` if it was not undone. */
+  readonly untilMs: number;
+}
+
+/** Returns the nodes that the fault takes away from their peers. */
+function nodesTakenAway({ operation, args: { node, from, to, isCut, apiKey } }: ControlCall): number[] {
+  if (operation === 'link.set') return isCut && apiKey === undefined ? [from!, to!] : [];
+  return ['node.stop', 'node.pause', 'node.isolate'].includes(operation) ? [node!] : [];
+}
+
+/**
+ * Lists the faults among the calls. A clean stop that took too long counts as a kill, and so does a power
+ * loss that cannot remove data. A wipe that cannot do that is left out.
+ */
+export function performedFaults(calls: readonly ControlCall[]): PerformedFault[] {
+  const nextCallMs = new Map<string | undefined, number>();
+  const latestFirst = calls.toReversed().flatMap((call): PerformedFault[] => {
+    const { operation, args, atMs, error, noEffect, wasKilled } = call;
+    const target = targetOf(call);
+    const untilMs = nextCallMs.get(target) ?? Infinity;
+    if (target !== undefined) nextCallMs.set(target, atMs);
+
+    const stopped = operation === 'node.stop' ? args.node : undefined;
+    if (!isFault(call) || error !== undefined || (noEffect !== undefined && stopped === undefined)) return [];
+    const kind = wasKilled || noEffect !== undefined ? 'kill' : kindOf(call)!;
+    return [{ kind, away: nodesTakenAway(call), stopped, fromMs: atMs, untilMs }];
+  });
+  return latestFirst.reverse();
+}
+
 /** The first fault that the adapter could not perform. */
 export const failedFault = (calls: readonly ControlCall[]): ControlCall | undefined =>
   calls.find((call) => isFault(call) && call.error !== undefined);

@@ -9,6 +9,7 @@ import type { ExchangeObserver, TranscriptFrame } from '../../../driver/client/t
 import type { Session } from '../../../driver/subject/session.ts';
 import { isZkWrite } from '../../../wire/zookeeper.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
+import type { Shown } from './effects.ts';
 import type { FrameArchive } from './frame-archive.ts';
 import type { Reading } from './scope.ts';
 import { Scopes } from './scopes.ts';
@@ -67,6 +68,14 @@ export class Journal implements ExchangeObserver {
   /** Those of `calls` that belong to the present attempt. They differ only in a sequence of steps. */
   get ownCalls(): ControlCall[] {
     return this.calls.filter(({ atMs }) => atMs > this.#attemptBeganMs);
+  }
+
+  /** What the cluster has shown in the present attempt. Without a write or a fault nothing is decoded. */
+  get shown(): Shown[] {
+    const { calls } = this;
+    return this.hasWritten || calls.length > 0
+      ? this.scopes().effects.shown(calls, this.#attemptBeganMs)
+      : [];
   }
 
   /** Goes on for the next step on the same topics, and frees the frames of the earlier ones. */

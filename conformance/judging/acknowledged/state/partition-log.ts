@@ -197,6 +197,12 @@ export class PartitionLog {
     return undefined;
   }
 
+  /** Returns when the first of these records was durably acknowledged, or `Infinity` if none was. */
+  firstAcknowledgedMs(records: readonly ServedRecord[]): number {
+    const first = records.find(({ offset, value }) => this.#slots.get(offset)?.required?.value === value);
+    return first ? this.#slots.get(first.offset)!.required!.event.atMs : Infinity;
+  }
+
   /** The durably acknowledged records that were not displaced or released, sorted by offset. */
   get acknowledgedRecords(): RequiredRecord[] {
     return [...this.#slots.values()]

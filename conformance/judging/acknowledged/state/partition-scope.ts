@@ -217,9 +217,10 @@ export class PartitionScope extends Scope {
 
   /**
    * Records a successful Fetch as an event. For a consumer's Fetch it also compares the records, the gaps and
-   * the end with the log, and updates the log's bounds.
+   * the end with the log, and updates the log's bounds. Returns when the first of its records was
+   * acknowledged, or `Infinity` if none was.
    */
-  served(reading: Reading, asked: Tree, row: Tree): void {
+  served(reading: Reading, asked: Tree, row: Tree): number {
     const { isolationLevel } = reading.request;
     const follower = followerOf(reading.request);
     const from = Number(asked.fetchOffset);
@@ -234,7 +235,7 @@ export class PartitionScope extends Scope {
       caption: range ? `read ${rangeText(...range)}` : `end ${end}`,
     });
 
-    if (follower >= 0 || this.topic.mayConcernDeleted(reading)) return;
+    if (follower >= 0 || this.topic.mayConcernDeleted(reading)) return Infinity;
     const { log } = this;
     this.lastRead = event;
     log.highWatermark = end;
@@ -262,6 +263,7 @@ export class PartitionScope extends Scope {
     }
 
     if (end >= 0) log.lacks(reading, event, range ? Math.max(end, next) : end);
+    return log.firstAcknowledgedMs(records);
   }
 
   /**

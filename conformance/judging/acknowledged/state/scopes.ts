@@ -15,6 +15,7 @@ import type { Tree, Value } from '../../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { CoordinatedScope } from './coordinated-scope.ts';
 import { Disturbances } from './disturbances.ts';
+import { Effects } from './effects.ts';
 import { Holders } from './holders.ts';
 import { followerOf, type PartitionScope } from './partition-scope.ts';
 import { outcomeEventOf, type Reading, type Request, type Scope } from './scope.ts';
@@ -50,6 +51,7 @@ const apisOfNodes: ReadonlySet<string> = new Set([
 export class Scopes {
   readonly topics = new Topics();
   readonly disturbances = new Disturbances();
+  readonly effects = new Effects();
   /** Each change of the active controller that DescribeQuorum has shown. Metadata may name any broker. */
   readonly controllers: { readonly atMs: number; readonly node: number }[] = [];
   /** The leaders and in-sync replicas of `__consumer_offsets`, whenever all its partitions had a leader. */
@@ -102,6 +104,7 @@ export class Scopes {
     const { api, request } = reading;
     this.topics.read(reading);
     this.disturbances.read(reading);
+    this.effects.read(reading);
     if (reading.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
     if (api === 'Metadata') this.#readOffsetsHolders(reading);
     if (api === 'DescribeQuorum') this.#readController(reading);
@@ -215,8 +218,10 @@ export class Scopes {
       const writer = request.transactionalId ? this.#transactionalScope(request.transactionalId) : undefined;
       if (writer) scope.related.add(writer);
       if (!row || errorCode !== 0) scope.refused(reading, asked.row, errorCode);
-      else if (api === 'Produce') scope.acknowledged(reading, asked.row, row, writer?.transactions);
-      else if (api === 'Fetch') scope.served(reading, asked.row, row);
+      else if (api === 'Produce') {
+        scope.acknowledged(reading, asked.row, row, writer?.transactions);
+        this.effects.acknowledged(reading, scope);
+      } else if (api === 'Fetch') this.effects.served(reading, scope.served(reading, asked.row, row));
       else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
       else scope.add(reading, { ...outcomeEventOf(reading, 0), text: `answers ${api}${resultText(row)}` });
     }

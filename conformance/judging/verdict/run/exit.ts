@@ -1,14 +1,14 @@
-/** The exit code of a run with its reason; see docs/verdicts.md. */
+/** The exit code of a run with its reason. docs/verdicts.md is generated from the table in this file. */
 
 import { isOwnCase } from '../../../case.ts';
-import { realLibrary } from '../../../testkit/emulated-clients/columns.ts';
 import { hasFailed } from '../../attempts.ts';
 import { type CaseResult, caseName } from '../../result.ts';
-import { isolatedLeader, playsFault } from '../core-faults.ts';
 import { isKnownFailure } from '../exit-code.ts';
-import { isSkipped, provesClaim } from '../first-tests.ts';
+import { isSkipped } from '../first-tests.ts';
+import { preventsPass } from '../gap-rules.ts';
 import type { FeatureResult } from './features.ts';
 import type { RunFacts } from './run-facts.ts';
+import { gapsOfRun } from './run-gaps.ts';
 
 export interface Demands {
   /** A skipped MUST leaves the run undecided. */
@@ -22,69 +22,133 @@ export interface Exit {
   readonly exitReason?: string;
 }
 
-/** Returns the exit code of a run, and the reason for any code other than 0. */
-export function exitOf(run: RunFacts, features: readonly FeatureResult[], demands: Demands): Exit {
-  const { header, cases, summary: { leftOut } = {}, footer: { stoppedEarly } = {} } = run;
-  const { strict = false, needsResult = strict && header?.invocation?.shard === undefined } = demands;
+interface Judged extends RunFacts, Required<Demands> {
+  readonly features: readonly FeatureResult[];
+}
 
-  const tests = (what: string, isOne: (result: CaseResult) => unknown): string | undefined => {
-    const [first, ...more] = cases.filter((each) => !isKnownFailure(each) && isOne(each));
-    const why = first && isSkipped(first) && first.reason ? `: ${first.reason}` : '';
-    return (
-      first &&
-      `${caseName(first.caseId, first.axes)}${more[0] ? ` and ${more.length} more` : ''} ${what}${why}`
-    );
+interface ExitRule {
+  readonly code: number;
+  /** The condition, for people. */
+  readonly when: string;
+  /** Returns the reason if the rule applies to the run. */
+  reasonIn(run: Judged): string | false | undefined;
+}
+
+/** Makes the reason of a rule that applies if there is such a test, other than a known failure. */
+const tests =
+  (what: string, isOne: (result: CaseResult, run: Judged) => unknown): ExitRule['reasonIn'] =>
+  (run) => {
+    const [first, ...more] = run.cases.filter((each) => !isKnownFailure(each) && isOne(each, run));
+    if (first === undefined) return undefined;
+
+    const why = isSkipped(first) && first.reason ? `: ${first.reason}` : '';
+    return `${caseName(first.caseId, first.axes)}${more[0] ? ` and ${more.length} more` : ''} ${what}${why}`;
   };
 
+function unmetClaim({ features }: Judged): string | undefined {
   const unmet = features.find(({ isUnmetClaim }) => isUnmetClaim);
-  const unproven = header && leftOut?.cases.find((id) => provesClaim(id, header.subject.claims));
-  const [wait] = leftOut?.openWaits ?? [];
-  const unread = cases.find((each) => hasFailed(each) && each.claimedNotExercised && each.whyUnread);
-  const isSkippedFailover = ({ caseId, verdict }: CaseResult): boolean =>
-    caseId === 'guarantees/killed-leader' && verdict === 'untestable';
-  const hasReplacedLeader = cases.some((each) => each.verdict === 'pass' && playsFault(each, isolatedLeader));
-  const wantsRealClients = header?.invocation?.argv?.includes('--real-clients');
+  return unmet && `the feature ${unmet.feature?.id} is claimed, but ${unmet.reason}`;
+}
 
-  // The first row with a reason decides.
-  const rows: [code: number, reason: string | false | undefined][] = [
-    [130, stoppedEarly === 'interrupted' && 'the run was interrupted'],
-    [70, tests('hit a bug in ktck', ({ verdict, caseId }) => verdict === 'kit-fault' && !isOwnCase(caseId))],
-    [70, tests('hit an error in your own case (--cases)', ({ verdict }) => verdict === 'kit-fault')],
-    [1, tests('failed', (each) => hasFailed(each) && !each.isUnrecorded)],
-    [1, unmet && `the feature ${unmet.feature?.id} is claimed, but ${unmet.reason}`],
-    [2, tests('failed, but had not finished when the baseline was written', (each) => each.isUnrecorded)],
-    [2, tests('ended with an error of the adapter', ({ verdict }) => verdict === 'harness-fault')],
-    [2, tests('remained inconclusive', ({ verdict }) => verdict === 'inconclusive')],
-    [
-      2,
-      unread &&
-        `${caseName(unread.caseId, unread.axes)} has a known failure, but also unread data: ${unread.whyUnread}`,
-    ],
-    [2, tests('could not test what the subject claims', (each) => each.claimedNotExercised)],
-    [
-      2,
-      strict &&
-        tests('skipped a MUST (--strict)', (each) => each.verdict === 'untestable' && each.level === 'MUST'),
-    ],
-    [2, unproven && `${leftOut?.reason} ended before ${unproven}, the first test of a claimed feature`],
-    [2, wait && `${leftOut?.reason} ended during a late wait: ${wait.test} ${wait.text}`],
-    [3, tests('no longer failed as the baseline expects', ({ expectation }) => expectation === 'stale')],
-    [
-      2,
-      leftOut?.requirements.includes('GUA-013') &&
-        (tests('could not test a failover', isSkippedFailover) ??
-          (!hasReplacedLeader && `${leftOut.reason} ended before any test of a failover had finished`)),
-    ],
-    [
-      2,
-      wantsRealClients &&
-        !cases.some(({ vacuity }) => vacuity.got[realLibrary]) &&
-        'no real client library ran',
-    ],
-    [2, stoppedEarly && `the run was stopped early: ${stoppedEarly}`],
-    [2, needsResult && cases.every(isSkipped) && 'no selected case applies'],
-  ];
+function missingEvidence(run: Judged): string | undefined {
+  const [first, ...more] = gapsOfRun(run, run.strict).filter(preventsPass);
+  return first && `${first.text}${more[0] ? ` (and ${more.length} more)` : ''}`;
+}
 
-  const [exitCode = 0, exitReason] = rows.find(([, reason]) => reason) ?? [];
-  return { exitCode, ...(exitReason && { exitReason }) };
+/** The first rule that applies decides. Without one the run passes. */
+export const exitRules: readonly ExitRule[] = [
+  {
+    code: 130,
+    when: 'The run was interrupted. The report contains the tests that had finished.',
+    reasonIn: ({ footer }) => footer?.stoppedEarly === 'interrupted' && 'the run was interrupted',
+  },
+  {
+    code: 70,
+    when: 'ktck has a bug.',
+    reasonIn: tests(
+      'hit a bug in ktck',
+      ({ verdict, caseId }) => verdict === 'kit-fault' && !isOwnCase(caseId),
+    ),
+  },
+  {
+    code: 70,
+    when: 'One of your own cases threw an error.',
+    reasonIn: tests('hit an error in your own case (--cases)', ({ verdict }) => verdict === 'kit-fault'),
+  },
+  {
+    code: 1,
+    when: 'A test failed, and neither your `--baseline` file nor a known bug of Apache Kafka explains that.',
+    reasonIn: tests('failed', (each) => hasFailed(each) && !each.isUnrecorded),
+  },
+  {
+    code: 1,
+    when: 'The broker lacks a feature that you have listed in `claims.features`.',
+    reasonIn: unmetClaim,
+  },
+  {
+    code: 2,
+    when: 'A test failed that had not finished when your baseline was written.',
+    reasonIn: tests(
+      'failed, but had not finished when the baseline was written',
+      (each) => each.isUnrecorded,
+    ),
+  },
+  {
+    code: 2,
+    when: 'The adapter that controls the broker failed.',
+    reasonIn: tests('ended with an error of the adapter', ({ verdict }) => verdict === 'harness-fault'),
+  },
+  {
+    code: 2,
+    when: 'A test was `inconclusive`.',
+    reasonIn: tests('remained inconclusive', ({ verdict }) => verdict === 'inconclusive'),
+  },
+  {
+    code: 2,
+    when: 'A [gap](#gaps) is a wrong answer that was not decided, or concerns evidence that the run requires.',
+    reasonIn: missingEvidence,
+  },
+  {
+    code: 2,
+    when: 'You passed `--strict`, and a test of a MUST requirement was `untestable`.',
+    reasonIn: tests(
+      'skipped a MUST (--strict)',
+      ({ verdict, level }, { strict }) => strict && verdict === 'untestable' && level === 'MUST',
+    ),
+  },
+  {
+    code: 3,
+    when: 'A failure that your baseline lists no longer occurs, so the file needs an update.',
+    reasonIn: tests('no longer failed as the baseline expects', ({ expectation }) => expectation === 'stale'),
+  },
+  {
+    code: 2,
+    when: 'The run stopped early, for example because the broker was gone or the disk was full.',
+    reasonIn: ({ footer }) => footer?.stoppedEarly && `the run was stopped early: ${footer.stoppedEarly}`,
+  },
+  {
+    code: 2,
+    when: 'You passed `--strict`, and no selected test applies to your broker.',
+    reasonIn: ({ needsResult, cases }) => needsResult && cases.every(isSkipped) && 'no selected case applies',
+  },
+];
+
+/** Returns the exit code of a run, and the reason for any code other than 0. */
+export function exitOf(run: RunFacts, features: readonly FeatureResult[], demands: Demands): Exit {
+  const { strict = false, needsResult = strict && run.header?.invocation?.shard === undefined } = demands;
+  const judged: Judged = { ...run, features, strict, needsResult };
+
+  for (const { code, reasonIn } of exitRules) {
+    const exitReason = reasonIn(judged);
+    if (exitReason) return { exitCode: code, exitReason };
+  }
+  return { exitCode: 0 };
+}
+
+export type Answer = 'passed' | 'failed' | 'undecided';
+
+/** Returns the answer of a run in one word. An outdated baseline is no failure of the subject. */
+export function answerOf(exitCode: number): Answer {
+  if (exitCode === 0 || exitCode === 3) return 'passed';
+  return exitCode === 1 ? 'failed' : 'undecided';
 }

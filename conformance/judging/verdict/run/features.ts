@@ -3,6 +3,7 @@
  *
  * Shape   pure functions. The counts are of requirements, and a crash counts as one failure.
  */
+
 import { type Feature, featureOf, features } from '../../../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
 import { grouped } from '../../../driver/grouped.ts';
@@ -14,7 +15,8 @@ import { coreFaults } from '../core-faults.ts';
 import { casesOfFeature, decidingCases } from '../deciding-cases.ts';
 import { isKnownFailure } from '../exit-code.ts';
 import { featureOfResult, firstResultsOf, isSkipped } from '../first-tests.ts';
-import { type PlayedFault, playedFaults } from './played-faults.ts';
+import { gapRules } from '../gap-rules.ts';
+import type { PlayedFault } from './played-faults.ts';
 import { type QuickOutcome, quickRunText } from './quick-run.ts';
 import { type Advertised, cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
 
@@ -54,6 +56,7 @@ type Run = RunFacts &
   Pick<Summary, 'requirements'> & {
     readonly outcomes: CaseOutcomes;
     readonly quick: QuickOutcome | undefined;
+    readonly coreFaults: readonly PlayedFault[];
   };
 
 export const ownTitle = 'Own requirements';
@@ -117,7 +120,7 @@ export function featureResults(run: Run): FeatureResult[] {
 }
 
 const faultsOf = (feature: Feature | undefined, run: Run): PlayedFault[] =>
-  advertisedBy(run) && !run.quick && run.cases.length > 0 ? playedFaults(feature, run) : [];
+  run.coreFaults.filter(({ tests }) => feature !== undefined && tests.includes(feature.id));
 
 /** Whether the requirement is a MUST or SHOULD that is enforced under the subject's claims. */
 function isDemanded(id: string, { header }: RunFacts): boolean {
@@ -149,17 +152,36 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
   const lacking = feature && advertised ? lackingVersions([feature], advertised) : [];
 
   const own = [...new Set([...(feature && hasMutants(run) ? casesOfFeature(feature.id) : []), ...ran])];
-  const fault = faultsOf(feature, run).find(({ state }) => state === 'not run' || state === 'not passed');
+  const fault = faultsOf(feature, run).find(({ state }) => state !== 'passed' && state !== 'skipped');
+  const gap = gapAgainstTick(run);
   const reason = [
     unfinished[0] && extentText(own, begun, unfinished, run),
     undecided[0] && `${undecided[0]}${undecided[1] ? ` and ${undecided.length - 1} more` : ''} did not pass`,
-    fault && !unfinished[0] && `the fault "${fault.name}" has ${fault.state}`,
+    fault &&
+      !unfinished[0] &&
+      `the fault "${fault.name}" ${fault.state === 'not shown' ? 'was' : 'has'} ${fault.state}`,
+    gap && !unfinished[0] && `a test has left out ${gap}`,
     lacking[0] && `the broker lacks ${lacking.join(', ')}`,
     !hasMutants(run) && !unfinished[0] && stopOf(run) && 'the run was cut short',
   ]
     .filter(Boolean)
     .join('; ');
   return reason ? { state: 'partial', reason } : { state: 'conforming' };
+}
+
+/**
+ * Returns the text of a gap that has kept one of these requirements from being met, and prevents the tick.
+ */
+function gapAgainstTick(run: Run): string | undefined {
+  const open = run.requirements.filter(
+    ({ id, state }) => !state.startsWith('covered') && isDemanded(id, run),
+  );
+  return run.cases
+    .flatMap(({ gaps = [] }) => gaps)
+    .find(
+      ({ cause, requirements: ids, isRequired }) =>
+        !isRequired && !gapRules[cause].allowsTick && open.some(({ id }) => ids.includes(id)),
+    )?.text;
 }
 
 /** Names the budget if it has left out cases of the feature. */

@@ -1,48 +1,63 @@
-/** What a run has shown about the faults that test a feature. */
-import { type Feature, featureOf } from '../../../../spec/features/index.ts';
-import { failedChecks } from '../../attempts.ts';
+/** What a run has shown about the core faults. */
+import { featureOf } from '../../../../spec/features/index.ts';
+import { failedChecks, isGone } from '../../attempts.ts';
 import type { CaseResult } from '../../result.ts';
 import type { CaseOutcomes } from '../case-outcomes.ts';
-import { type CoreFault, faultsOfFeature, playsFault } from '../core-faults.ts';
+import { type CoreFault, coreFaults, missingEffects, playsFault } from '../core-faults.ts';
 import { isSkipped } from '../first-tests.ts';
 import { cutsOf, type RunFacts } from './run-facts.ts';
 
-export interface PlayedFault {
-  readonly name: string;
-  /** `skipped` means that the subject does not offer it. */
-  readonly state: 'passed' | 'not passed' | 'not run' | 'skipped';
-  /** Why it was skipped or has not run. */
+export interface PlayedFault extends Pick<CoreFault, 'name' | 'tests'> {
+  /**
+   * `not shown` means that its test has run without the evidence, or not to its end. `skipped` means that the
+   * subject does not offer the fault, or that it has no effect there.
+   */
+  readonly state: 'passed' | 'failed' | 'not shown' | 'not run' | 'skipped';
+  /** Why it has neither passed nor failed. */
   readonly reason?: string | undefined;
 }
 
-/** Whether the test has run to its end, and found nothing that a mechanism of the fault could explain. */
-function hasWithstood(result: CaseResult, { tests }: CoreFault): boolean {
-  if (result.endedEarly || !['pass', 'warn', 'fail'].includes(result.verdict)) return false;
+type Standing = Pick<PlayedFault, 'state' | 'reason'>;
 
-  return !failedChecks(result).some(
-    ({ req, consequence }) => consequence === 'lost' || tests.some((id) => id === featureOf(req)?.id),
-  );
-}
+/** Of several results of one fault, the earliest state in this list stands. */
+const precedence: readonly PlayedFault['state'][] = ['failed', 'passed', 'not shown', 'skipped'];
 
 /**
- * Returns the faults of the feature with their outcomes. It leaves out those that do not exist on the
- * subject.
+ * Decides the state of a fault by one result. A failure of an unrelated feature does not count against it.
  */
-export function playedFaults(
-  feature: Feature | undefined,
-  run: RunFacts & { readonly outcomes: CaseOutcomes },
-): PlayedFault[] {
-  return faultsOfFeature(feature?.id).flatMap((fault): PlayedFault[] => {
-    const { name, caseId } = fault;
-    const ofCase = run.cases.filter((each) => each.caseId === caseId && (each.isStep || !each.isShortened));
-    // A case that is skipped as a whole has one result without parameters.
-    const result =
-      ofCase.find((each) => playsFault(each, fault)) ??
-      ofCase.find(({ axes }) => Object.keys(axes).length === 0);
+function standingIn(result: CaseResult, { tests, shows }: CoreFault): Standing {
+  const { verdict, reason, endedEarly, claimedNotExercised, shown = [], readBack } = result;
+  const isHarmed = failedChecks(result).some(
+    ({ req, consequence }) => consequence === 'lost' || tests.some((id) => id === featureOf(req)?.id),
+  );
+  if (isHarmed || isGone(result)) return { state: 'failed' };
+  if (isSkipped(result)) return { state: claimedNotExercised ? 'not shown' : 'skipped', reason };
+  if (endedEarly || !['pass', 'warn', 'fail'].includes(verdict))
+    return { state: 'not shown', reason: reason ?? 'its test has ended early' };
 
-    if (result && isSkipped(result)) return [{ name, state: 'skipped', reason: result.reason }];
-    if (result) return [{ name, state: hasWithstood(result, fault) ? 'passed' : 'not passed' }];
-    if (run.outcomes.get(caseId)?.isPartial === false) return [];
-    return [{ name, state: 'not run', reason: cutsOf(run).join(' and ') || undefined }];
-  });
+  const idle = readBack?.withoutEffect?.find((kind) => shows.faults?.includes(kind));
+  if (idle) return { state: 'skipped', reason: `the ${idle} found nothing to remove` };
+
+  const hasEvidence = shown.some(
+    ({ effect, fault = '' }) => effect === shows.effect && (shows.faults?.includes(fault) ?? true),
+  );
+  return hasEvidence ? { state: 'passed' } : { state: 'not shown', reason: missingEffects[shows.effect] };
 }
+
+function standingOf(fault: CoreFault, run: RunFacts & { readonly outcomes: CaseOutcomes }): Standing {
+  const ofCase = run.cases.filter(({ caseId }) => caseId === fault.caseId);
+  // A case that is skipped as a whole has one result without parameters.
+  const results = ofCase.filter((each) => playsFault(each, fault) || Object.keys(each.axes).length === 0);
+  const [first] = results
+    .map((result) => standingIn(result, fault))
+    .sort((a, b) => precedence.indexOf(a.state) - precedence.indexOf(b.state));
+  if (first) return first;
+
+  return run.outcomes.get(fault.caseId)?.isPartial === false
+    ? { state: 'skipped', reason: 'it does not apply to this cluster' }
+    : { state: 'not run', reason: cutsOf(run).join(' and ') || undefined };
+}
+
+/** Returns each core fault with its outcome. */
+export const playedFaults = (run: RunFacts & { readonly outcomes: CaseOutcomes }): PlayedFault[] =>
+  coreFaults.map((fault) => ({ name: fault.name, tests: fault.tests, ...standingOf(fault, run) }));

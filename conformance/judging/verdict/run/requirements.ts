@@ -79,7 +79,8 @@ export function requirementStates(
     if (violation !== undefined || own.length === 0) return { state: violation ?? 'not-selected' };
 
     const disputing = own.find(({ state }) => state === 'disputed')?.caseId;
-    if (disputing) return { state: 'undecided', reason: `${disputing} has failed on the same behaviour` };
+    if (disputing)
+      return { state: 'undecided', reason: `${disputing} has got a wrong answer about the same behaviour` };
 
     const byMutant = (hasMutants && decidingCases[id]) || [own.map(({ caseId }) => caseId)];
     if (metInQuickRun?.has(id) ?? hasPassed(id, byMutant, outcomes)) {

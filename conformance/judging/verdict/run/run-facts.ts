@@ -11,7 +11,9 @@ interface Described extends Pick<Header['subject'], 'untestableFeatures' | 'deri
 
 export interface RunFacts {
   /** Absent if the subject has never answered. */
-  readonly header?: { readonly subject: Described; readonly invocation?: Header['invocation'] } | undefined;
+  readonly header?:
+    | ({ readonly subject: Described } & Partial<Pick<Header, 'invocation' | 'baseline'>>)
+    | undefined;
   readonly cases: readonly CaseResult[];
   readonly summary?: { readonly [Key in 'notRun' | 'leftOut']?: Summary[Key] | undefined };
   readonly footer?: { readonly stoppedEarly?: Footer['stoppedEarly'] | undefined };
@@ -32,8 +34,8 @@ export const cutsOf = (run: RunFacts): string[] => [selectingFlags(run), stopOf(
 
 /** The flags that have selected the cases, without their values. */
 export function selectingFlags(run: RunFacts): string[] {
-  const { argv = [], select = [], skip = [], shard } = run.header?.invocation ?? {};
-  const given = { '--select': select[0], '--skip': skip[0], '--shard': shard };
+  const { argv = [], select = [], skip = [], shard, quick } = run.header?.invocation ?? {};
+  const given = { '--quick': quick, '--select': select[0], '--skip': skip[0], '--shard': shard };
   const typed = argv.flatMap((word) => /^--(?:select|skip|req|level)(?==|$)/.exec(word) ?? []);
   return [...new Set([...Object.entries(given).flatMap(([flag, value]) => (value ? flag : [])), ...typed])];
 }

@@ -140,7 +140,10 @@ async function recheckAttempt(
     const held = Object.entries(result.held ?? {}).filter(([name]) =>
       ofData.some(({ req }) => req === requirementIn(name)),
     );
-    const again = withDataChecks(own, ofData, Object.fromEntries(held));
+    const again = {
+      ...withDataChecks(own, ofData, Object.fromEntries(held)),
+      ...(result.shown && { shown: result.shown }),
+    };
     return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
   } catch (error) {
     if (error instanceof BadRecording) return 'the record cannot be read';

@@ -1,0 +1,124 @@
+/** Collects the gaps of a whole run: those of its tests, and the evidence that the run as a whole lacks. */
+import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
+import type { Gap } from '../../../driver/gaps.ts';
+import { realLibrary } from '../../../testkit/emulated-clients/columns.ts';
+import { failedChecks } from '../../attempts.ts';
+import { isEnforced } from '../../claims.ts';
+import { type CaseResult, caseName } from '../../result.ts';
+import { coreFaults, missingEffects, playsFault } from '../core-faults.ts';
+import { isKnownFailure } from '../exit-code.ts';
+import { isSkipped, provesClaim } from '../first-tests.ts';
+import type { RunFacts } from './run-facts.ts';
+
+/** The requirement that promises a new leader, and its case. */
+const failover = { requirement: 'GUA-013', caseId: 'guarantees/killed-leader' } as const;
+
+const required = (cause: Gap['cause'], text: string, ids: readonly string[] = []): Gap => ({
+  cause,
+  text,
+  requirements: ids,
+  isRequired: true,
+});
+
+/**
+ * Returns the required gaps of a test, each with the name of the test. A known failure explains what its test
+ * could not do, except for data that stayed unread.
+ */
+function requiredGapsOf(result: CaseResult): Gap[] {
+  const { caseId, axes, gaps = [], whyUnread } = result;
+  const name = caseName(caseId, axes);
+  return gaps.flatMap((gap) => {
+    if (!gap.isRequired) return [];
+    if (whyUnread !== undefined)
+      return { ...gap, text: `${name} could not read its data back: ${whyUnread}` };
+    return isKnownFailure(result) ? [] : { ...gap, text: `${name} has no verdict: ${gap.text}` };
+  });
+}
+
+/**
+ * Returns the other gaps of the tests that concern an enforced MUST which no test has failed. They are not
+ * regressions, so that with a baseline they count only under `--strict`.
+ */
+function gapsOfParts({ header, cases }: RunFacts, strict: boolean): Gap[] {
+  if (header?.baseline && !strict) return [];
+  const failed = new Set(cases.flatMap(failedChecks).map(({ req }) => req));
+  const isOpen = (id: string): boolean => {
+    const requirement = requirements[id as RequirementId];
+    const isClaimed = header === undefined || isEnforced(requirement, header.subject.claims);
+    return requirement.level === 'MUST' && isClaimed && !failed.has(id);
+  };
+
+  return cases.flatMap(({ caseId, axes, gaps = [] }) =>
+    gaps
+      .filter((gap) => !gap.isRequired && gap.requirements.some((id) => id in requirements && isOpen(id)))
+      .map((gap) => ({ ...gap, text: `${caseName(caseId, axes)} has left open ${gap.text}` })),
+  );
+}
+
+/** Returns what the end of the budget has left open: first tests of claimed features, and overdue states. */
+function gapsOfBudget({ header, summary: { leftOut } = {} }: RunFacts): Gap[] {
+  if (leftOut === undefined) return [];
+  const { reason, cases, openWaits = [] } = leftOut;
+  const unproven = cases.filter((id) => header && provesClaim(id, header.subject.claims));
+  return [
+    ...unproven.map((id) =>
+      required('time', `${reason} ended before ${id}, the first test of a claimed feature`),
+    ),
+    ...openWaits.map(
+      (wait): Gap => ({
+        cause: 'undecided',
+        text: `${reason} ended while something was overdue: ${wait.test} ${wait.text}`,
+        requirements: wait.requirements,
+      }),
+    ),
+  ];
+}
+
+const testsFailover = (result: CaseResult): boolean =>
+  result.caseId === failover.caseId ||
+  coreFaults.some((fault) => fault.shows.effect === 'failover' && playsFault(result, fault));
+
+/**
+ * Returns a gap if the run was to test a failover, and no test has shown one. A known failure of such a test
+ * explains that. In a shard only the budget counts, because another shard may show the failover.
+ */
+function gapOfFailover({ header, cases, summary: { leftOut } = {} }: RunFacts): Gap[] {
+  const isShown = cases.some(({ shown }) => shown?.some(({ effect }) => effect === 'failover'));
+  const isExplained = cases
+    .filter(isKnownFailure)
+    .some(
+      (each) => testsFailover(each) || failedChecks(each).some(({ req }) => req === failover.requirement),
+    );
+  if (isShown || isExplained) return [];
+
+  const { requirement, caseId } = failover;
+  if (leftOut?.cases.includes(caseId) || leftOut?.requirements.includes(requirement)) {
+    const skipped = cases.find((each) => each.caseId === caseId && each.verdict === 'untestable');
+    const why = skipped ? `; ${caseId} was skipped: ${skipped.reason}` : '';
+    return [
+      required('time', `${leftOut.reason} ended before any test had shown a failover${why}`, [requirement]),
+    ];
+  }
+
+  const tried = cases.find((each) => testsFailover(each) && !isSkipped(each));
+  if (tried === undefined || header?.invocation?.shard !== undefined) return [];
+  const text = `no test has shown a failover: in ${caseName(tried.caseId, tried.axes)}, ${missingEffects.failover}`;
+  return [required('not-occurred', text, [requirement])];
+}
+
+function gapOfRealClients({ header, cases }: RunFacts): Gap[] {
+  const isAskedFor = header?.invocation?.argv?.includes('--real-clients');
+  const hasRun = cases.some(({ vacuity }) => vacuity.got[realLibrary]);
+  return isAskedFor && !hasRun ? [required('not-offered', 'no real client library ran')] : [];
+}
+
+/**
+ * Returns the gaps of the run. The text of each is a sentence that can stand as the reason for exit code 2.
+ */
+export const gapsOfRun = (run: RunFacts, strict: boolean): Gap[] => [
+  ...run.cases.flatMap(requiredGapsOf),
+  ...gapsOfParts(run, strict),
+  ...gapsOfBudget(run),
+  ...gapOfFailover(run),
+  ...gapOfRealClients(run),
+];
