@@ -29,6 +29,28 @@ function ktck(
   });
 }
 
+describe('a pattern file without patterns', () => {
+  const fileWith = (text: string): string => {
+    const path = join(folder, 'patterns.txt');
+    writeFileSync(path, text);
+    return `@${path}`;
+  };
+
+  test.each([
+    [['list', 'cases'], ''],
+    [['run', 'builtin:self/null'], '# nothing has failed\n\n'],
+  ])('is refused by %j --select', (command, text) => {
+    const { status, stderr } = ktck([...command, '--select', fileWith(text)]);
+    expect([status, stderr]).toEqual([64, expect.stringContaining('The file of --select has no pattern')]);
+  });
+
+  test('changes nothing beside another pattern, or for --skip', () => {
+    const file = fileWith('');
+    const { stdout } = ktck(['list', '--select', file, '--select', 'produce/invalid-acks', '--skip', file]);
+    expect(stdout.trim().split('\n')).toHaveLength(1);
+  });
+});
+
 describe('exit codes', () => {
   test.each<[number, string[], string]>([
     [64, ['run', 'no:such'], 'not a subject address'],
@@ -37,6 +59,7 @@ describe('exit codes', () => {
     [64, ['run', 'builtin:self/null', '--level', 'ought'], 'Allowed'],
     [64, ['run', 'builtin:self/null', '--jobs', '0'], 'At least 1'],
     [64, ['explain', 'PRD-999'], 'no requirement'],
+    [64, ['list', 'requirements', '--req', 'PRD-999'], 'no requirement'],
     [65, ['run', 'builtin:self/null', '--skip', '@no-such-file'], 'cannot be read'],
     [65, ['decode', 'request', '0', 'zz!'], 'hex or base64'],
     [0, ['decode', 'request', '0', '0x0012000000000001ffff'], ''],

@@ -5,7 +5,7 @@
 import { Argument, Command } from 'commander';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { caseIndex, type OperationsOutline } from '../../conformance/runner/case-index.ts';
-import { levelOf, selectCases } from '../../conformance/runner/selection.ts';
+import { BadSelection, levelOf, selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
@@ -95,6 +95,9 @@ function listWithOperations(cases: readonly OperationsOutline[], flags: ListFlag
 
 /** Patterns select the requirements that their cases check. */
 async function selectedRequirements({ select, skip, req, level }: SelectionFlags): Promise<RequirementId[]> {
+  const unknown = req.find((id) => !Object.hasOwn(requirements, id));
+  if (unknown !== undefined) throw new BadSelection(`There is no requirement ${unknown}.`);
+
   const ids = requirementIds.filter(
     (id) => (req.length === 0 || req.includes(id)) && (level?.includes(requirements[id].level) ?? true),
   );

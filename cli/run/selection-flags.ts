@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { Selection } from '../../conformance/runner/selection.ts';
 import type { Level } from '../../spec/requirements/define.ts';
+import { CommandError, exitCodes } from '../exit.ts';
 import { readPatterns } from '../io/text-input.ts';
 import { requirementsNamed } from './named-requirements.ts';
 
@@ -28,7 +29,20 @@ export function addSelection(command: Command): Command {
       requirementList,
       [],
     )
-    .option('--level <list>', 'only cases of these levels: must, should, may', levels);
+    .option('--level <list>', 'only cases of these levels: must, should, may', levels)
+    .hook('preAction', refuseEmptySelect);
+}
+
+/**
+ * Refuses a `--select` whose files have no pattern, which would otherwise select every case. An empty file for
+ * `--skip` skips nothing, as it should.
+ */
+function refuseEmptySelect(command: Command): void {
+  if (command.getOptionValueSource('select') === 'cli' && command.opts<SelectionFlags>().select.length === 0)
+    throw new CommandError(
+      exitCodes.usage,
+      'The file of --select has no pattern, so it selects no case. Add a pattern, or leave out --select for all cases.',
+    );
 }
 
 /** Makes a selection of the flags. */

@@ -49,6 +49,13 @@ describe('selection', () => {
     expect(() => selectCases(all, { ...none, skip: ['*'] })).toThrow(BadSelection);
   });
 
+  test.each([
+    { select: ['fetch/a[codec=gzip]', 'fetch/b'], skip: [] },
+    { select: [], skip: ['fetch/a[codec=gzip]'] },
+  ])('an unknown parameter is an error in %j', (patterns) => {
+    expect(() => selectCases(all, { ...none, ...patterns })).toThrow('fetch/a has no parameter "codec"');
+  });
+
   test('patterns are not regular expressions', () => {
     expect(ids(selectCases(all, { ...none, select: ['produce/a'] }))).toEqual(['produce/a']);
     expect(() => selectCases(all, { ...none, select: ['fetch/.'] })).toThrow(BadSelection);

@@ -161,6 +161,7 @@ export function selectCases<Case extends CaseOutline>(all: readonly Case[], sele
     const isFeature = selection.select.includes(text) && featureNamed(text) !== undefined;
     if (!isFeature && !all.some(({ id }) => matchesId(patterns, id)))
       throw new BadSelection(`The pattern "${text}" matches no case.`);
+    requireKnownAxes(patterns, all);
   }
 
   const ofFaults = wantedFaults(select).map(({ caseId }) => caseId);
@@ -175,11 +176,16 @@ export function selectCases<Case extends CaseOutline>(all: readonly Case[], sele
   );
   if (chosen.length === 0) throw new BadSelection('The selection contains no case to run.');
 
-  const mistakes = select.flatMap((pattern) =>
-    chosen.filter(({ id }) => pattern.id.test(id)).map((definition) => unknownAxis(pattern, definition)),
+  requireKnownAxes(select, chosen);
+  return chosen.sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** Throws `BadSelection` if the patterns match some of the cases, but the parameters of none. */
+function requireKnownAxes(patterns: readonly Pattern[], cases: readonly CaseOutline[]): void {
+  const mistakes = patterns.flatMap((pattern) =>
+    cases.filter(({ id }) => pattern.id.test(id)).map((definition) => unknownAxis(pattern, definition)),
   );
   if (mistakes.length > 0 && !mistakes.includes(undefined)) throw new BadSelection(mistakes[0]);
-  return chosen.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 /** Why the pattern can select no value of the case. Versions depend on the subject. */
