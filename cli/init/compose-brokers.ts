@@ -1,7 +1,8 @@
 /**
  * Finds the brokers among the services of a Compose file, and their addresses for clients.
  *
- * Shape   pure functions. A likely broker advertises a listener, or publishes a port like 9092.
+ * Shape   pure functions. A likely broker advertises a listener, has Kafka's settings, or publishes a port
+ *         like 9092.
  * Errors  `CommandError` 64 if the user has to choose, 65 if no service seems to be a broker.
  */
 import { hostAndPort, isLoopback, tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
@@ -9,6 +10,7 @@ import { grouped } from '../../conformance/driver/grouped.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import {
   clientListener,
+  hasKafkaSettings,
   isKafkaPort,
   type Listener,
   namesOfHost,
@@ -69,13 +71,18 @@ function brokerOf(service: Service, all: readonly Service[]): Broker {
   return { service, advertised, target: publishedAs.target };
 }
 
-/** Guesses which services are brokers, by their listeners and ports. */
+/** Guesses which services are brokers, by their listeners, settings and ports. */
 export function likelyBrokers(all: readonly Service[]): Service[] {
   const listeners = all.map((service) => clientListener(service, all));
   const isProxy = ({ ports }: Service): boolean =>
     ports.some((port) => listeners.some((listener) => listener?.publishedAs === port));
   return all
-    .filter((service, at) => listeners[at] || (service.ports.some(hasKafkaTarget) && !isProxy(service)))
+    .filter(
+      (service, at) =>
+        listeners[at] ||
+        hasKafkaSettings(service) ||
+        (service.ports.some(hasKafkaTarget) && !isProxy(service)),
+    )
     .filter((service) => rolesOf(service) !== 'controller');
 }
 
@@ -105,17 +112,28 @@ function clusterOf({ image, build, settings }: Service, all: readonly Service[])
   return JSON.stringify([source, shared.sort()]);
 }
 
+/** Whether the service is told to connect to a port like 9092 of a service that publishes none. */
+const isClient = ({ settings }: Service, all: readonly Service[]): boolean =>
+  [...settings.join().matchAll(/([\w.-]+):(\d+)/g)].some(
+    ([, host = '', port = '']) =>
+      isKafkaPort(port) && all.some((other) => other.ports.length === 0 && namesOfHost(other).includes(host)),
+  );
+
+/** Guesses the brokers by any published port, unless the settings in the file point to other services. */
+const publishingServices = (all: readonly Service[]): Service[] =>
+  all.some(hasKafkaSettings) ? [] : all.filter((each) => each.ports.length > 0 && !isClient(each, all));
+
 /** Returns the names of the brokers, and refuses a file in which several clusters are possible. */
 function onlyCluster(all: readonly Service[]): string[] {
   const likely = likelyBrokers(all);
-  const candidates = likely.length > 0 ? likely : all.filter(({ ports }) => ports.length > 0);
+  const candidates = likely.length > 0 ? likely : publishingServices(all);
   const clusters = [...grouped(candidates, (service) => clusterOf(service, all)).values()].map((services) =>
     services.map(({ name }) => name),
   );
   if (clusters.length === 0)
     throw new CommandError(
       exitCodes.badData,
-      'In the Compose file no service publishes a fixed port or advertises a listener. Name the brokers with --services, also those of a profile.',
+      'In the Compose file no service seems to be a broker, by its settings or its fixed ports. Name the brokers with --services, also those of a profile.',
     );
   if (clusters.length === 1) return clusters[0]!;
   const choices = clusters.map((names) => `\n  --services ${names.join()}`).join('');

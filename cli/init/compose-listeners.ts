@@ -35,14 +35,36 @@ export const valuesOf = ({ settings }: Service, name: RegExp): string[] =>
     .filter(({ key }) => name.test(key))
     .map(({ value }) => value);
 
-/** Lists the advertised addresses that may be for Kafka's clients, with those that need no login first. */
-function advertisedListeners(service: Service): Listener[] {
-  const found = service.settings
+/** Whether the service has a variable that only a node of Kafka needs, by the names of the usual images. */
+export const hasKafkaSettings = (service: Service): boolean =>
+  valuesOf(
+    service,
+    /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|(NODE|BROKER)_ID|PROCESS_ROLES|CONTROLLER_QUORUM_\w+|LOG_DIRS)$/,
+  ).length > 0;
+
+/** The settings with advertised addresses. Without any, Kafka advertises its listeners. */
+function advertisingSettings({ settings }: Service): ReturnType<typeof partsOf>[] {
+  const advertising = settings
     .filter((setting) => /advertis/i.test(setting))
     .map(partsOf)
-    .filter(({ key }) => !/proxy|rpc|rest|schema|peer/i.test(key))
+    .filter(({ key }) => !/proxy|rpc|rest|schema|peer/i.test(key));
+  if (advertising.length > 0) return advertising;
+
+  return settings
+    .map(partsOf)
+    .filter(({ key, value }) => /^KAFKA_(CFG_)?LISTENERS$/.test(key) && !value.includes('0.0.0.0'));
+}
+
+/** Whether the service advertises a listener like `PLAINTEXT://:9092`, which gets its container's host name. */
+export const advertisesHostname = (service: Service): boolean =>
+  advertisingSettings(service).some(({ value }) => value.includes('://:'));
+
+/** Lists the advertised addresses that may be for Kafka's clients, with those that need no login first. */
+function advertisedListeners(service: Service): Listener[] {
+  const withHost = (value: string): string => value.replaceAll('://:', `://${service.hostname ?? service.name}:`);
+  const found = advertisingSettings(service)
     .flatMap(({ key, value }) =>
-      [...value.matchAll(/(?:(\w+):\/\/)?([\w.-]+):(\d+)/g)]
+      [...withHost(value).matchAll(/(?:(\w+):\/\/)?([\w.-]+):(\d+)/g)]
         .map(([, name = '', host = '', port = '']) => ({ name, host, port }))
         .filter(({ name }) => !/^(https?|controller)$/i.test(name))
         .filter(({ host, port }) => isLoopback(host) || isKafkaPort(port) || /kafka|listeners/i.test(key)),

@@ -4,7 +4,7 @@
  * Shape   it changes no setting of a broker. The tags `!reset` and `!override` need Docker Compose 2.24.4.
  */
 import { reachesHost } from './compose-brokers.ts';
-import { namesOfHost } from './compose-listeners.ts';
+import { advertisesHostname, namesOfHost } from './compose-listeners.ts';
 import { type ComposePlan, ipOf, publishesBroker, sharedNetworks } from './compose-plan.ts';
 import type { Service } from './compose-project.ts';
 
@@ -13,6 +13,7 @@ export const overrideName = 'compose.ktck.yaml';
 const heading = `# The changes that the tests make to your Compose file:
 # - Containers, networks and volumes get names of their own, so that yours are not touched.
 # - No node restarts by itself, so that ktck sees a crash.
+# - A node whose listener has no host gets the name of its service as its host name.
 # - A broker without a fixed address publishes its listener on a free port, which ktck chooses.
 # - A node that can be cut off has a fixed IP address, and a network of its own for clients.`;
 
@@ -64,6 +65,9 @@ function changesOf(service: Service, plan: ComposePlan): string[] {
   const isNode = plan.nodes.includes(service);
   const lines: string[] = [];
   if (isNode || service.containerName) lines.push(`container_name: ${plan.project}-${service.name}`);
+  // Docker would take the id of the container, which the subject file cannot name.
+  if (isNode && service.hostname === undefined && service.networks.length > 0 && advertisesHostname(service))
+    lines.push(`hostname: ${text(service.name)}`);
   if (isNode) lines.push('restart: "no"');
   if (isNode && service.hasRestartPolicy) lines.push('deploy: { restart_policy: !reset {} }');
   return [...lines, ...portsOf(service, plan), ...networksOf(service, plan)];

@@ -4,6 +4,7 @@
  * Errors  `CommandError` 64 if a wipe is wanted and not possible; those of reading the Compose file.
  */
 import { CommandError, exitCodes } from '../exit.ts';
+import { derivationFault } from '../subjects/releases.ts';
 import { type Broker, reachesHost } from './compose-brokers.ts';
 import { nodeIdOf, valuesOf } from './compose-listeners.ts';
 import { overrideName, overrideOf } from './compose-override.ts';
@@ -101,8 +102,16 @@ function topologyOf({ brokers, controllers, nodes }: ComposePlan): string {
   ].join('\n');
 }
 
+/** States the release if the image of every node is one of Apache Kafka, so that the tests avoid its bugs. */
+function derivationOf({ nodes }: ComposePlan): string {
+  const image = /(?:^|\/)(?:apache|bitnami|bitnamilegacy)\/kafka(?:-native)?:(\d+\.\d+\.\d+)/;
+  const [release, ...others] = new Set(nodes.map((node) => (node.build ? undefined : image.exec(node.image ?? '')?.[1])));
+  if (release === undefined || others.length > 0 || derivationFault(release) !== undefined) return '';
+  return `# The known bugs of this release of Apache Kafka do not fail a run.\nderivedFrom: ${release}\n`;
+}
+
 const subjectFileOf = (plan: ComposePlan, commands: readonly string[]): string => `${headOf('my-cluster')}
-commands:
+${derivationOf(plan)}commands:
 ${commands.map((command) => `  ${command}: ./compose-node ${command}`).join('\n')}
   readyTimeoutMs: 120000
 services:

@@ -58,6 +58,23 @@ test('a volume that is bound to a directory of the host cannot be wiped', () => 
   expect([commands.wipe, advice]).toEqual([undefined, expect.stringContaining('write to /srv/a,')]);
 });
 
+test('a broker whose listener has no host gets the host name that the subject file expects', () => {
+  const { override, topology } = fromCompose(
+    "services: { k: { image: k, environment: ['KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://:9092'] } }",
+  );
+  expect([override.services.k.hostname, topology.members.brokers[0].advertised]).toEqual(['k', 'k:9092']);
+});
+
+test.each([
+  ['apache/kafka:4.3.1', '4.3.1'],
+  ['docker.io/bitnami/kafka:3.9.0-debian-12-r1', '3.9.0'],
+  ['apache/kafka:latest', undefined],
+  ['example/kafka:4.3.1', undefined],
+])('the image %s derives from the release %s', (image, release) => {
+  const { derivedFrom } = fromCompose(`services: { k: { image: '${image}', ports: ['9092:9092'] } }`);
+  expect(derivedFrom).toBe(release);
+});
+
 test('wipes only on request, and claims only the protocol', () => {
   const { commands, claims, waits, advice } = fromCompose(compose);
   expect([commands.wipe, waits, claims]).toEqual([undefined, undefined, { profiles: ['protocol'] }]);
@@ -179,7 +196,7 @@ test.each([
   ['the network kafka-net', compose.replace('build: .', 'network_mode: kafka-net')],
   ['"volumes_from"', compose.replace('build: .', "volumes_from: [etcd, 'container:zk']")],
   ['"include"', 'include: [other.yaml]'],
-  ['no service publishes', ''],
+  ['no service seems to be a broker', ''],
   ['expected a Compose file', 'services: { a: { ports: 7 } }'],
 ])('refuses a file: %s', (why, text) => expect(() => fromCompose(text)).toThrow(why));
 

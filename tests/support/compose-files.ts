@@ -18,6 +18,7 @@ const plain = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'] }`);
 const both = /^k1=(127.0.0.1|localhost):19091 k2=\1:19092;/;
 const clusters = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'], environment: [CLUSTER_ID=c${n}] }`);
 const proxy = "proxy: { image: p, ports: ['19091:19091', '19092:19092'], depends_on: [k1] }";
+const ui = "ui: { image: ui, ports: ['8080:8080'], environment: [KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS=k1:9092] }";
 const behindProxy = `${two((n) => `k${n}: { image: k }`)}\n${proxy}`;
 
 export const composeExamples: readonly ComposeExample[] = [
@@ -88,6 +89,30 @@ etcd: { image: etcd, command: '--advertise-client-urls http://etcd:2379' }`,
     services:
       'agent: { image: a, command: -advertiseHostnameStrategy custom -advertiseHostnameCustom agent }',
     expected: /^agent=agent:9092;/,
+  },
+  ...[
+    'KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://:9092',
+    'KAFKA_LISTENERS=PLAINTEXT://:9092',
+    'KAFKA_CFG_PROCESS_ROLES=broker',
+  ].map((setting) => ({
+    title: `brokers with ${setting}, and a web interface`,
+    services: `${two((n) => `k${n}: { image: k, ports: ['9092'], environment: ['${setting}'] }`)}\n${ui}`,
+    expected: /^k1=k1:9092 k2=k2:9092;/,
+  })),
+  {
+    title: 'a listener without a host in a container with a host name',
+    services: "k1: { image: k, hostname: h, environment: ['KAFKA_ADVERTISED_LISTENERS=A://:29092'] }",
+    expected: /^k1=h:29092;/,
+  },
+  {
+    title: 'brokers without settings and ports, and a web interface',
+    services: `${two((n) => `k${n}: { image: k }`)}\n${ui}`,
+    expected: /no service seems to be a broker.*--services/,
+  },
+  {
+    title: 'only a controller, and a web interface',
+    services: "c: { image: k, environment: [KAFKA_PROCESS_ROLES=controller] }\nui: { image: ui, ports: ['80:80'] }",
+    expected: /no service seems to be a broker/,
   },
   { title: 'a wrong name', services: plain, named: ['k3'], expected: /no service "k3".* has k1, k2/ },
 ];
