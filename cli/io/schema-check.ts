@@ -7,6 +7,7 @@
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js';
 import { allowedValues, didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError } from '../exit.ts';
+import { expectedForm } from './schema-wording.ts';
 
 /** The value that a schema has rejected, and the keys that lead to it. */
 export interface Rejected {
@@ -52,14 +53,16 @@ export function checked<Content>(
 }
 
 /** Converts an error of the schema into a sentence that says what was expected. */
-function expectedBy({ instancePath, message, params, parentSchema }: ErrorObject, content: unknown): string {
+function expectedBy(error: ErrorObject, content: unknown): string {
+  const { instancePath, message, params, parentSchema, propertyName } = error;
   const version = versionOf(content);
   if (version !== undefined && version !== 1)
     return `expected schemaVersion 1, found ${JSON.stringify(version)}${version === '1' ? ': remove the quotes' : ''}`;
   const extra = (params as { additionalProperty?: string }).additionalProperty;
   const where = instancePath.slice(1).replaceAll('/', '.') || 'the file';
+  const subject = propertyName === undefined ? where : `each key of ${where}`;
   return extra === undefined
-    ? `${where} ${message}${allowedValues(params)}`
+    ? `${subject} ${expectedForm(error) ?? message}${allowedValues(params)}`
     : `${where} has the unknown key ${JSON.stringify(extra)}${didYouMean(extra, Object.keys(parentSchema?.properties ?? {}))}`;
 }
 

@@ -8,17 +8,16 @@
 
 import { dirname, resolve } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import { type Document, isMap, isScalar, isSeq, type LineCounter } from 'yaml';
+import { type Document, isMap, isScalar, isSeq } from 'yaml';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { lastZooKeeperRelease } from '../../spec/protocol/releases.ts';
-import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
-import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
 import { lineOf, parseYaml, refusalAt } from '../io/yaml-file.ts';
 import { withoutDeprecated } from './deprecated-settings.ts';
+import { schemaFault } from './schema-fault.ts';
 import type { SubjectFile } from './subject-keys.ts';
-import { settingFault, upstreamRelease } from './subject-settings.ts';
+import { type SettingFault, settingFault, upstreamRelease } from './subject-settings.ts';
 
 /** A command may read its file several times. */
 const warned = new Set<string>();
@@ -46,10 +45,12 @@ export function parseSubjectFile(
   validate ??= new Ajv2020({ strict: true, strictRequired: false, verbose: true }).compile<SubjectFile>(
     schema,
   );
-  if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
+  const refusal = ({ place, reason }: SettingFault): Error =>
+    refusalAt(path, lineOf(document, place, lines), reason);
+  if (!validate(content)) throw refusal(schemaFault(validate.errors![0]!));
   const { file, leftOut } = withoutDeprecated(content);
   const fault = settingFault(file);
-  if (fault !== undefined) throw refusalAt(path, lineOf(document, fault.place, lines), fault.reason);
+  if (fault !== undefined) throw refusal(fault);
   for (const { place, reason } of leftOut)
     warn(
       `${path}:${lineOf(document, place, lines)}: this setting is ${place.at(-1) === 'features' ? '' : 'deprecated and is '}not used; ${reason}.`,
@@ -77,6 +78,7 @@ function withResolvedDirectory(path: string, file: SubjectFile): SubjectFile {
 /** The places of texts that may look like numbers, alone or as the entries of a list or a map. */
 const texts = [
   'version',
+  'derivedFrom',
   'claims.release',
   'claims.revision',
   'launch.argv',
@@ -99,41 +101,6 @@ function keepAsWritten(document: Document): void {
     const nodes = isMap(found) ? found.items.map(({ value }) => value) : isSeq(found) ? found.items : [found];
     for (const node of nodes) if (isScalar(node) && node.value !== null) node.value = node.source;
   }
-}
-
-/** The parts of a schema error that are shown. */
-interface SchemaError {
-  readonly instancePath: string;
-  readonly message?: string;
-  readonly params: object;
-  readonly parentSchema?: Readonly<Record<string, object>>;
-}
-
-/** Converts an error of the schema into a message with the line and the key. */
-function schemaRefusal(
-  path: string,
-  document: Document,
-  lines: LineCounter,
-  { instancePath, message, params, parentSchema }: SchemaError,
-): CommandError {
-  const where = instancePath.split('/').slice(1);
-  const given = params as {
-    additionalProperty?: string;
-    allowedValues?: readonly string[];
-    allowedValue?: unknown;
-  };
-  const extra = given.additionalProperty;
-  const allowed = given.allowedValues ?? ('allowedValue' in given ? [given.allowedValue] : undefined);
-  const line = lineOf(document, extra === undefined ? where : [...where, extra], lines);
-  const key = [...where, ...(extra === undefined ? [] : [extra])].join('.') || 'the file';
-  const isQuoted = allowed?.some((value) => String(value) === document.getIn(where));
-  const reason =
-    allowed === undefined
-      ? message
-      : `must be ${allowed.join(' or ')}${isQuoted ? ': remove the quotes' : ''}`;
-  if (extra === undefined) return refusalAt(path, line, `${key} ${reason}`);
-  const hint = didYouMean(extra, Object.keys(parentSchema?.properties ?? {}));
-  return refusalAt(path, line, `${key} is not a known key${hint}`);
 }
 
 /** Converts the YAML document into data, and reports an alias that names nothing or too much. */

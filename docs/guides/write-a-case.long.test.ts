@@ -46,7 +46,7 @@ await testSubject(vitest, 'builtin:reference --cases our-cases.mjs --select own/
 
 test.each([
   ['export default', 'export const unused =', 'expected `export default defineCases'],
-  ["'OWN-001': {", "'PRD-002': {", 'must match pattern "^OWN-'],
+  ["'OWN-001': {", "'PRD-002': {", 'must be OWN- and three digits, such as OWN-001'],
   [
     "checks: ['OWN-001']",
     "checks: ['OWN-002'], needs: ['crash']",
