@@ -4,7 +4,7 @@
  * Shape   each run is the case `properties/<model>` with the next seed, so steps are drawn and shrunk as in
  *         `ktck run`.
  * Errors  `TypeError` if the model cannot run as asked; `Error` with the seed and the shrunk steps if it
- *         fails.
+ *         fails, or with the reason if a given step cannot be performed.
  */
 import { randomInt } from 'node:crypto';
 import { inspect } from 'node:util';
@@ -14,6 +14,7 @@ import type { LibrarySubject } from '../conformance/driver/library/subject.ts';
 import type { PlugIn } from '../conformance/driver/subject/plug-in.ts';
 import { isEnforced } from '../conformance/judging/claims.ts';
 import {
+  drawnLibraryCase,
   modelCases,
   savedLibraryCase,
 } from '../conformance/other-subjects/library-cases/cases/model-cases.ts';
@@ -21,6 +22,7 @@ import type { LibraryCase } from '../conformance/other-subjects/library-cases/li
 import type { ModelSteps } from '../conformance/properties/library/generated/step-types.ts';
 import { libraryModels } from '../conformance/properties/library/library-models.ts';
 import type { Scenario, Step } from '../conformance/properties/scenarios/model.ts';
+import { StepCoverage } from '../conformance/properties/scenarios/skipped-steps.ts';
 import { stepsSchema } from '../conformance/properties/scenarios/steps-schema.ts';
 import { callOf } from '../conformance/runner/execution/calls/call-text.ts';
 import { performCase } from '../conformance/runner/execution/perform-case.ts';
@@ -62,7 +64,8 @@ const defaultRuns = 10;
 /**
  * Runs generated sequences of operations on an adapter from `defineLibrary`, and compares each answer with a
  * model. If a MUST is violated, it shrinks the sequence, and throws an error with the requirement, the seed
- * and the steps.
+ * and the steps. It also throws if it cannot perform one of the given `steps`. After random sequences it
+ * prints a warning with the kinds of steps that it could never perform.
  *
  * @example
  * ```ts
@@ -76,14 +79,20 @@ export async function checkModel<Model extends keyof ModelSteps, Kind extends st
   options: TypedOptions<Model, Kind> = {},
 ): Promise<void> {
   requireValid(options);
-  const definition = caseOf(model, options.steps);
+  const coverage = new StepCoverage();
+  const definition = caseOf(model, options.steps, coverage);
   const { seed = randomInt(2 ** 31), runs = options.steps ? 1 : defaultRuns } = options;
   for (let run = 0; run < runs; run++) {
-    const { problems, scenarios, cause } = await runOnce(adapter, definition, seed + run);
+    const { problems, scenarios, cause, whyUntested } = await runOnce(adapter, definition, seed + run);
+    if (options.steps && whyUntested !== undefined)
+      throw new Error(`The model ${model} could not test these steps: ${whyUntested}.`);
     if (problems.length === 0) continue;
     const advice = options.steps ? [] : adviceOf(model, seed + run, scenarios);
     throw new Error([`The model ${model} failed.`, ...problems, ...advice].join('\n'), cause && { cause });
   }
+
+  const lines = coverage.neverPerformed.map((text) => `\n  ${text}`);
+  if (lines.length > 0) console.warn(`The model ${model} passed, but never performed:${lines.join('')}`);
 }
 
 /** Throws a TypeError for unknown or invalid options of `checkModel`. */
@@ -99,12 +108,13 @@ function requireValid(options: ModelOptions): void {
 }
 
 /** Returns the case of the named model, or one that plays exactly these steps. */
-function caseOf(name: string, steps: readonly Step[] | undefined): LibraryCase {
+function caseOf(name: string, steps: readonly Step[] | undefined, coverage: StepCoverage): LibraryCase {
   const names = modelCases.map(({ id }) => id.replace('properties/', ''));
   const drawn = modelCases[names.indexOf(name)];
   if (!drawn) throw new TypeError(`There is no model ${name}. The models are ${names.join(', ')}.`);
-  if (steps === undefined) return drawn;
   const model = libraryModels.find((each) => each.name === name.replace(/-with-faults$/, ''))!;
+  if (steps === undefined) return drawnLibraryCase(model, name !== model.name, coverage);
+
   const refuse = (why: string): Error => new TypeError(`These are not steps of the model ${name}: ${why}.`);
   checked({ type: 'object', properties: { steps: stepsSchema(model) } }, { steps }, refuse);
   return savedLibraryCase(drawn.id, model, steps);
@@ -131,6 +141,8 @@ interface Outcome {
   readonly scenarios: readonly Scenario[];
   /** The last exception of the library, for its stack. */
   readonly cause: Error | undefined;
+  /** Without a failure: the step that was not performed, or that no answer was checked. */
+  readonly whyUntested: string | undefined;
 }
 
 /** Opens the library in a temporary directory, runs the case with one seed, and stops it. */
@@ -211,5 +223,9 @@ async function perform(
     .sort((a, b) => a.steps - b.steps)
     .map(({ text }) => text);
   const ending = trace.fault?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
-  return { problems: ending === undefined ? violations : [...violations, ending], scenarios, cause };
+  const problems = ending === undefined ? violations : [...violations, ending];
+  const isUnchecked = problems.length === 0 && trace.observations.length === 0;
+  const unchecked = isUnchecked ? 'none of them gets an answer of the library that the model checks' : undefined;
+  const whyUntested = trace.ending?.kind === 'inconclusive' ? ending : unchecked;
+  return { problems, scenarios, cause, whyUntested };
 }

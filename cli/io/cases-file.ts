@@ -32,7 +32,7 @@ import { requests } from '../../conformance/properties/models/requests.ts';
 import { faultOfStep } from '../../conformance/properties/requests/resolve.ts';
 import type { RequestStep } from '../../conformance/properties/requests/templates.ts';
 import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
-import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { writtenCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { addOwnCases, outlineSuite } from '../../conformance/runner/suite.ts';
@@ -131,7 +131,7 @@ function scenarioIn(file: string): OwnCases | LibraryCase {
   if (model === scenarioModel) return { cases: [savedClientCase(`own/${name}`, steps as readonly Step[])] };
   const ofLibrary = libraryModels.find((each) => each.name === model);
   if (ofLibrary) return savedLibraryCase(`own/${name}`, ofLibrary, steps);
-  return { cases: [savedCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
+  return { cases: [writtenCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
 }
 
 /** Says what is wrong with a user's case, if anything. */

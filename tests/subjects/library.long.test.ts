@@ -21,6 +21,7 @@ import { bufferedLog } from '../support/buffered-log.ts';
 import { endAll, start } from '../support/children.ts';
 import { kafkajsLibrary } from '../support/kafkajs-library.ts';
 import { briefly, casesNamed, libraryRuns, verdictsOf } from '../support/library-runs.ts';
+import { oneFileLog } from '../support/one-file-log.ts';
 import { everyNth } from '../support/sim-run.ts';
 import { logBugs, smallLog } from '../support/small-log.ts';
 
@@ -249,6 +250,16 @@ test.each(
   expect(durabilityOf({ cases: results }).text).toMatch(
     verdicts === 'fail' ? 'LOST' : 'Power loss was not tested',
   );
+});
+
+test.each([
+  [false, ['pass']],
+  [true, ['fail', 'pass']],
+])('a buffered segment of any name is damaged, and with a torn tail left (%s) gets %j', async (keepsTornTail, verdicts) => {
+  const subject = await oneFileLog({ keepsTornTail }).open('', options);
+  const results = await run(subject, casesNamed('log/torn-tail', 'log/flipped-bit', 'properties/log-with-faults'));
+  expect(verdictsOf(results).sort()).toEqual(verdicts);
+  expect(results.at(-1).leftOut).toContain('the step truncate, because the library does not offer log.truncate');
 });
 
 const guide = readFileSync(new URL('../../docs/guides/write-an-adapter.md', import.meta.url), 'utf8');

@@ -28,7 +28,7 @@ const list = stepKind(
   async (log: DrawnLog, { back, length }) => {
     const { stage, endOffset } = log;
     const count = endOffset - log.segments[0]!.baseOffset;
-    if (count === 0) return;
+    if (count === 0) return stage.skipStep('the log is empty');
     const from = endOffset - 1 - (back % count);
     const end = Math.min(from + length, endOffset);
     const args = { segments: log.segments.map(fileOf), fromOffset: String(from), endOffset: String(end) };

@@ -6,10 +6,10 @@ import { toBase64 } from '../../wire/bytes.ts';
 import type { LibraryStage } from './library-model.ts';
 import { recordText } from './record-text.ts';
 
-export type LogStage = Omit<LibraryStage, 'renumber'>;
+export type LogStage = Omit<LibraryStage, 'renumber' | 'skipStep'>;
 
-export interface State {
-  stage: LogStage;
+export interface State<Stage extends LogStage = LogStage> {
+  stage: Stage;
   startOffset: bigint;
   readonly batches: ParsedBatch[];
   /** The number of batches that must survive. */
@@ -118,9 +118,9 @@ export async function crash(state: State): Promise<void> {
 }
 
 /** Opens an empty log, and returns its model. */
-export async function newLog(stage: LogStage, segmentBytes: number): Promise<State> {
+export async function newLog<Stage extends LogStage>(stage: Stage, segmentBytes: number): Promise<State<Stage>> {
   const empty = { startOffset: 0n, batches: [], flushed: 0, written: 0 };
-  const state: State = { ...empty, stage, segmentBytes, onOpen: 'LOG-012' };
+  const state: State<Stage> = { ...empty, stage, segmentBytes, onOpen: 'LOG-012' };
   await open(state);
   return state;
 }

@@ -30,7 +30,7 @@ const clean = stepKind(
   { mostKeys: oneOf(allKeys, allKeys, 2, 4), lagMs: oneOf(0, 0, 1_000) },
   async (log: CleanedLog, { mostKeys, lagMs }) => {
     const { stage, segments, rounds, nowMs } = log;
-    if (segments.length < 2) return;
+    if (segments.length < 2) return stage.skipStep('the log has no closed segment before a step roll');
     const args = {
       segments: segments.map(fileOf),
       firstDirtyOffset: String(log.firstDirtyOffset),

@@ -75,6 +75,7 @@ const lookUp = stepKind(
     });
     const before = entries.findLast((each) => each.timestamp <= timestamp) ?? { ...start!, timestamp: -1 };
     if (byTime) stage.check('IDX-006', `the entry for time ${timestamp}`, byTime, timeEntry(before));
+    if (!byOffset && !byTime) stage.skipStep('the library does not offer or support these lookups');
   },
 );
 
@@ -130,14 +131,14 @@ const build = stepKind(
   { batchesInInterval: between(0, 3), beside: oneOf(0, -1) },
   async ({ stage, segments }: IndexedLog, step) => {
     const segment = segments.findLast(({ batches }) => batches.length > 0);
-    if (segment === undefined) return;
+    if (segment === undefined) return stage.skipStep('the log is empty');
     const indexIntervalBytes = Math.max(
       0,
       bytesOf({ ...segment, batches: segment.batches.slice(0, step.batchesInInterval) }).length + step.beside,
     );
     const args = { ...fileOf(segment), indexIntervalBytes };
     const built = await stage.ask('index.build', args);
-    if (built === undefined) return;
+    if (built === undefined) return stage.skipStep('the library does not offer or support this index.build');
     const { faults, positions, tooNear, times } = inspectIndexes(args, built);
     stage.check('IDX-001', 'what is wrong with the offset index', faults('IDX-001'), []);
     stage.check('IDX-003', 'what is wrong with the time index', faults('IDX-003'), [], {

@@ -1,18 +1,18 @@
 /** A model of a mechanism that is tested without a broker: its steps perform operations on a library. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { CaseContext, CaseFacts } from '../../case.ts';
+import type { CaseFacts } from '../../case.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../../driver/library/operations.ts';
 import type { LibraryCalls } from '../../driver/library/subject.ts';
 import type { Comparisons } from '../../faults/workload/comparisons.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { between, type Field, oneOf } from '../scenarios/fields.ts';
-import { type AnyModel, type Step, type StepKind, stepKind } from '../scenarios/model.ts';
+import { type AnyModel, type Stage, type Step, type StepKind, stepKind } from '../scenarios/model.ts';
 
 /**
  * The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported`
  * the steps are played again without `optional` parts.
  */
-export interface LibraryStage extends Comparisons, LibraryCalls, Pick<CaseContext, 'enforces' | 'noteGap'> {
+export interface LibraryStage extends Comparisons, LibraryCalls, Pick<Stage, 'enforces' | 'noteGap' | 'skipStep'> {
   /**
    * Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case
    * says so.

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { ParsedBatch } from '../../wire/batch.ts';
+import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { contentOf } from './last-write.ts';
 
 /** A log may change the fields before the checksum. */
@@ -20,39 +20,60 @@ export const filesIn = (directory: string): string[] =>
     .map(({ parentPath, name }) => join(parentPath, name))
     .sort();
 
+/** Whether a file is named like a segment of Kafka, or consists of complete batches. */
+export function isSegment(path: string): boolean {
+  if (path.endsWith('.log')) return true;
+  try {
+    return parseBatches(contentOf(path) ?? new Uint8Array()).length > 0;
+  } catch {
+    return false;
+  }
+}
+
+/** The segment and the files whose paths differ from its path only in their numbers, oldest first. */
+function segmentsLike(segment: string, paths: readonly string[]): string[] {
+  const shapeOf = (path: string): string => (path.endsWith('.log') ? '.log' : path.replace(/\d+/g, '0'));
+  return paths
+    .filter((path) => shapeOf(path) === shapeOf(segment))
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+}
+
+/** The reason for a test to skip a library whose batches are in no segment. */
+export const withoutSegments =
+  'the library has no file that consists of its batches, as a segment of Kafka does: store them so to get this test';
+
 interface Flip {
   readonly isInLastSegment: boolean;
   /** Whether the damaged batch is still in its file. */
   remains(): boolean;
 }
 
-/** Flips a bit of this batch, if a `.log` file has it. */
+/** Flips a bit of this batch, if a segment has it. */
 export function flipBitOf(directory: string, batch: ParsedBatch): Flip | undefined {
   const intact = batch.bytes.subarray(checksumAt);
   const damaged = flipped(intact, -2);
-  const paths = filesIn(directory).filter((each) => each.endsWith('.log'));
-  const path = paths.find((each) => readFileSync(each).includes(Buffer.from(intact)));
+  const paths = filesIn(directory);
+  const path = paths.filter(isSegment).find((each) => readFileSync(each).includes(Buffer.from(intact)));
   if (path === undefined) return undefined;
   const bytes = readFileSync(path);
   bytes.set(damaged, bytes.indexOf(intact));
   writeFileSync(path, bytes);
   return {
-    isInLastSegment: path === paths.sort((a, b) => a.localeCompare(b, 'en', { numeric: true })).at(-1),
+    isInLastSegment: path === segmentsLike(path, paths).at(-1),
     remains: () => existsSync(path) && readFileSync(path).includes(Buffer.from(damaged)),
   };
 }
 
-/** The only file that ends with this batch, unless a later `.log` file has been begun. */
+/** The only file that ends with this batch, unless it is a segment and a later one has been begun. */
 export function fileEndingWith(directory: string, { bytes }: ParsedBatch): string | undefined {
   const tail = bytes.subarray(checksumAt);
   const paths = filesIn(directory);
   const [path, ...others] = paths.filter((each) => contentOf(each)?.subarray(-tail.length).equals(tail));
-  const isLast = !path?.endsWith('.log') || path === paths.findLast((each) => each.endsWith('.log'));
-  return others.length === 0 && isLast ? path : undefined;
+  if (path === undefined || others.length > 0) return undefined;
+  return !isSegment(path) || path === segmentsLike(path, paths).at(-1) ? path : undefined;
 }
 
 interface Damage {
-  readonly title: string;
   /** The step in a report. */
   readonly event: string;
   readonly requirement: RequirementId;
@@ -66,21 +87,18 @@ export const damageFile = (path: string, { apply }: Damage, last: ParsedBatch, a
 
 export const damages: Readonly<Record<'cut' | 'zeros' | 'flip', Damage>> = {
   cut: {
-    title: 'cut tails',
     event: 'the end of the last batch is cut off',
     requirement: 'RCV-002',
     losesBatch: true,
     apply: (file, batchBytes, amount) => file.subarray(0, -1 - ((amount - 1) % (batchBytes - 1))),
   },
   zeros: {
-    title: 'zero-filled tails',
     event: 'zeros are appended to the last batch',
     requirement: 'RCV-006',
     losesBatch: false,
     apply: (file, _, amount) => Buffer.concat([file, Buffer.alloc(amount)]),
   },
   flip: {
-    title: 'flipped bits',
     event: 'a bit of the last batch is flipped',
     requirement: 'RCV-003',
     losesBatch: true,

@@ -1,7 +1,8 @@
 /** A log in a directory is written, read, flushed, truncated, killed, damaged and opened again. */
 
+import { basename } from 'node:path';
 import { between, oneOf } from '../scenarios/fields.ts';
-import { stepKind } from '../scenarios/model.ts';
+import { type Step, stepKind } from '../scenarios/model.ts';
 import {
   append,
   crash,
@@ -13,12 +14,14 @@ import {
   read,
   readEveryOffset,
   restartAt,
-  type State,
+  type State as LogState,
   truncate,
 } from './checked-log.ts';
 import { LastWrite } from './last-write.ts';
-import { type LibraryModel, magnitude, magnitudes } from './library-model.ts';
-import { damageFile, damages, fileEndingWith } from './log-damage.ts';
+import { type LibraryModel, type LibraryStage, magnitude, magnitudes } from './library-model.ts';
+import { damageFile, damages, fileEndingWith, isSegment } from './log-damage.ts';
+
+type State = LogState<LibraryStage>;
 
 /** With the first nearly every batch rolls; the others exceed a usual interval of the offset index. */
 const segmentSizes = [200, 1_000, 20_000, 1_000_000] as const;
@@ -50,14 +53,23 @@ const readOutside = stepKind(2, { beyond: oneOf(1, 2, -1, 2 ** 32) }, async (sta
 });
 
 const cutBack = stepKind(2, { batches: between(1, 6) }, async (state: State, step) => {
+  const { stage, batches } = state;
+  const count = batches.length;
+  if (!stage.offers('log.truncate')) return stage.skipStep('the library does not offer log.truncate');
   // A log may know its start offset only from its first batch.
-  const keepsStart = state.startOffset === 0n || step.batches < state.batches.length;
-  if (keepsStart && state.stage.offers('log.truncate')) await truncate(state, step.batches);
+  if (count === 0 || (state.startOffset > 0n && step.batches >= count))
+    return stage.skipStep('the log has too few batches');
+
+  await truncate(state, step.batches);
+  if (batches.length === count) stage.skipStep('the library does not support this truncation');
 });
 
 const restart = stepKind(1, { near: magnitude, below: between(1, 12) }, async (state: State, step) => {
   const startOffset = magnitudes[step.near].int64 - BigInt(step.below);
-  if (startOffset > endOf(state) && (await restartAt(state, startOffset))) await append(state);
+  const { skipStep } = state.stage;
+  if (startOffset <= endOf(state)) skipStep('the log already ends beyond that offset', { do: 'flush' });
+  else if (await restartAt(state, startOffset)) await append(state);
+  else skipStep('the library cannot begin a log at that offset without log.restartAt', { do: 'reopen', flushes: true, segmentBytes: state.segmentBytes });
   await flush(state);
 });
 
@@ -76,37 +88,52 @@ const kill = stepKind(2, { flushes }, async (state: State, step) => {
   await append(state);
 });
 
+/** The steps to which one with a damage amounts if the damage is left out. */
+const withoutDamage = (flushes: boolean): Step[] => [
+  { do: 'flush' },
+  { do: 'append', records: 2, valueBytes: 0 },
+  { do: 'kill', flushes },
+];
+
 /**
  * Writes a batch, kills the library and damages the end of its file. A crash damages no flushed batch, so
  * only a library that buffers the batch flushes it first. The requirements then still apply to an incomplete
- * batch or zeros in a `.log` file.
+ * batch or zeros in a segment file.
  */
 const damaging = (name: keyof typeof damages) =>
   stepKind(name === 'cut' ? 2 : 1, { bytes: between(1, 100) }, async (state: State, { bytes }) => {
     const { stage, batches } = state;
-    const { title, requirement, losesBatch } = damages[name];
+    const { requirement, losesBatch } = damages[name];
     await flush(state);
     await append(state, 2);
     const last = batches.at(-1)!;
     const isBuffered = name !== 'flip' && fileEndingWith(stage.directory, last) === undefined;
     if (isBuffered) await flush(state);
     await crash(state);
+
     const file = fileEndingWith(stage.directory, last);
-    const isDamaged = file !== undefined && (!isBuffered || file.endsWith('.log'));
+    const isDamaged = file !== undefined && (!isBuffered || isSegment(file));
     if (isDamaged) {
       damageFile(file, damages[name], last, bytes);
       stage.noteDamage(damages[name].event);
-    } else
-      stage.noteGap(
-        'not-occurred',
-        `some ${title}: the last batch was not the end of a ${isBuffered ? '.log ' : ''}file`,
-        [],
-      );
+    } else stage.skipStep(whyUndamaged(name, file), ...withoutDamage(isBuffered));
+
     if (isDamaged && losesBatch) batches.pop();
     state.flushed = Math.min(state.flushed, batches.length);
     await open(state, isDamaged ? requirement : 'RCV-001');
     await append(state);
   });
+
+/** Says why the last batch could not be damaged. `file` is the one that ends with it, if there is one. */
+function whyUndamaged(name: keyof typeof damages, file: string | undefined): string {
+  if (name === 'flip')
+    return 'the last batch was not the end of exactly one file before log.flush, and a crash changes no flushed batch';
+  const found =
+    file === undefined
+      ? 'the last batch was not the end of exactly one file'
+      : `the last batch was written only by log.flush, and ${basename(file)} has other data than batches`;
+  return `${found} (the step tear-write works with any format)`;
+}
 
 /** A crash during a write, in any format. The batch is complete if only bytes behind it are lost. */
 const tearWrite = stepKind(2, { bytes: between(1, 100) }, async (state: State, { bytes }) => {
@@ -114,12 +141,19 @@ const tearWrite = stepKind(2, { bytes: between(1, 100) }, async (state: State, {
   await flush(state);
   const lastWrite = new LastWrite(stage.directory);
   await append(state, 2);
-  if (!lastWrite.hasBegun) await stage.ask('log.flush', {});
+  const isBuffered = !lastWrite.hasBegun;
+  if (isBuffered) await stage.ask('log.flush', {});
+
   if (await lastWrite.tear(async () => await crash(state), bytes))
     stage.noteDamage('the end of the last write is lost');
-  else stage.noteGap('not-occurred', 'some torn writes: the library did more than append to a file', []);
+  else stage.skipStep('the library did more than append to a file', ...withoutDamage(isBuffered));
   await open(state);
   await append(state);
+});
+
+const flushStep = stepKind(3, {}, async (state: State) => {
+  await flush(state);
+  if (!state.stage.offers('log.flush')) state.stage.skipStep('the library does not offer log.flush');
 });
 
 export const log: LibraryModel<State> = {
@@ -133,7 +167,7 @@ export const log: LibraryModel<State> = {
     roll,
     read: readBack,
     'read-outside': readOutside,
-    flush: stepKind(3, {}, flush),
+    flush: flushStep,
     reopen,
     truncate: cutBack,
     'new-log': restart,

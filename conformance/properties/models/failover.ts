@@ -10,6 +10,7 @@ import { isInSync, untilInSync, viewOf } from '../../testkit/cluster/durable-top
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import type { Stage } from '../scenarios/model.ts';
+import { notePausesAsKills } from '../scenarios/served-steps.ts';
 
 export const lossField = oneOf('kill', 'pause');
 
@@ -34,6 +35,7 @@ export class Failover {
   /** Kills or pauses a broker. A subject that cannot be paused is killed. */
   async lose(node: number, wanted: 'kill' | 'pause'): Promise<void> {
     const how = this.#stage.offers('pause') ? wanted : 'kill';
+    if (how !== wanted) notePausesAsKills(this.#stage);
     this.lost = { node, how };
     this.hasLost = true;
     await this.brokers[how](node);

@@ -16,7 +16,7 @@ import { Sequence } from '../requests/sequence.ts';
 import { type RequestStep, requestFields } from '../requests/templates.ts';
 import { drawSteps } from '../scenarios/draw.ts';
 import { type Model, type Stage, type StepKinds, stepKind } from '../scenarios/model.ts';
-import { serves } from '../scenarios/served-steps.ts';
+import { servesStep } from '../scenarios/served-steps.ts';
 import { laws } from './administration/laws.ts';
 
 interface State {
@@ -46,9 +46,11 @@ const isRefused = ({ body, outcome }: Exchange): boolean =>
  */
 async function perform(state: State, step: RequestStep): Promise<void> {
   const { stage, sender, sequence } = state;
-  if (sequence.hasHung)
-    return stage.noteGap('not-occurred', 'the steps after a request without a response', []);
-  if (!serves(stage, step.do)) return;
+  if (sequence.hasHung) {
+    stage.noteGap('not-occurred', 'the steps after a request without a response', []);
+    return stage.skipStep('an earlier request has got no response');
+  }
+  if (!servesStep(stage, step.do)) return;
   await sequence.prepare(step);
   const changes: Change[] = [];
   for (const change of changesOf(sender.resolve(step)!, sender))

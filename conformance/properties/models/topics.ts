@@ -21,7 +21,7 @@ import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Interruption, interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
-import { serves } from '../scenarios/served-steps.ts';
+import { serves, servesStep } from '../scenarios/served-steps.ts';
 
 const names = ['retention.ms', 'retention.bytes', 'delete.retention.ms'] as const;
 /** Valid for each of these settings, the default of none, and too large to make a record expire. */
@@ -257,7 +257,7 @@ const createTwice = stepKind(2, creation, async (state: State, step) => {
 });
 
 const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: State, step) => {
-  if (!serves(state.stage, 'DeleteTopics', 1)) return state.stage.showAs();
+  if (!servesStep(state.stage, 'DeleteTopics', 1)) return;
   const { client, version } = state.stage;
   const slot = state.slots[step.topic]!;
   const ask = async (): Promise<unknown> =>
@@ -271,7 +271,7 @@ const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: Stat
 
 /** Sends CreatePartitions, and checks its error code and its effect. */
 async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> {
-  if (!serves(state.stage, 'CreatePartitions')) return state.stage.showAs();
+  if (!servesStep(state.stage, 'CreatePartitions')) return;
   const { client, version } = state.stage;
   const { name: topicName, topic: known } = state.slots[step.topic]!;
   const errorCode = known === undefined ? 3 : step.count <= known.records.length ? 37 : 0;

@@ -14,8 +14,8 @@ import { drawSequence } from '../../faults/rounds/sequence.ts';
 import { flushesOnRequest } from '../../testkit/records/flushing.ts';
 import { drawSteps } from './draw.ts';
 import { hasFaults, isKill, type Model, type Step, scenarioOf, stepsText, withCleanStop } from './model.ts';
-import { playSteps } from './play-steps.ts';
-import { counts, judged, playOnce, playPastFailures, shrink, type Venue } from './plays.ts';
+import { type Play, playSteps } from './play-steps.ts';
+import { counts, judged, playOnce, playPastFailures, playWritten, shrink, type Venue } from './plays.ts';
 
 const mostAttempts = 150;
 /**
@@ -92,12 +92,18 @@ export const roundsCase = (model: Model): CaseDefinition => ({
   run: async (context) => await playRounds(context, model),
 });
 
-/** Defines the case that plays a saved scenario. */
+/** Defines the case that plays these steps, as far as the subject allows them. */
 export const savedCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
   ...factsOf(model, hasFaults(model, steps)),
   id,
   why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
   run: async (context) => await playOnce(venueOf(context, model), steps),
+});
+
+/** Defines the case that plays a user's saved scenario, and passes only if it has performed every step. */
+export const writtenCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
+  ...savedCase(id, model, steps),
+  run: async (context) => await playWritten(venueOf(context, model), steps),
 });
 
 /**
@@ -132,7 +138,12 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
         if (isWhole) context.renewTimeLimit();
         await how.beforeStep?.(index);
       };
-      return await playSteps(context, { ...how, model, beforeStep, steps: await playable(how.steps) });
+      const steps = await playable(how.steps);
+      const afterStep: Play['afterStep'] = (at, whySkipped) => {
+        const hasLostKill = isKill(how.steps[at]!) && !isKill(steps[at]!);
+        how.afterStep?.(at, hasLostKill ? 'a kill needs a subject that applies flush.messages' : whySkipped);
+      };
+      return await playSteps(context, { ...how, model, beforeStep, afterStep, steps });
     },
   };
 }

@@ -2,8 +2,8 @@
  * A model: what a client may expect of one mechanism after any sequence of requests.
  *
  * Shape   `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers
- *         with the state through `stage.check`, and changes the state. A step that the state or the subject
- *         does not allow does nothing.
+ *         with the state through `stage.check`, and changes the state. A step that the state does not
+ *         allow does nothing, and one that the subject does not allow calls `stage.skipStep`.
  */
 
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
@@ -28,6 +28,11 @@ export interface Stage extends CaseContext, Comparisons, Pick<Judge, 'eventually
   ): Promise<void>;
   /** A report shows the current step as the requests of all such calls, or not at all if they name none. */
   showAs(...sent: readonly Step[]): void;
+  /**
+   * Says that the current step cannot be performed. A saved scenario then does not pass, and that of a failure
+   * lacks the step. `instead` are the steps to which the part that has run amounts.
+   */
+  skipStep(why: string, ...instead: readonly Step[]): void;
   /** Whether the scenario has a step that disturbs a broker. */
   readonly hasFaults: boolean;
   /**

@@ -49,7 +49,7 @@ export class Violation extends Error {
 export interface Failure {
   /** Besides a violation: the broker has closed a connection, has not answered, or has ended. */
   readonly error: Violation | CaseEnded;
-  /** The steps up to the one that failed. */
+  /** The steps up to the one that failed, without those that were skipped. */
   readonly steps: readonly Step[];
   /** The same for a report: only what has run. */
   readonly shown: readonly Step[];
@@ -73,6 +73,8 @@ export interface Play<Of extends AnyModel = Model> {
   readonly onFailure?: (failure: Failure) => void;
   /** Called before each step with its index, and before the last checks with the number of steps. */
   readonly beforeStep?: (index: number) => void | Promise<void>;
+  /** Called after each step that has not failed, with the reason if it was skipped. */
+  readonly afterStep?: (index: number, whySkipped: string | undefined) => void;
 }
 
 export interface Played {
@@ -149,6 +151,7 @@ export async function playFrom(
   let begun = 0;
   const failures: Failure[] = [];
   const shown = new ShownSteps();
+  const skipped = new Map<number, { readonly why: string; readonly instead: readonly Step[] }>();
   let state: unknown;
   let hasTimedOut = false;
   const note = (error: Failure['error']): void => {
@@ -156,7 +159,7 @@ export async function playFrom(
     const isDoubtful = hasTimedOut && play.isImpatient === true;
     const failure = {
       error,
-      steps: steps.slice(0, begun),
+      steps: steps.slice(0, begun).flatMap((step, at) => skipped.get(at)?.instead ?? step),
       shown: shown.steps,
       after: (error instanceof Violation && error.meaning.after) || context.recentExchanges(),
       isDoubtful,
@@ -172,8 +175,11 @@ export async function playFrom(
     note(violation);
     if (!isOtherRefusal(violation)) throw violation;
   }, holds);
+  const skipStep: Stage['skipStep'] = (why, ...instead) => void skipped.set(begun - 1, { why, instead });
+  const missStep = (why: string): void => skipStep(why, ...steps.slice(begun - 1, begun));
   try {
-    state = await begin({ check, advise: comparing(note, holds), timedOut, showAs: shown.replace });
+    const advise = comparing(note, holds);
+    state = await begin({ check, advise, timedOut, showAs: shown.replace, skipStep, missStep });
     for (const step of steps) {
       if ((await play.isOver?.()) || model.isOver?.(state)) break;
       if (await play.isTimeUp?.()) {
@@ -184,6 +190,7 @@ export async function playFrom(
       begun += 1;
       shown.begin(step, !kinds[step.do]!.showsRequests && hasFaults(model, [step]));
       await kinds[step.do]!.perform(state, step as never);
+      play.afterStep?.(begun - 1, skipped.get(begun - 1)?.why);
     }
     await beforeStep?.(begun);
     shown.end();
@@ -211,12 +218,15 @@ function shareText(model: AnyModel, some: readonly Step[], all: readonly Step[])
 }
 
 /** Where a stage reports to its play. */
-interface Observer extends Checks, Pick<Stage, 'showAs'> {
+interface Observer extends Checks, Pick<Stage, 'showAs' | 'skipStep'> {
   timedOut(): void;
+  /** The current step has run, but has not brought its situation about. */
+  missStep(why: string): void;
 }
 
 /** Builds the stage through which a model sends requests, waits and checks during one play. */
-function stageOf(context: CaseContext, play: Play, { check, advise, timedOut, showAs }: Observer): Stage {
+function stageOf(context: CaseContext, play: Play, observer: Observer): Stage {
+  const { check, advise, timedOut, showAs, skipStep, missStep } = observer;
   const { client, topicName } = context;
   const eventually: Stage['eventually'] = async (read, isDone) => {
     const timeoutMs = timeoutsMs[play.isImpatient ? 'impatient' : 'patient'];
@@ -228,6 +238,11 @@ function stageOf(context: CaseContext, play: Play, { check, advise, timedOut, sh
     ...context,
     ...comparisonsOf({ check, advise }),
     showAs,
+    skipStep,
+    noteGap(cause, text, requirements) {
+      context.noteGap(cause, text, requirements);
+      if (requirements === 'all') missStep(`the test has left out ${text}`);
+    },
     eventually,
     async reaches(requirement, what, read, expected, meaning) {
       check(

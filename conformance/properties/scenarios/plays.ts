@@ -11,6 +11,7 @@ import { CaseEnded } from '../../driver/endings.ts';
 import { shrinkSteps } from './draw.ts';
 import { type AnyModel, type Step, scenarioOf, stepsText } from './model.ts';
 import { causeOf, type Failure, type Play, type Played, Violation } from './play-steps.ts';
+import { requireAllPerformed, type SkippedStep } from './skipped-steps.ts';
 
 const mostNewStarts = 5;
 
@@ -55,6 +56,17 @@ export const playOnce = async (
 ): Promise<void> =>
   await judged(venue, async (plays) => {
     await play(plays, { ...how, steps, onFailure: plays.add });
+  });
+
+/** Plays steps that a user has written down. Without a failure, a skipped step makes the case inconclusive. */
+export const playWritten = async (venue: Venue, steps: readonly Step[]): Promise<void> =>
+  await judged(venue, async (plays) => {
+    const skipped: SkippedStep[] = [];
+    const afterStep: Play['afterStep'] = (at, why) => {
+      if (why !== undefined) skipped.push({ at, step: steps[at]!, why });
+    };
+    await play(plays, { steps, afterStep, onFailure: plays.add });
+    if (![...plays.failures.values()].some((failure) => counts(plays, failure))) requireAllPerformed(skipped);
   });
 
 /** Makes the checks of all failures that the work has seen, however it ends. */

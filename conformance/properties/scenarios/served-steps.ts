@@ -11,6 +11,14 @@ export function serves({ client, noteGap }: Stage, api: string, since = 0): bool
   return isServed;
 }
 
+/** Like `serves`, for an API without which the current step does nothing. */
+export function servesStep(stage: Stage, api: string, since = 0): boolean {
+  if (serves(stage, api, since)) return true;
+  stage.skipStep(`the subject does not serve ${api}${since > 0 ? ` v${since}` : ''}`);
+  stage.showAs();
+  return false;
+}
+
 /** Wraps a step, so that it is skipped if the subject lacks this API version. */
 export const needing = <State extends { readonly stage: Stage }>(
   api: string,
@@ -19,7 +27,10 @@ export const needing = <State extends { readonly stage: Stage }>(
 ): StepKind<State> => ({
   ...kind,
   async perform(state, values) {
-    if (serves(state.stage, api, since)) await kind.perform(state, values);
-    else state.stage.showAs();
+    if (servesStep(state.stage, api, since)) await kind.perform(state, values);
   },
 });
+
+/** Says in the result that a step has killed a broker which it should have paused. */
+export const notePausesAsKills = ({ noteGap }: Pick<Stage, 'noteGap'>): void =>
+  noteGap('not-offered', 'pauses, which became kills because the subject does not offer them', []);

@@ -5,6 +5,7 @@
  *         it, on new topics and processes.
  * Units   real milliseconds.
  */
+import { requireAllPerformed } from '../../../properties/scenarios/skipped-steps.ts';
 import { type ClientCase, type ClientContext, withNewClient } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { expectInvariants } from '../invariants/invariants.ts';
@@ -44,7 +45,11 @@ export const savedClientCase = (id: string, steps: readonly Step[]): ClientCase 
   ...facts,
   id,
   why: `A saved scenario: ${steps.map(stepText).join('; ')}.`,
-  run: async (context) => judge(context, await play(context, steps)),
+  async run(context) {
+    const played = await play(context, steps);
+    judge(context, played);
+    if (violationIn(played) === undefined) requireAllPerformed(played.skipped ?? []);
+  },
 });
 
 /** Searches for shorter scenarios that still fail, until the time for that is up. */

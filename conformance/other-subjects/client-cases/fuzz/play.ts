@@ -1,4 +1,5 @@
 /** Plays the steps of a scenario on a new topic, ends the faults, and checks progress and history. */
+import type { SkippedStep } from '../../../properties/scenarios/skipped-steps.ts';
 import { openProducer } from '../../../testkit/producers/transactions.ts';
 import { codecs } from '../../../testkit/records/batches.ts';
 import type { ClientContext } from '../client-case.ts';
@@ -23,8 +24,10 @@ const allPartitions = Array.from({ length: partitionCount }, (_, partition) => p
 
 export interface Played {
   readonly findings: readonly Finding[];
-  /** The steps that have run, without the faults that no request has met. */
+  /** The steps that have run, without the skipped ones and the faults that no request has met. */
   readonly effective: readonly Step[];
+  /** The steps for which the adapter lacks an operation or a setting. */
+  readonly skipped?: readonly SkippedStep[];
 }
 
 interface Scene {
@@ -43,8 +46,14 @@ export async function play(context: ClientContext, steps: readonly Step[]): Prom
     proxy,
     proxy.situation(hasFaults ? { what: 'any of the faults' } : answerTo('Metadata')),
   );
-  const scene = { context, topic, faults, workload: new Workload(context, topic, faults) };
   const begun: Step[] = [];
+  const skipped: SkippedStep[] = [];
+  // The workload notes a gap only in place of a step.
+  const noteGap: ClientContext['noteGap'] = (cause, text, requirements) => {
+    context.noteGap(cause, text, requirements);
+    skipped.push({ at: begun.length - 1, step: begun.at(-1)!, why: `it needs ${text}` });
+  };
+  const scene = { context, topic, faults, workload: new Workload({ ...context, noteGap }, topic, faults) };
   const playAll = async (): Promise<Finding[]> => {
     for (const step of steps) {
       if (!isPreparation(step) && scene.workload.members.length === 0) await scene.workload.startMember();
@@ -63,7 +72,9 @@ export async function play(context: ClientContext, steps: readonly Step[]): Prom
     ];
   });
   findings.push(...brokenInvariants(context.testBed.clients.filter((each) => each.proxy === proxy)));
-  return { findings, effective: begun.filter((step) => step.do !== 'fault' || faults.met.has(step)) };
+  const hasEffect = (step: Step): boolean =>
+    step.do === 'fault' ? faults.met.has(step) : !skipped.some((each) => each.step === step);
+  return { findings, effective: begun.filter(hasEffect), skipped };
 }
 
 /**

@@ -29,8 +29,7 @@ import {
   damages,
   fileEndingWith,
   filesIn,
-  flipBitOf,
-} from '../../../properties/library/log-damage.ts';
+  flipBitOf, isSegment, withoutSegments } from '../../../properties/library/log-damage.ts';
 import { type BatchSpec, buildBatch, readBatches } from '../../../wire/batch.ts';
 import { toBase64 } from '../../../wire/bytes.ts';
 import { fixedChecks } from '../fixed-checks.ts';
@@ -173,13 +172,13 @@ const withoutIndexes = largeLog(
     await flush(log);
     await crash(log);
     const indexes = filesIn(log.stage.directory).filter((path) => /\b\d{20}\.(time)?index$/.test(path));
-    if (indexes.length === 0) untestable('capability', 'the library has no .index files');
+    if (indexes.length === 0) untestable('capability', 'the library has no index files with the names of Kafka, such as 00000000000000000000.index, that could be deleted');
     for (const path of indexes) rmSync(path);
     await recover(log, 'IDX-004');
   },
 );
 
-const notStored = (): never => untestable('capability', 'no .log file has the batch that was to be damaged');
+const notStored = (): never => untestable('capability', withoutSegments);
 
 const torn = largeLog(
   'torn',
@@ -194,7 +193,7 @@ const torn = largeLog(
     await crash(log);
     const last = log.batches.pop()!;
     const path = fileEndingWith(log.stage.directory, last);
-    damageFile(path?.endsWith('.log') ? path : notStored(), damages.cut, last, 5);
+    damageFile(path && isSegment(path) ? path : notStored(), damages.cut, last, 5);
     log.stage.noteDamage(damages.cut.event);
     await recover(log, 'RCV-002');
   },

@@ -1,14 +1,13 @@
 /**
  * A log in a directory: offsets, reads, and what is left after a kill.
  *
- * Shape   `log/torn-tail` and `log/flipped-bit` apply to libraries that store complete batches in files that
- *         end in `.log`, as Kafka does.
+ * Shape   `log/torn-tail` and `log/flipped-bit` apply to libraries that store complete batches in a file of
+ *         any name, as Kafka does.
  */
-import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { CaseEnded, untestable } from '../../../driver/endings.ts';
 import { LastWrite } from '../../../properties/library/last-write.ts';
-import { fileEndingWith } from '../../../properties/library/log-damage.ts';
+import { fileEndingWith, filesIn, isSegment, withoutSegments } from '../../../properties/library/log-damage.ts';
 import { buildBatch, parseBatches } from '../../../wire/batch.ts';
 import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
 
@@ -165,16 +164,11 @@ const tornWrite = defineLibraryCase({
   },
 });
 
-/** The `.log` file with the last batch. */
-function lastFile(directory: string): { path: string; bytes: Buffer } {
-  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.log'),
-  );
-  const path = join(directory, names.sort().at(-1) ?? '');
-  const bytes = names.length === 0 ? Buffer.alloc(0) : readFileSync(path);
-  if (isLog(bytes)) return { path, bytes };
-  const reason = 'the library does not store its batches in a file that ends in .log';
-  throw new CaseEnded({ kind: 'inapplicable', reason });
+/** The file that consists of the batches of the log. Without one the case does not apply. */
+function segmentOf(directory: string): { path: string; bytes: Buffer } {
+  const path = filesIn(directory).filter(isSegment).findLast((each) => isLog(readFileSync(each)));
+  if (path === undefined) throw new CaseEnded({ kind: 'inapplicable', reason: withoutSegments });
+  return { path, bytes: readFileSync(path) };
 }
 
 function isLog(bytes: Uint8Array): boolean {
@@ -198,7 +192,7 @@ async function afterDamage(
   const [last] = parseBatches(fromBase64(batchOf(...contents.at(-1)!)));
   if (fileEndingWith(directory, last!) === undefined) await call('log.flush', {});
   await kill();
-  const { path, bytes } = lastFile(directory);
+  const { path, bytes } = segmentOf(directory);
   damage(path, bytes);
   const { logEndOffset } = await call('log.open', { directory, segmentBytes });
   const { baseOffset: next } = await call('log.append', { batch: batchOf('g') });

@@ -13,15 +13,16 @@ import type { LibraryModel, LibraryStage } from '../../../properties/library/lib
 import { libraryModels } from '../../../properties/library/library-models.ts';
 import { drawSteps } from '../../../properties/scenarios/draw.ts';
 import { hasFaults, type Scenario, type Step, stepsText } from '../../../properties/scenarios/model.ts';
-import { type Failure, playFrom } from '../../../properties/scenarios/play-steps.ts';
+import { type Failure, type Play, playFrom } from '../../../properties/scenarios/play-steps.ts';
 import {
   counts,
   judged,
-  playOnce,
   playPastFailures,
+  playWritten,
   shrink,
   type Venue,
 } from '../../../properties/scenarios/plays.ts';
+import { StepCoverage } from '../../../properties/scenarios/skipped-steps.ts';
 import { sorted } from '../decision-vectors.ts';
 import { directoryWith } from '../given-log.ts';
 import { type FailureFacts, isUnsupported, type LibraryCase, type ModelContext } from '../library-case.ts';
@@ -60,7 +61,8 @@ function withLargeNumbers(
   };
 }
 
-function venueOf(context: ModelContext, model: LibraryModel): Venue {
+/** `coverages` learn which steps are performed. */
+function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly StepCoverage[] = []): Venue {
   const marks = new WeakMap<Failure, (facts: FailureFacts) => void>();
   const paths = new WeakMap<object, string | undefined>();
   const keepScenario = (scenario: { readonly model: string }): void =>
@@ -97,11 +99,15 @@ function venueOf(context: ModelContext, model: LibraryModel): Venue {
         for (const id of unproven) if (situations[id]) unproven.delete(id);
       };
       const stage = { directory, call, occurred, ask: asking({ ...context, call }) };
+      const afterStep: Play['afterStep'] = (at, whySkipped) => {
+        for (const coverage of coverages) coverage.note(how.steps[at]!, whySkipped);
+        how.afterStep?.(at, whySkipped);
+      };
       const played = await playFrom(
         recorder,
-        { ...how, model, onFailure },
-        async (checks) =>
-          await model.begin({ ...context, ...stage, ...withLargeNumbers(context, renumbering, checks) }),
+        { ...how, model, onFailure, afterStep },
+        async ({ skipStep, ...checks }) =>
+          await model.begin({ ...context, ...stage, skipStep, ...withLargeNumbers(context, renumbering, checks) }),
       );
       if (refusal && !hasAnswered) throw refusal;
       // Without an answer the invariants have held only for the model's own decisions.
@@ -130,16 +136,24 @@ const subsetsOf = <Item>(items: readonly Item[]): Item[][] =>
     (a, b) => a.length - b.length,
   );
 
-/** Leaves out as few optional parts as the library needs. */
-async function playDrawn(context: ModelContext, model: LibraryModel, withFaults: boolean): Promise<void> {
+/**
+ * Leaves out as few optional parts as the library needs, and says in the result which kinds of steps were
+ * never performed. `overall` learns the same.
+ */
+async function playDrawn(context: ModelContext, model: LibraryModel, withFaults: boolean, overall = new StepCoverage()): Promise<void> {
+  const coverage = new StepCoverage();
   const drawn = await drawSteps(model, context.random(2 ** 31), withFaults);
   let refusal: CaseEnded | undefined;
   for (const parts of subsetsOf(Object.entries(model.optional ?? {}))) {
     const steps = parts.reduce((rest, [, without]) => rest.flatMap(without), drawn);
     try {
-      await playAndShrink(context, model, steps, withFaults);
-      for (const [name] of parts)
+      await playAndShrink(venueOf(context, model, [coverage, overall]), steps, withFaults);
+      for (const [name, without] of parts) {
         context.noteGap('not-offered', `${name}, which the library does not support`, []);
+        for (const step of drawn.filter((each) => without(each).length === 0))
+          overall.note(step, `the library does not support ${name}`);
+      }
+      for (const text of coverage.neverPerformed) context.noteGap('not-offered', text, []);
       return;
     } catch (error) {
       if (!isUnsupported(error)) throw error;
@@ -149,13 +163,8 @@ async function playDrawn(context: ModelContext, model: LibraryModel, withFaults:
   throw refusal;
 }
 
-async function playAndShrink(
-  context: ModelContext,
-  model: LibraryModel,
-  steps: readonly Step[],
-  withFaults: boolean,
-): Promise<void> {
-  await judged(venueOf(context, model), async (plays) => {
+async function playAndShrink(venue: Venue, steps: readonly Step[], withFaults: boolean): Promise<void> {
+  await judged(venue, async (plays) => {
     await playPastFailures(plays, steps, async () => false);
     const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
     for (const first of counted) {
@@ -166,22 +175,23 @@ async function playAndShrink(
   });
 }
 
-/** Each history is another scenario. */
-const drawnCase = (model: LibraryModel, withFaults: boolean): LibraryCase => ({
+/** Each history is another scenario. `coverage` learns which steps all its runs perform. */
+export const drawnLibraryCase = (model: LibraryModel, withFaults: boolean, coverage?: StepCoverage): LibraryCase => ({
   ...factsOf(model, withFaults),
   id: `properties/${model.name}${withFaults ? '-with-faults' : ''}`,
   ...(!withFaults && { axes: { history: ['1', '2', '3'] } }),
-  run: async (context: ModelContext) => await playDrawn(context, model, withFaults),
+  run: async (context: ModelContext) => await playDrawn(context, model, withFaults, coverage),
 });
 
+/** Defines the case that plays a user's steps, and passes only if it has performed all of them. */
 export const savedLibraryCase = (id: string, model: LibraryModel, steps: readonly Step[]): LibraryCase => ({
   ...factsOf(model, hasFaults(model, steps)),
   id,
   why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
-  run: async (context: ModelContext) => await playOnce(venueOf(context, model), steps),
+  run: async (context: ModelContext) => await playWritten(venueOf(context, model), steps),
 });
 
 export const modelCases: readonly LibraryCase[] = libraryModels.flatMap((model) => [
-  drawnCase(model, false),
-  ...(model.faults ? [drawnCase(model, true)] : []),
+  drawnLibraryCase(model, false),
+  ...(model.faults ? [drawnLibraryCase(model, true)] : []),
 ]);

@@ -7,7 +7,7 @@
 import { isListed, viewOf } from '../../../testkit/cluster/durable-topics.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';
-import { serves } from '../../scenarios/served-steps.ts';
+import { notePausesAsKills, servesStep } from '../../scenarios/served-steps.ts';
 import { checkLaws } from './laws.ts';
 import { elect, reassign } from './move-steps.ts';
 import { nextRecord, tryWrite } from './records.ts';
@@ -41,6 +41,7 @@ async function lose(walk: Walk, wanted: 'kill' | 'clean' | 'pause', broker: numb
   const { brokers, stage } = walk;
   const node = stage.cluster.nodes[broker % stage.cluster.nodes.length]!;
   const how = wanted === 'clean' ? 'stop' : wanted === 'pause' && stage.offers('pause') ? 'pause' : 'kill';
+  if (wanted === 'pause' && how === 'kill') notePausesAsKills(stage);
   await beginFault(walk, async () => await (how === 'pause' ? brokers.resume(node) : brokers.start(node)));
   // Before 4.0, a coordinator of Apache Kafka does not wait until a deletion is replicated.
   const { offsets } = walk.clients;
@@ -65,7 +66,7 @@ async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Pr
   const { brokers, stage } = walk;
   const { cluster } = stage;
   const topic = walk.bystanders[0]!.topic as Topic;
-  if (!walk.hasReplicas || !serves(stage, 'AlterPartitionReassignments') || !serves(stage, 'ElectLeaders'))
+  if (!walk.hasReplicas || !servesStep(stage, 'AlterPartitionReassignments') || !servesStep(stage, 'ElectLeaders'))
     return;
   const isCut = stage.offers('links') && !cluster.linksCarryMetadata;
   let pair: number[] = [];

@@ -5,7 +5,7 @@
 import type { Api } from '../../../wire/messages.ts';
 import { type Fields, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';
-import { serves } from '../../scenarios/served-steps.ts';
+import { servesStep } from '../../scenarios/served-steps.ts';
 import { checkLaws } from './laws.ts';
 import type { Manner, Walk } from './walk.ts';
 
@@ -24,7 +24,7 @@ export function operation<Of extends Fields>(
   const kind = stepKind(count, { ...fields, ...common }, async (walk: Walk, values) => {
     const step = values as ValuesOf<Of> & ValuesOf<typeof common>;
     walk.stage.showAs();
-    if (!serves(walk.stage, api)) return;
+    if (!servesStep(walk.stage, api)) return;
     await perform(walk, step);
     if (step.manner === 'twice') await perform(walk, step);
     if (step.waits) await checkLaws(walk);

@@ -2,7 +2,7 @@
 import type { Api } from '../../../wire/messages.ts';
 import { between, distinct, listOf, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, type StepKinds, stepKind } from '../../scenarios/model.ts';
-import { serves } from '../../scenarios/served-steps.ts';
+import { servesStep } from '../../scenarios/served-steps.ts';
 import { effects } from './effects.ts';
 import { entries, refusedRequests } from './entries.ts';
 import { settingText } from './laws.ts';
@@ -143,7 +143,7 @@ export const clusterSettingSteps: StepKinds<Walk> = {
     { entry: oneOf(...Object.keys(entries)), value: oneOf(0, 1, null) },
     async (walk, { entry, value: which, manner }) => {
       const { apis, values, send } = entries[entry]!;
-      if (!apis.every((api) => serves(walk.stage, api))) return;
+      if (!apis.every((api) => servesStep(walk.stage, api))) return;
       const value = which === null ? null : values[which % values.length]!;
       const before = walk.entries.has(entry) ? walk.entries.get(entry) : null;
       const outcome = await send(walk, value, manner);
@@ -156,8 +156,7 @@ export const clusterSettingSteps: StepKinds<Walk> = {
     2,
     { api: oneOf(...(Object.keys(refusedRequests) as Api[])) },
     async (walk: Walk, { api }) => {
-      if (serves(walk.stage, api)) await walk.send(api, refusedRequests[api]!);
-      else walk.stage.showAs();
+      if (servesStep(walk.stage, api)) await walk.send(api, refusedRequests[api]!);
     },
   ),
 };

@@ -10,6 +10,7 @@ import type { Workload } from '../../../faults/workload/workload.ts';
 import { between, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { delayField } from '../../scenarios/interruptions.ts';
 import { type StepKind, type StepKinds, stepKind } from '../../scenarios/model.ts';
+import { skipStep } from './workload-steps.ts';
 import { logField } from './workload-steps.ts';
 
 const preparation = {
@@ -51,6 +52,7 @@ const isOffered = ({ judge }: Workload, { needs }: Situation): boolean =>
 const fault = (count: number, situation: Situation): StepKind<Workload> =>
   stepKind(count, preparation, async (workload: Workload, step) => {
     if (isOffered(workload, situation)) await playAt(workload, situation, step);
+    else skipStep(workload, `the subject does not offer ${situation.needs.join(' and ')}`);
   });
 
 /** `nothing`: the broker returns at once. */
@@ -61,6 +63,8 @@ const loss = (count: number, held: Situation, atOnce = held): StepKind<Workload>
   stepKind(count, { ...preparation, meanwhile }, async (workload: Workload, step) => {
     const wanted = step.meanwhile === 'nothing' ? atOnce : held;
     const situation = isOffered(workload, wanted) ? wanted : situations.killed;
+    if (situation !== wanted)
+      workload.judge.noteGap('not-offered', `the faults that need ${wanted.needs.join(' and ')}, which became kills`, []);
     await playAt(workload, situation, { ...step, isShort: step.meanwhile !== 'everything' });
   });
 
@@ -82,8 +86,9 @@ export const clusterFaults: StepKinds<Workload> = {
     async (workload: Workload, step) => {
       const { leader, replicas } = await workload.logs[step.log]!.partition.untilLed();
       const victim = replicas.filter((node) => node !== leader)[step.follower];
-      if (victim !== undefined && workload.judge.offers('pause'))
-        await playAt(workload, situations['stalled-follower'], { ...step, victim });
+      if (!workload.judge.offers('pause')) skipStep(workload, 'the subject does not offer pause');
+      else if (victim === undefined) skipStep(workload, 'the partition has no such follower');
+      else await playAt(workload, situations['stalled-follower'], { ...step, victim });
     },
   ),
   'strand-leader': fault(1, situations['truncated-at-start']),

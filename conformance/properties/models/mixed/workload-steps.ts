@@ -3,7 +3,7 @@ import { deleteRecords } from '../../../faults/workload/progress.ts';
 import type { Workload } from '../../../faults/workload/workload.ts';
 import { succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
-import { type StepKinds, stepKind } from '../../scenarios/model.ts';
+import { type Stage, type StepKinds, stepKind } from '../../scenarios/model.ts';
 
 export const logField = between(0, 3);
 /** The last log takes no transactions and no acks=1. */
@@ -11,14 +11,20 @@ const lastingLog = between(0, 2);
 const producer = between(0, 1);
 const size = between(1, 4);
 
+/** Says that the current step cannot be performed. The judge of a model's workload is its stage. */
+export const skipStep = ({ judge }: Workload, why: string): void => (judge as Stage).skipStep(why);
+
+const withoutTransactions = 'the subject does not serve transactions';
+
 const transact = stepKind(
   10,
   { producer, logs: oneOf([0], [0, 2], [2, 0], [1], [0, 1, 2], [2]), size, withOffset: oneOf(false, true) },
   async (workload: Workload, step) => {
     const writer = workload.transactional[step.producer];
-    for (const at of step.logs) await writer?.write(workload.logs[at]!, step.size);
+    if (writer === undefined) return skipStep(workload, withoutTransactions);
+    for (const at of step.logs) await writer.write(workload.logs[at]!, step.size);
     if (step.withOffset && workload.group && workload.offers('AddOffsetsToTxn', 'TxnOffsetCommit'))
-      await writer?.commitOffset(workload.logs[0]!.partition.topic);
+      await writer.commitOffset(workload.logs[0]!.partition.topic);
   },
 );
 
@@ -27,7 +33,8 @@ const endTransaction = stepKind(
   { producer, how: oneOf('commit', 'abort', 'abort', 'commit', 'fence') },
   async (workload: Workload, { producer, how }) => {
     const writer = workload.transactional[producer];
-    await (how === 'fence' ? writer?.fence() : writer?.end(how === 'commit'));
+    if (writer === undefined) return skipStep(workload, withoutTransactions);
+    await (how === 'fence' ? writer.fence() : writer.end(how === 'commit'));
   },
 );
 
@@ -38,7 +45,7 @@ const quickAborts = stepKind(
   async (workload: Workload, step) => {
     const log = workload.logs[step.log]!;
     const [writer] = workload.transactional;
-    if (writer === undefined) return;
+    if (writer === undefined) return skipStep(workload, withoutTransactions);
     for (const each of workload.transactional) await each.end(true);
     const abort = async (): Promise<void> => {
       await writer.write(log, 1);
@@ -96,7 +103,9 @@ export const workloadSteps: StepKinds<Workload> = {
     await workload.fill([workload.logs[step.log]!]);
   }),
   retry: stepKind(4, { log: lastingLog, producer, back: between(1, 5) }, async (workload: Workload, step) => {
-    await workload.idempotent[step.producer]?.retry(workload.logs[step.log]!, step.back);
+    const writer = workload.idempotent[step.producer];
+    if (writer === undefined) return skipStep(workload, 'the subject does not serve idempotent producers');
+    await writer.retry(workload.logs[step.log]!, step.back);
   }),
   transact,
   'end-transaction': endTransaction,
@@ -104,9 +113,11 @@ export const workloadSteps: StepKinds<Workload> = {
   'waiting-read': waitingRead,
   read,
   'delete-records': stepKind(2, { percent: oneOf(50, 20, 80, 100) }, async (workload: Workload, step) => {
+    if (!workload.offers('DeleteRecords')) return skipStep(workload, 'the subject does not serve DeleteRecords');
     await deleteRecords(workload, workload.logs[1]!, step.percent);
   }),
   commit: stepKind(4, { log: logField }, async (workload: Workload, step) => {
-    await workload.group?.commit(workload.logs[step.log]!);
+    if (workload.group === undefined) return skipStep(workload, 'the subject does not serve groups');
+    await workload.group.commit(workload.logs[step.log]!);
   }),
 };
