@@ -94,7 +94,7 @@ const loadingCoordinator = defineCase({
       if (reply.kind !== 'answer') return false;
       if (reply.body.errorCode === UNKNOWN_MEMBER_ID) return true;
 
-      expect('GUA-094', reply.body.errorCode, 'error code of SyncGroup during a fault', { api })
+      expect('GUA-094', reply.body.errorCode, 'error code of SyncGroup during a fault', { api, key: api })
         .isOneOfErrors([...faultErrors.SyncGroup, 'REBALANCE_IN_PROGRESS'])
         .orStop();
       return false;

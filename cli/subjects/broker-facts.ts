@@ -7,7 +7,7 @@
 
 import { type Command, InvalidArgumentError } from 'commander';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import { derivationOf } from '../../conformance/driver/subject/apache-release.ts';
+import { releaseAdvertising, statedRelease } from '../../conformance/driver/subject/apache-release.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
@@ -39,7 +39,7 @@ export const addBrokerFlags = (command: Command): Command =>
   command
     .option(
       '--derived-from <release>',
-      'release of Apache Kafka whose known bugs do not count, or none (default: the release whose APIs and versions the broker advertises)',
+      'release of Apache Kafka whose known bugs do not count, or none (default: the release that ktck recognises)',
       checkedDerivation,
     )
     .option(
@@ -76,20 +76,19 @@ export async function completedBroker(
   options: AdapterOptions & { readonly needsWaits: boolean },
 ): Promise<CompletedBroker> {
   const subject = derivedFrom === undefined ? opened : withKnownAs(opened, knownAsOf(derivedFrom));
-  const stated = derivationOf({ subject });
+  const stated = statedRelease(subject);
   if (!subject.address.startsWith('tcp:') || subject.capabilities.has('lifecycle')) {
     refuseBrokerFlags({ maxWait });
-    return { subject, release: stated?.release };
+    return { subject, release: stated };
   }
 
   const { timeoutScale = 1, release = newestRelease, needsWaits, progress } = options;
   const { nodes } = await perform(subject, 'cluster.start', { config: {} });
   const session = await openSession(subject, nodes, deadlinesOf(subject.clock, timeoutScale, 0), release);
-  // A broker that denies the bugs of a release still follows its rules.
-  const advertised = derivationOf({ ...session, subject: { address: subject.address } });
   return {
     subject: needsWaits ? await withDescribedWaits(session, maxWait ?? defaultMaxWaitMs, progress) : subject,
-    release: (stated ?? advertised)?.release,
+    // A broker without the bugs of a release still follows its rules.
+    release: stated ?? releaseAdvertising(session.advertised),
   };
 }
 

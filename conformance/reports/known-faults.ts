@@ -63,8 +63,9 @@ export function derivationText({ address, derivedFrom, claims }: Header['subject
   if (basis === 'stated') return `The known bugs of Apache Kafka ${release} do not fail this run.`;
 
   return [
-    `The broker is taken for Apache Kafka ${release}, because it advertises the same APIs and versions.`,
+    `The broker is taken for Apache Kafka ${release}, because it has the same API versions and describes its settings in the same words.`,
     'The known bugs of that release count only with --derived-from none.',
+    `No test avoids them unless you pass --derived-from ${release}.`,
     ...(claims.release === release
       ? []
       : [`It was tested by the rules of ${claims.release}; --release changes that.`]),

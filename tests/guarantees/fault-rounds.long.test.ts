@@ -116,21 +116,32 @@ test.each([
 });
 
 test.each([
-  ['any broker', undefined, ['ListOffsets'], undefined],
-  ['a release that is known for it', 'apache-kafka@4.3.1', ['ListOffsets'], 'FAULT-32'],
-  ['that release, beside another bug', 'apache-kafka@4.3.1', ['ListOffsets', 'OffsetFetch'], undefined],
-])('one latest offset that goes back on %s (%s, %j) is the known bug %s', async (_, knownAs, apis, id) => {
-  let left = 1;
-  const change = (row, { api }) => {
+  ['by one record on any broker', { knownAs: undefined }, undefined],
+  ['by one record on a release that is known for it', {}, 'FAULT-32'],
+  ['to 0 on that release', { wrong: () => 0n }, undefined],
+  ['in two answers of that release', { answers: 2 }, undefined],
+  ['on that release, beside another bug', { apis: ['ListOffsets', 'OffsetFetch'] }, undefined],
+])('a latest offset that goes back %s (%j) is the known bug %s', async (_, row, id) => {
+  const usual = { knownAs: 'apache-kafka@4.3.1', apis: ['ListOffsets'], answers: 1, wrong: (offset) => offset - 1n };
+  const { knownAs, apis, answers, wrong } = { ...usual, ...row };
+  let left = answers;
+  const highest = new Map();
+  const note = (body) => {
+    for (const { name, partitions } of body.topics ?? [])
+      if (partitions[0]?.offset > (highest.get(name) ?? 0n)) highest.set(name, partitions[0].offset);
+    return body;
+  };
+  const change = (row, { api }, topic) => {
     if (api === 'OffsetFetch') return { ...row, metadata: '' };
-    return row.errorCode === 0 && left-- > 0 ? { ...row, offset: 0n } : row;
+    const isChanged = row.errorCode === 0 && highest.has(topic) && left-- > 0;
+    return isChanged ? { ...row, offset: wrong(highest.get(topic)) } : row;
   };
   const { failed, knownFault } = await run(
     { ...playing({ out: 'last' }), id: 'properties/fault-rounds' },
     (hasStopped) => ({
       apis,
       response: (body, sent) =>
-        hasStopped() ? withRows(body, 'topics.partitions', (row) => change(row, sent)) : body,
+        hasStopped() ? withRows(body, 'topics.partitions', (row) => change(row, sent, body.topics[0].name)) : note(body),
     }),
     { knownAs },
   );

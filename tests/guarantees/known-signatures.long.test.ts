@@ -1,14 +1,14 @@
 /**
  * Goal    no mutant is excused as a known bug of Apache Kafka that has another cause.
- * Method  the case of each known bug runs on the mutants of its requirements, under the name of an affected
- *         release.
+ * Method  the case of each known bug runs on all mutants of its requirements, under the name of an affected
+ *         release. Signatures in generated cases are tried in the same way, on a release that avoids nothing.
  */
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
-import { knownFaults } from '../../conformance/judging/verdict/known-faults.ts';
+import { knownFaults, withKnownFault } from '../../conformance/judging/verdict/known-faults.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
-import { everyNth, repeating, seed, simRun } from '../support/sim-run.ts';
+import { repeating, seed, simRun } from '../support/sim-run.ts';
 
 /** The mutants that put a known bug into the reference. The list is model-labelled. */
 const sameCause = {
@@ -28,9 +28,9 @@ const sameCause = {
   'CMP-006-f': 'FAULT-21',
   'FET-035-a': 'FAULT-22',
   'ELE-035-a': 'FAULT-26',
+  'ELE-035-b': 'FAULT-26',
   'ELE-036-a': 'FAULT-27',
   'GUA-064-o': 'FAULT-28',
-  'GUA-022-a': 'FAULT-32',
 };
 
 const mutants = (await loadMutants()).filter(
@@ -45,27 +45,63 @@ const pairs = knownFaults.flatMap((fault) =>
     .map((mutant) => ({ fault, mutant })),
 );
 
-async function resultsOf({ fault, mutant }, select = []) {
+/** For the bugs that a recognised release meets without a fault, a generated test in which it does. */
+const generatedTests = {
+  'FAULT-4': 'properties/tiered-partition[history=1]',
+  'FAULT-8': 'situations/admin[situation=moved-leader]',
+  'FAULT-9': 'situations/admin[situation=added-replica]',
+};
+
+/** A new leader returns 0 until it knows its high watermark. */
+const zeroAfterElection = {
+  id: 'zero-after-election',
+  file: 'reference/partitions/offsets/list-offsets.ts',
+  from: 'return notAvailable(query); // GUA-022',
+  to: 'return { ...NOTHING, offset: 0, leaderEpoch: partition.leaderEpoch };',
+};
+
+const addressOf = (fault) => `apache-kafka@${fault.reproducedOn.at(-1)}`;
+
+async function resultsOf(mutant, pattern, facts = {}) {
   const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
   try {
-    const named = { ...subject, knownAs: `apache-kafka@${fault.reproducedOn.at(-1)}` };
-    return (await simRun(named, await loadCases([fault.case]), {}, { select, failFast: true })).results;
+    const cases = await loadCases([pattern.split('[')[0]]);
+    const select = pattern.includes('[') ? [pattern] : [];
+    return (await simRun({ ...subject, ...facts }, cases, {}, { select, failFast: true })).results;
   } finally {
     await subject.stop();
   }
 }
 
+const falseExcuses = (mutant, results) =>
+  results.flatMap(({ knownFault }) => knownFault?.id ?? []).filter((id) => id !== sameCause[mutant.id]);
+
 describe(repeating('tests/guarantees/known-signatures.long.test.ts'), () => {
-  test('a cleaner that removes last values is not taken for a gap after a power loss', async () => {
-    const pair = pairs.find(({ fault, mutant }) => fault.id === 'FAULT-25' && mutant.id === 'CMP-001-a');
-    const results = await resultsOf(pair, ['situations/power[situation=lost-power-briefly]']);
+  test.each([
+    [
+      'a cleaner that removes last values is not taken for a gap after a power loss',
+      mutants.find(({ id }) => id === 'CMP-001-a'),
+      'situations/power[situation=lost-power-briefly]',
+    ],
+    ['a latest offset of 0 is not taken for a race', zeroAfterElection, 'properties/fault-rounds'],
+  ])('%s', async (_, mutant, pattern) => {
+    const results = await resultsOf(mutant, pattern, { knownAs: 'apache-kafka@4.3.1' });
     expect(results.map(({ verdict, knownFault }) => [verdict, knownFault?.id])).toEqual([
       ['fail', undefined],
     ]);
   });
 
-  test.each(everyNth(20, pairs))('$mutant.id in the case of $fault.id', async (pair) => {
-    const excuses = (await resultsOf(pair)).flatMap(({ knownFault }) => knownFault?.id ?? []);
-    expect(excuses.filter((id) => id !== sameCause[pair.mutant.id])).toEqual([]);
+  test.each(pairs)('$mutant.id in the case of $fault.id', async ({ fault, mutant }) => {
+    const results = await resultsOf(mutant, fault.case, { knownAs: addressOf(fault) });
+    expect(falseExcuses(mutant, results)).toEqual([]);
   });
+
+  test.each(pairs.filter(({ fault }) => fault.id in generatedTests))(
+    '$mutant.id in a generated test of $fault.id',
+    async ({ fault, mutant }) => {
+      const results = await resultsOf(mutant, generatedTests[fault.id]);
+      const recognised = results.map((result) => withKnownFault(result, addressOf(fault)));
+      expect(falseExcuses(mutant, recognised)).toEqual([]);
+    },
+  );
 });

@@ -12,6 +12,7 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import { described } from '../../cli/subjects/stated-facts.ts';
 import { anyAdapterFor } from '../../cli/subjects/subjects.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
@@ -31,12 +32,21 @@ const advertising = (broker) => {
   return { apis: ['ApiVersions'], response: (body) => ({ ...body, apiKeys }) };
 };
 
-async function run(simulated, select, { versions, file = {}, isStarted, ...flags } = {}) {
+/** The end of the description by which the code of Apache Kafka is recognised. */
+const apacheWords = {
+  apis: ['DescribeConfigs'],
+  response: (body) =>
+    withRows(body, 'results.configs', (row) =>
+      row.name === 'num.io.threads' ? { ...row, documentation: 'Work which may include disk I/O' } : row,
+    ),
+};
+
+async function run(simulated, select, { versions, words = [apacheWords], file = {}, isStarted, ...flags } = {}) {
   const open = async (_, options) => {
     const inner = await (await anyAdapterFor(simulated)).open(simulated, options);
     const { openAnother: _another, ...subject } = withLimitations(
       inner,
-      versions ? [advertising(versions)] : [],
+      versions ? [advertising(versions), ...words] : [],
       1,
     );
     const capabilities = isStarted ? subject.capabilities : new Set(['wire', 'time']);
@@ -72,6 +82,8 @@ describe('a failure with the signature of a known bug', () => {
   test.each([
     [{ versions }, 0, 'is taken for Apache Kafka 4.3.1'],
     [{ versions, isStarted: true }, 0, 'is taken for Apache Kafka 4.3.1'],
+    [{ versions, words: [] }, 1, 'FAULT-8 of Apache Kafka'],
+    [{ versions, words: [], isStarted: true }, 1, 'FAULT-8 of Apache Kafka'],
     [{ derivedFrom: '4.3.0' }, 0, 'known bugs of Apache Kafka 4.3.0'],
     [{ file: { derivedFrom: '4.3.0' } }, 0, 'known bugs of Apache Kafka 4.3.0'],
     [{ derivedFrom: '2.7.0', release: '4.3.1' }, 1, 'FAULT-8 of Apache Kafka'],
@@ -82,6 +94,16 @@ describe('a failure with the signature of a known bug', () => {
     expect(text).toContain(sentence);
     expect(exitCode).toBe(code);
   });
+});
+
+test.each([
+  [{ versions: '4.3.1-kraft' }, 'FAULT-8', []],
+  [{ derivedFrom: '4.3.1' }, undefined, expect.arrayContaining(['FAULT-8', 'FAULT-28'])],
+])('with %j, a generated case shows %s, and avoids %j', async (options, shown, avoided) => {
+  const select = ['situations/admin[situation=moved-leader]'];
+  const { exitCode, report } = await run('builtin:mutant/LOF-003-e', select, { ...options, isStarted: true, seed: 1 });
+  const [{ knownFault, gaps = [] }] = report.cases;
+  expect([exitCode, knownFault?.id, gaps.flatMap(({ knownBug }) => knownBug ?? [])]).toEqual([0, shown, avoided]);
 });
 
 test('another bug counts on a broker that is taken for Apache Kafka', async () => {

@@ -1,7 +1,8 @@
 /**
  * Finds the release of Apache Kafka that a subject is, or derives from.
  *
- * Shape   pure functions. `knownAs` of the subject decides first, then its address, and then its APIs.
+ * Shape   pure functions. `knownAs` of the subject decides first, then its address, and then
+ *         recognition.ts.
  * Source  spec/protocol/api-versions
  */
 
@@ -13,14 +14,14 @@ import { apiNameOf, type VersionRange } from './ranges.ts';
 /** The release of Apache Kafka whose known bugs a subject has. */
 export interface Derivation {
   readonly release: string;
-  /** `stated`: by the address, a flag or the subject file. `apis`: the broker advertises its versions. */
+  /** `stated`: by the address, a flag or the subject file. `apis`: guessed from the broker's responses. */
   readonly basis: 'stated' | 'apis';
 }
 
-/** A subject with the versions that it advertises, if it has been asked. A `Session` has both. */
+/** A subject with the release as which it was recognised, if any. A `Session` has both. */
 export interface Identifiable {
   readonly subject: Pick<Subject, 'address' | 'knownAs'>;
-  readonly advertised?: ReadonlyMap<string, VersionRange>;
+  readonly recognisedAs?: string | undefined;
 }
 
 /** The brokers whose responses to ApiVersions are recorded. */
@@ -28,13 +29,10 @@ const recordedBrokers = (Object.keys(advertisedJson) as AdvertisedBy[]).filter(
   (node) => !node.endsWith('-controller'),
 );
 
-/** The reference copies its versions from Apache Kafka, but none of its code. */
-const referenceAddress = /^(builtin:|reference-process)/;
-
 const recordedVersions = recordedBrokers.map((broker) => ({ broker, apis: [...advertisedVersions(broker)] }));
 
-/** Returns the recorded broker that advertises exactly these APIs and versions. */
-const brokerAdvertising = (advertised: ReadonlyMap<string, VersionRange>): AdvertisedBy | undefined =>
+/** Returns the recorded release whose brokers advertise exactly these APIs and versions. */
+export const releaseAdvertising = (advertised: ReadonlyMap<string, VersionRange>): string | undefined =>
   recordedVersions.find(
     ({ apis }) =>
       apis.length === advertised.size &&
@@ -42,17 +40,18 @@ const brokerAdvertising = (advertised: ReadonlyMap<string, VersionRange>): Adver
         const range = advertised.get(apiNameOf(key) ?? String(key));
         return range?.min === min && range.max === max;
       }),
-  )?.broker;
+  )?.broker.split('-')[0];
+
+/** Returns the release that the address of the subject, a flag or its subject file names. */
+export const statedRelease = ({ address, knownAs }: Identifiable['subject']): string | undefined =>
+  /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(knownAs ?? address)?.[1];
 
 /** Returns the release that nodes of the subject run or derive from. A mixed cluster has one too. */
-export function derivationOf({ subject, advertised }: Identifiable): Derivation | undefined {
-  const { address, knownAs } = subject;
-  const stated = /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(knownAs ?? address)?.[1];
+export function derivationOf({ subject, recognisedAs }: Identifiable): Derivation | undefined {
+  const stated = statedRelease(subject);
   if (stated !== undefined) return { release: stated, basis: 'stated' };
-  if (knownAs !== undefined || referenceAddress.test(address)) return undefined;
-
-  const broker = advertised && brokerAdvertising(advertised);
-  return broker && { release: broker.split('-')[0]!, basis: 'apis' };
+  if (subject.knownAs !== undefined || recognisedAs === undefined) return undefined;
+  return { release: recognisedAs, basis: 'apis' };
 }
 
 /** Returns the address whose known bugs excuse failures of the subject. */

@@ -12,6 +12,10 @@ test.for([
   expect(hasKnownBug({ subject }, 'FAULT-14')).toBe(expected);
 });
 
+test('a release that was only recognised has no bug to avoid', () => {
+  expect(hasKnownBug({ subject: { address: 'tcp:127.0.0.1:9092' }, recognisedAs: '4.3.1' }, 'FAULT-14')).toBe(false);
+});
+
 test('an id that is not recorded throws on every subject', () => {
   expect(() => hasKnownBug({ subject: { address: 'builtin:reference' } }, 'FAULT-0')).toThrow('no known bug');
 });

@@ -1,18 +1,21 @@
 /** Tells generators which known bugs of Apache Kafka a subject has, so that they avoid a bug only there. */
 
 import knownBugs from '../../../spec/known-faults.json' with { type: 'json' };
-import { derivationOf, type Identifiable } from './apache-release.ts';
+import { type Identifiable, statedRelease } from './apache-release.ts';
 import { appliesTo } from './releases.ts';
 import type { Session } from './session.ts';
 
 export type KnownBugId = `FAULT-${number}`;
 
-/** Whether a node of the subject is a release of Apache Kafka with this bug. That includes mixed clusters. */
-export function hasKnownBug(session: Identifiable, id: KnownBugId): boolean {
+/**
+ * Whether a node of the subject is stated to be a release of Apache Kafka with this bug. That includes mixed
+ * clusters. A release that was only recognised does not count, because a guess must not make a test weaker.
+ */
+export function hasKnownBug({ subject }: Identifiable, id: KnownBugId): boolean {
   const bug = knownBugs.find((each) => each.id === id);
   if (bug === undefined) throw new RangeError(`There is no known bug ${id}.`);
 
-  const release = derivationOf(session)?.release;
+  const release = statedRelease(subject);
   return release !== undefined && appliesTo(release, bug.since, bug.until);
 }
 

@@ -85,6 +85,8 @@ export interface Session {
   /** By API name; keys that Kafka does not know are named by their number. */
   readonly advertised: ReadonlyMap<string, VersionRange>;
   readonly unserved?: UnservedVersions;
+  /** The release of Apache Kafka for which recognition.ts takes the brokers. */
+  readonly recognisedAs?: string | undefined;
   /** The range that both the specification and the subject claim, without the unserved versions. */
   common(api: string): VersionRange | undefined;
 }

@@ -1,6 +1,7 @@
 /** What a leader returns to consumers and tools follows from its batches. */
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
+import type { Content } from '../../testkit/records/batches.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
@@ -36,6 +37,19 @@ export async function logEnds({ log, leader, start, stable, end, compare }: Aske
 }
 
 /**
+ * Fetches the last record of the first aborted transaction. FAULT-9 affects only later ones, so a broker that
+ * exposes any aborted record fails here, before its failure could look like that bug.
+ */
+async function readFirstAbort({ log, leader, stable, batches }: Pick<Asked, 'log' | 'leader' | 'stable' | 'batches'>): Promise<void> {
+  const aborted = recordsIn(batches.filter(({ control }) => !control)).filter(
+    ({ offset, value }) => offset < stable && log.outcomeOf(value) === 'aborted',
+  );
+  const transactionOf = ({ value }: Content): unknown => log.sent.get(value!)!.transaction;
+  const last = aborted.findLast((record) => transactionOf(record) === transactionOf(aborted[0]!));
+  if (last) log.observe(await log.partition.fetch(leader, last.offset, { isolationLevel: 1, partitionMaxBytes: 1 }), 1);
+}
+
+/**
  * Fetches sampled batches with a limit of one byte, and checks that exactly the right batch comes. It fetches
  * from the last offset of a batch, or from the offset after the previous one, which compaction may have
  * removed.
@@ -49,6 +63,8 @@ export async function singleBatches({
   sample,
   compare,
 }: Asked): Promise<void> {
+  if (log.wasReassigned) await readFirstAbort({ log, leader, stable, batches });
+
   for (const [turn, [at, one]] of sample([...batches.entries()], 5).entries()) {
     const afterPrevious = at > 0 ? lastOffset(batches[at - 1]!) + 1n : start;
     const offset = turn % 2 === 0 ? lastOffset(one) : afterPrevious;
@@ -145,7 +161,8 @@ export async function timestampLookups({
   for (const time of new Set([0n, ...sampled, larger(newest, 0n), newest + 1n])) {
     const row = await log.partition.listOffset(leader, time);
     const expected = records.find(({ timestamp }) => timestamp >= time);
-    if (mayFindNothing && time <= removedUpTo && succeeded(row)?.offset === -1n) continue;
+    const isMissed = hasRemoved && time <= removedUpTo && succeeded(row)?.offset === -1n;
+    if (isMissed && mayFindNothing) continue;
     const marker = markers.find(({ offset, timestamp }) => offset >= start && timestamp >= time);
     const hasFoundMarker =
       marker && marker.offset === row?.offset && marker.offset < (expected?.offset ?? marker.offset + 1n);
@@ -153,7 +170,9 @@ export async function timestampLookups({
 
     const isDeleted = row !== undefined && row.offset! >= 0n && row.offset! < start;
     const rule = isDeleted ? 'IDX-008' : expected ? 'LOF-003' : 'LOF-004';
-    compare(row, rule, 'the offset for a timestamp', row?.offset, expected?.offset ?? -1n);
+    compare(row, rule, 'the offset for a timestamp', row?.offset, expected?.offset ?? -1n, {
+      ...(isMissed && { key: 'time-of-removed-record' }),
+    });
     if (expected === undefined || row?.offset !== expected.offset) continue;
     compare(row, 'LOF-008', `the timestamp of offset ${row.offset}`, row.timestamp, expected.timestamp);
     const { partitionLeaderEpoch } = batches.find((one) => lastOffset(one) >= expected.offset)!;

@@ -197,9 +197,16 @@ export class KnownLog {
       ['aborted', 'MARK-007'],
     ] as const) {
       const hasOutcome = ({ value }: Content): boolean => this.outcomeOf(value) === outcome;
-      const shown = visible.filter(hasOutcome).map(({ offset }) => offset);
+      const shown = visible.filter(hasOutcome);
+      const isLaterAbort =
+        outcome === 'aborted' && this.wasReassigned && shown.every(({ value }) => this.#followsAbort(value));
       const what = `the offsets of ${outcome} transactions that read_committed shows in ${this.name}`;
-      this.check(rule, what, shown, [], { compares: 'records', isVacuous: !all.some(hasOutcome) });
+      const offsets = shown.map(({ offset }) => offset);
+      this.check(rule, what, offsets, [], {
+        compares: 'records',
+        isVacuous: !all.some(hasOutcome),
+        ...(isLaterAbort && shown.length > 0 && { key: 'later-abort-after-reassignment' }),
+      });
     }
     return visible;
   }
@@ -210,6 +217,20 @@ export class KnownLog {
    */
   outcomeOf(value: string | null): Transaction['outcome'] {
     return this.sent.get(value ?? '')?.transaction?.outcome ?? 'committed';
+  }
+
+  /** Whether the producer of this record has aborted an earlier transaction in this partition. */
+  #followsAbort(value: string | null): boolean {
+    const batches = [...this.sent.values()];
+    const own = this.sent.get(value ?? '')!;
+    return batches
+      .slice(0, batches.indexOf(own))
+      .some(
+        ({ transaction, producer }) =>
+          transaction !== own.transaction &&
+          transaction?.outcome === 'aborted' &&
+          producer?.producerId === own.producer?.producerId,
+      );
   }
 
   #meaningWithPartition(meaning: Meaning | Compared | undefined): Meaning {

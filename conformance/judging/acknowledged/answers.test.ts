@@ -122,6 +122,23 @@ test.each([
   expect(violatedIn(script)).toEqual(violated);
 });
 
+test.each([
+  ['the last record', 'lagging-high-watermark', [2], 3],
+  ['a record that was acknowledged before the last one was sent', 'latest-offset', [1], 3],
+  ['the last record, twice', 'latest-offset', [2, 2], 3],
+  ['the last record, whose offset is then used again', 'latest-offset', [3], 3, 4],
+])('a latest offset without %s has the key %s', async (_, key, answers, next, stated = 3) => {
+  const script = begun();
+  script.acknowledges(1, 't', 1, 'b');
+  script.acknowledges(1, 't', 2, 'c');
+  script.lists(1, 't', stated);
+  script.lists(2, 't', -1, NOT_LEADER_OR_FOLLOWER);
+  await script.kills(1);
+  for (const offset of answers) script.lists(2, 't', offset);
+  script.acknowledges(2, 't', next, 'd');
+  expect(dataOf(script).answers()).toMatchObject([{ requirement: 'GUA-022', passed: false, key }]);
+});
+
 test('a commit that overtakes a question does not bind its answer', async () => {
   const script = begun();
   await script.kills(1);

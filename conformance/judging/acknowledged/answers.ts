@@ -53,8 +53,11 @@ const rules: Readonly<Record<Question, Rule>> = {
   },
 };
 
+/** The key of a latest offset that was wrong once in the whole test, by a high watermark that lagged. */
+const laggingKey = 'lagging-high-watermark';
+
 /** Whether a check of the journal has judged an answer, and not the acknowledged data. */
-export const isAnswerKey = (key = ''): boolean => Object.hasOwn(rules, key);
+export const isAnswerKey = (key = ''): boolean => key === laggingKey || Object.hasOwn(rules, key);
 
 type Asked = PartitionScope | CoordinatedScope;
 
@@ -67,6 +70,10 @@ export function answerChecks(asked: readonly Asked[], scopes: Scopes, treatment:
     )
     .sort((a, b) => Number(!a.contradiction) - Number(!b.contradiction) || a.sentMs - b.sentMs);
 
+  const wrongOffsets = answers.filter(({ contradiction }) => contradiction?.latest);
+  const keyOf = ({ question, isLagging, isRepeated }: (typeof answers)[number]): string =>
+    isLagging && !isRepeated && wrongOffsets.length === 1 ? laggingKey : question;
+
   const checks = new Map<RequirementId, Observation>();
   for (const answer of answers) {
     const { requirements, ...rule } = rules[answer.question];
@@ -74,7 +81,7 @@ export function answerChecks(asked: readonly Asked[], scopes: Scopes, treatment:
     if (requirement && !checks.has(requirement))
       checks.set(
         requirement,
-        checkOf({ ...rule, requirement, key: answer.question }, answer.scope, answer.contradiction),
+        checkOf({ ...rule, requirement, key: keyOf(answer) }, answer.scope, answer.contradiction),
       );
   }
   return [...checks.values()];

@@ -221,7 +221,10 @@ async function checkLookup(state: TieredState, time: bigint): Promise<void> {
     async () => await topic.offset(time),
     (offset) => offset !== -1n,
   );
-  stage.check('TIR-031', `the offset for time ${time}`, isEarlierMarker(found) ? expected : found, expected);
+  const isLater = typeof found === 'bigint' && (found > expected || found === -1n);
+  stage.check('TIR-031', `the offset for time ${time}`, isEarlierMarker(found) ? expected : found, expected, {
+    ...(mayMiss && isLater && { key: 'time-of-deleted-record' }),
+  });
 }
 
 const listTime = stepKind(5, { place, laterMs: oneOf(0, 1, -1) }, async (state: TieredState, step) => {

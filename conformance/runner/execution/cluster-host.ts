@@ -11,6 +11,7 @@ import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts
 import { AdapterFault } from '../../driver/library/subject.ts';
 import { type NodeExit, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { perform } from '../../driver/subject/perform.ts';
+import { type Recognition, recognise } from '../../driver/subject/recognition.ts';
 import {
   answersMetadata,
   measureRoundTrip,
@@ -64,6 +65,7 @@ export class ClusterHost {
   #isClosed = false;
   #hasStarted = false;
   #hasServed: boolean | undefined;
+  #recognition: Recognition | undefined;
 
   constructor(subject: Subject, options: HostOptions) {
     this.watch = new ClusterWatch(subject);
@@ -131,11 +133,20 @@ export class ClusterHost {
         this.#options.probe?.unserved,
       );
 
+      if (this.#recognition === undefined) {
+        this.#recognition = await recognise(first);
+        if (this.#recognition.isUnanswered && this.subject.capabilities.has('lifecycle')) {
+          await this.subject.call('cluster.stop', {});
+          return await this.start(config, brokers, wanted, secured);
+        }
+      }
+
       Object.assign(first.learnt!, this.#options.probe?.learnt);
       const roundTripMs = await measureRoundTrip(this.subject, nodes[0]!.id);
       const deadlines = deadlinesOf(clock, timeoutScale, roundTripMs);
       const controllers = others.controllers ?? (controller === undefined ? [] : [controller]);
-      const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines };
+      const recognisedAs = this.#recognition.release;
+      const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines, recognisedAs };
       // A further request would change what happens in a simulation with the same seed.
       const isWatched = clock === 'real' && !secured;
       if (isWatched) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);

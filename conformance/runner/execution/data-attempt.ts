@@ -184,7 +184,7 @@ export class DataAttempt {
     const executed = { trace: seen, frames: [] };
     const evidence = options.listener.keepEvidence({ executed, judgement, observed: this.observed });
     const timing = { startedAt: 0, durationMs: 0, attempt: 1 };
-    const run = { ...options, advertised: this.observed.session.advertised };
+    const run = { ...options, recognisedAs: this.observed.session.recognisedAs };
     const own = caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run });
     const result = withData(own, this.facts(false));
     if (!hasFailed(result) || result.knownFault) return;

@@ -49,7 +49,8 @@ export interface SubjectFacts {
 }
 
 /** The facts about a broker, from the session of its first cluster. */
-export function brokerFacts({ subject, advertised }: Session, measuredRttMs: number): SubjectFacts {
+export function brokerFacts(session: Session, measuredRttMs: number): SubjectFacts {
+  const { subject, advertised } = session;
   const { name, version, address, capabilities } = subject;
   return {
     name,
@@ -58,7 +59,7 @@ export function brokerFacts({ subject, advertised }: Session, measuredRttMs: num
     kind: capabilities.has('lifecycle') ? 'started' : 'attached',
     capabilities: [...capabilities],
     apiVersions: Object.fromEntries([...advertised].map(([api, { min, max }]) => [api, `${min}-${max}`])),
-    derivedFrom: derivationOf({ subject, advertised }),
+    derivedFrom: derivationOf(session),
     measuredRttMs,
   };
 }

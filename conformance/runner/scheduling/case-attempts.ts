@@ -172,7 +172,7 @@ export class CaseAttempts {
       evidence,
       timing,
       counters,
-      run: { ...options, advertised: recorder.session.advertised },
+      run: { ...options, recognisedAs: recorder.session.recognisedAs },
     });
 
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';

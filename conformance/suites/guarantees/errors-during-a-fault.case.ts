@@ -46,7 +46,8 @@ export default defineCase({
       evidence('responses');
       // A cluster on shared storage may serve every request during the fault.
       const permitted = errorCode === NONE ? ['NONE'] : faultErrors[api];
-      expect('GUA-094', errorCode, `error code of ${api} during a fault`, { api }).isOneOfErrors(permitted);
+      const what = `error code of ${api} during a fault`;
+      expect('GUA-094', errorCode, what, { api, key: api }).isOneOfErrors(permitted);
     };
     /** Sends each request to each broker at once. */
     const askAll = async (requests: readonly ValidRequest[], take = check): Promise<void> => {

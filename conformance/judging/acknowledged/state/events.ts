@@ -77,6 +77,8 @@ export interface Contradiction {
   readonly isCopy?: boolean;
   /** A read of the whole log has found the record at no offset. */
   isLoss?: boolean;
+  /** The offset that a response has returned as the latest one, and the higher one of an earlier response. */
+  readonly latest?: { readonly returned: number; readonly earlier: number };
   /** Without it the contradiction only explains a check that a case has failed. */
   readonly violates?: Violation;
   /** Some correct brokers do this, so it explains only a failure of this requirement. */
@@ -155,4 +157,8 @@ function joined(first: TimelineEvent, second: TimelineEvent): TimelineEvent | un
 export interface JudgedAnswer {
   readonly sentMs: number;
   readonly contradiction: Contradiction | undefined;
+  /** The node has given another wrong answer before it proved its role. */
+  readonly isRepeated?: boolean;
+  /** The wrong latest offset is a high watermark that a follower can have had when it became the leader. */
+  readonly isLagging?: boolean;
 }

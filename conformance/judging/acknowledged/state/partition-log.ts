@@ -100,6 +100,20 @@ export class PartitionLog {
   }
 
   /**
+   * Whether a follower with all records below `endOffset` can have this high watermark. It got one with the
+   * last of them, so it knows of every record that was acknowledged before that one was sent. And a high
+   * watermark is never within a batch.
+   */
+  mayLagAt(highWatermark: number, endOffset: number): boolean {
+    const unknown = [...this.#slots]
+      .filter(([offset]) => offset >= highWatermark && offset < endOffset)
+      .flatMap(([, { required }]) => required ?? []);
+    const lastSentMs = unknown.reduce((latest, { sentMs }) => Math.max(latest, sentMs), 0);
+    const batchBelow = this.#slots.get(highWatermark - 1)?.required?.event;
+    return unknown.every(({ event }) => event.atMs > lastSentMs && event !== batchBelow);
+  }
+
+  /**
    * Records the acknowledgement of a record, and reports it if its offset had another value. `isRequired`
    * says that the acknowledgement promises to keep the record.
    */

@@ -205,7 +205,7 @@ export class PartitionScope extends Scope {
     const event = this.add(reading, { kind: 'write', ...words });
 
     if (this.topic.mayConcernDeleted(reading)) return;
-    if (this.#isDurable) this.keepAnswer('latest-offset', this.#latestProof.acknowledged(reading));
+    if (this.#isDurable) this.#keepLatestOffset(reading, batch, first);
 
     const isRequired = isDurable && !this.log.sent.isAmbiguous(batch);
     this.topic.requirePartitions(reading, 1);
@@ -213,6 +213,18 @@ export class PartitionScope extends Scope {
     if (isRequired && this.#isRetryElsewhere(sequenceOf(batch), stored)) return;
     for (const record of records)
       this.log.acknowledged({ ...record, event, sentMs: reading.sentMs, transaction }, isRequired);
+  }
+
+  /** Keeps the answer about the latest offset that counts because its node has acknowledged this batch. */
+  #keepLatestOffset(reading: Reading, batch: ParsedBatch, baseOffset: number): void {
+    const answer = this.#latestProof.acknowledged(reading);
+    const latest = answer?.contradiction?.latest;
+    // A leader that appends below the earlier offset has more than a high watermark that lags.
+    const isLagging =
+      latest &&
+      (baseOffset >= latest.earlier || this.#batches.has(sequenceOf(batch))) &&
+      this.log.mayLagAt(latest.returned, latest.earlier);
+    this.keepAnswer('latest-offset', answer && isLagging ? { ...answer, isLagging } : answer);
   }
 
   /**
@@ -326,9 +338,11 @@ export class PartitionScope extends Scope {
     this.log.lacks(reading, event, found);
 
     if (reading.request.replicaId === -1) {
-      this.#latestProof.answered(reading, ({ rank, event: earlier }) =>
-        found < rank ? { event, earlier, text: `${text}, after ${rank}`, about: reading.api } : undefined,
-      );
+      this.#latestProof.answered(reading, ({ rank, event: earlier }) => {
+        if (found >= rank) return undefined;
+        const latest = { returned: found, earlier: rank };
+        return { event, earlier, text: `${text}, after ${rank}`, about: reading.api, latest };
+      });
       this.#latestProof.stated(reading.node, { rank: found, event });
     }
 

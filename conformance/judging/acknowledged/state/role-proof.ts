@@ -57,8 +57,10 @@ export class RoleProof {
     if (required === undefined || lastFaultMs === undefined) return;
 
     // A right answer does not take back a wrong one.
-    if (!this.#provableBy(reading)?.contradiction)
-      this.#unproven.set(node, { sentMs, contradiction: compare(required) });
+    const kept = this.#provableBy(reading);
+    const contradiction = compare(required);
+    if (!kept?.contradiction) this.#unproven.set(node, { sentMs, contradiction });
+    else if (contradiction) this.#unproven.set(node, { ...kept, isRepeated: true });
   }
 
   /**
