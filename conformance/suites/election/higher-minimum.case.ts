@@ -47,6 +47,9 @@ export default defineCase({
     if (cluster.controller === undefined) return untestable('no node of the cluster is only a controller');
     const [, leader, follower] = cluster.nodes as [number, number, number];
     await requireEffectiveCuts(context);
+    const { settings } = await client.createTopic(topicName('probe'), { configs: { [minimum]: '2' } });
+    if (!settings.includes(minimum)) untestable(`the subject does not apply ${minimum} of a topic`);
+
     const topic = topicName();
     const configs = { [minimum]: '1', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [leader, follower], configs });

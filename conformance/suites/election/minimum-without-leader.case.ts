@@ -25,7 +25,8 @@ export default defineCase({
     const unchanged = { topic: topicName('unchanged'), from: '1' };
     for (const { topic, from } of [...changes, unchanged]) {
       const configs = { [minimum]: from, 'unclean.leader.election.enable': 'false' };
-      await client.createTopic(topic, { replicas: [replica], configs });
+      const { settings } = await client.createTopic(topic, { replicas: [replica], configs });
+      if (!settings.includes(minimum)) untestable(`the subject does not apply ${minimum} of a topic`);
       await untilInSync(client, topic, [replica]);
     }
 
