@@ -20,7 +20,6 @@ import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../conformance/case.ts';
-import { chanceOf } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { isClaimed } from '../conformance/judging/claims.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
@@ -35,7 +34,7 @@ import { loadSuite } from '../conformance/runner/suite.ts';
 import { newestRelease, releasesWith } from '../spec/protocol/releases.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
-import { isThorough, lotOf, seed } from '../tests/support/sim-run.ts';
+import { isInSample, isThorough } from '../tests/support/sim-run.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
@@ -51,7 +50,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every parameter (about an hour)
   npm run test:external -- --brief               everything, the first value of each parameter
-  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, which KTCK_SEED chooses;
+  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, as npm test chooses it;
                                                  with KTCK_ALL_CASES=1 every case that stops no broker
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
@@ -111,7 +110,7 @@ const slowMs = 5_000;
 
 /**
  * Whether the case is in the sample of `--quick`. Most time goes into starting JVMs, so no case stops a
- * broker. Beside the plain clusters of one and of three brokers, `KTCK_SEED` chooses a twelfth of the kinds
+ * broker. Beside the plain clusters of one and of three brokers, it has a twelfth of the kinds
  * of clusters, and a sixth of the slow cases.
  */
 function isOfQuickRun(one: CaseDefinition): boolean {
@@ -122,8 +121,8 @@ function isOfQuickRun(one: CaseDefinition): boolean {
   const isPlain = [1, 3].some(
     (nodes) => cluster === clusterKeyOf({ id: one.id, why: '', checks: [], run: one.run, nodes }),
   );
-  const hasCluster = isPlain || chanceOf(seed, `quick run ${cluster}`)(12) === 0;
-  return hasCluster && (recordedDurations.of(one.id) <= slowMs || lotOf(one, 'quick run', 6) === 0);
+  const hasCluster = isPlain || isInSample({ id: cluster }, 'quick clusters', 12);
+  return hasCluster && (recordedDurations.of(one.id) <= slowMs || isInSample(one, 'quick run', 6));
 }
 
 /**

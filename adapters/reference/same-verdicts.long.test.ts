@@ -13,23 +13,13 @@ import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
-import {
-  everyNth,
-  isCheap,
-  isThorough,
-  limits,
-  lotOf,
-  repeating,
-  seed,
-} from '../../tests/support/sim-run.ts';
+import { everyNth, isCheap, isInSample, limits, repeating, seed } from '../../tests/support/sim-run.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: newestRelease };
 
 const isChosen = (definition: CaseDefinition): boolean =>
-  isThorough ||
-  definition.needs?.includes('tls') ||
-  lotOf(definition, 'sockets', isCheap(definition) ? 6 : 48) === 0;
+  definition.needs?.includes('tls') || isInSample(definition, 'sockets', isCheap(definition) ? 6 : 48);
 
 /**
  * Cases for one broker that do not stop it, and a few others, because each of these needs its own processes.

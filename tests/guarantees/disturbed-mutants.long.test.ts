@@ -21,16 +21,7 @@ import {
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { loadInThread } from '../support/mutant-in-thread.ts';
-import {
-  allProfiles,
-  everyNth,
-  isThorough,
-  lineOf,
-  lotOf,
-  repeating,
-  seed,
-  simRun,
-} from '../support/sim-run.ts';
+import { allProfiles, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
 
 const cells = Number(process.env.KTCK_CELLS ?? (isThorough ? 1_000 : 12));
 const cases = new Map((await loadSuite()).map((each) => [each.id, each]));
@@ -95,7 +86,7 @@ const mutants = (await loadMutants())
   .filter(({ id }) => !withoutEffect.includes(id))
   .sort((a, b) => lotOf(a, 'cell', 2 ** 30) - lotOf(b, 'cell', 2 ** 30))
   .filter(
-    ({ id }, at) => at < cells / Object.keys(disturbances).length || everyNth(4, regressions).includes(id),
+    ({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id),
   );
 
 describe.each(mutants)('$id', (mutant) => {

@@ -10,7 +10,7 @@ import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { allProfiles, isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
+import { allProfiles, repeating, seed, simRun } from '../support/sim-run.ts';
 import { Witness } from './witness.ts';
 
 const mutants = await loadMutants();
@@ -77,9 +77,7 @@ async function runUntil(inner, definition, last, ending) {
   return { results, responses, hasLost };
 }
 
-const sample = losing.filter((_, at) => isThorough || at % 3 === seed % 3);
-
-test.each(sample)('every loss of %s is reported, however its case ends', async (id) => {
+test.each(losing)('every loss of %s is reported, however its case ends', async (id) => {
   const mutant = mutants.find((each) => each.id === id);
   const definition = firstOfEachAxis((await loadCases([mutant.killedBy]))[0], allProfiles.release);
   const subject = await openMutant(mutant, `builtin:mutant/${id}`, 1);

@@ -9,16 +9,7 @@ import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { promised } from '../../conformance/driver/waits.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
-import {
-  allProfiles,
-  briefSuite,
-  isCheap,
-  isThorough,
-  limits,
-  lineOf,
-  lotOf,
-  simRun,
-} from '../support/sim-run.ts';
+import { allProfiles, briefSuite, isCheap, isInSample, isThorough, limits, lineOf, simRun } from '../support/sim-run.ts';
 
 /** The client id of a request says what becomes of its response. */
 async function resultOf(run) {
@@ -149,7 +140,7 @@ test.each([
   ['the examples of its even loops', (loop) => loop % 2 === 0],
   ['the examples of its odd loops', (loop) => loop % 2 === 1],
 ])('no case fails a correct broker without %s', limits, async (name, isLeftOut) => {
-  const isSampled = (each) => isCheap(each) && /each\w*Example/.test(each.run) && lotOf(each, name, 4) === 0;
+  const isSampled = (each) => isCheap(each) && /each\w*Example/.test(each.run) && isInSample(each, name, 4);
   const chosen = (await briefSuite()).filter((each) => !each.isDrawn && (isThorough || isSampled(each)));
   const cases = chosen.map((each) => withoutExamples(each, isLeftOut));
   const { results } = await simRun(await openSimulated(allProfiles), cases);

@@ -17,7 +17,7 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
-import { everyNth, isThorough, limits, repeating, simRun } from '../support/sim-run.ts';
+import { isThorough, limits, repeating, simRun } from '../support/sim-run.ts';
 import { statedAbout } from '../support/statement.ts';
 
 const again = repeating('tests/guarantees/missing-features.long.test.ts');
@@ -34,7 +34,7 @@ const words = {
     `${transactions.source}|idempotent|sequence|producer (state|epoch)|duplicate d|sent again|retry`,
     'i',
   ),
-  AddPartitionsToTxn: /open transaction|aborted transaction|ended transaction/i,
+  AddPartitionsToTxn: /(?<!offsets of an )open transaction|aborted transaction|ended transaction/i,
   EndTxn: ended,
   TxnOffsetCommit: /offsets of a (committed )?transaction/i,
   OffsetCommit: commits,
@@ -93,7 +93,7 @@ async function runWith(names, cases, others = []) {
 
 const rows = limitations.filter((name) => needing(name).length > 0);
 
-test.each([...new Set(['hides:InitProducerId', ...everyNth(12, rows)])])(
+test.each(rows)(
   'with %s, no requirement that needs it is met',
   async (name) => {
     const ids = needing(name);

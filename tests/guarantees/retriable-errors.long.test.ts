@@ -12,17 +12,7 @@ import { refusal } from '../../conformance/other-subjects/client-cases/proxy/ans
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { runCase } from '../support/one-case.ts';
-import {
-  allProfiles,
-  briefSuite,
-  isCheap,
-  isThorough,
-  limits,
-  lineOf,
-  lotOf,
-  repeating,
-  simRun,
-} from '../support/sim-run.ts';
+import { allProfiles, briefSuite, isCheap, isInSample, limits, lineOf, repeating, simRun } from '../support/sim-run.ts';
 import { withEachError } from './retriable-errors.ts';
 
 const again = repeating('tests/guarantees/retriable-errors.long.test.ts');
@@ -41,7 +31,7 @@ test.each([
   ['with faults, settings or several brokers', suite.filter((each) => !isSimple(each)), 4],
 ])('an attempt %s passes with one retriable error, or is repeated', limits, async (_, cases, mostErrors) => {
   const results = [];
-  for (const definition of cases.filter((each) => isThorough || lotOf(each, 'retriable', 30) === 0))
+  for (const definition of cases.filter((each) => isInSample(each, 'retriable', 30)))
     results.push(...(await withEachError(definition, mostErrors)));
 
   const final = results.filter((own) => own.verdict !== 'pass' && !needsRetry([{ own, mayDiffer: true }]));

@@ -10,7 +10,7 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import kill from '../../conformance/suites/situations/kill.case.ts';
 import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
-import { isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
+import { repeating, seed, simRun } from '../support/sim-run.ts';
 
 const command = repeating('tests/guarantees/unanswered-questions.long.test.ts');
 
@@ -77,12 +77,8 @@ const limitations = {
   }),
 };
 
-/** Each question gets one of the two brokers, by the seed. */
-const questionsFor = (how) =>
-  Object.keys(questions).filter((_, at) => isThorough || (at + seed) % 2 === Number(how === 'refuses'));
-
 describe.each(Object.keys(limitations))('a broker that %s', (how) => {
-  test.each(questionsFor(how))('does not pass the question %s', async (name) => {
+  test.each(Object.keys(questions))('does not pass the question %s', async (name) => {
     const [api, state, requirement] = rows[name];
     const subject = withLimitations(await openEqualNodes(seed), [
       limitations[how](api, watch(questions[name])),

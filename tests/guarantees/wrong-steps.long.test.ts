@@ -1,12 +1,12 @@
 /**
  * Goal    in a fixed case, an input that goes wrong hides and spoils no independent later one.
- * Method  see wrong-steps.ts. `KTCK_SEED` chooses a sample of the cases.
+ * Method  see wrong-steps.ts. It takes a sample of the cases.
  */
 import { describe, expect, test } from 'vitest';
 import { independently } from '../../conformance/testkit/cluster/independent-steps.ts';
 import { expectRefused } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
-import { briefSuite, isThorough, limits, lotOf, repeating } from '../support/sim-run.ts';
+import { briefSuite, isInSample, limits, repeating } from '../support/sim-run.ts';
 import { dependentCases } from './dependent-cases.ts';
 import { spoilingInputs } from './wrong-steps.ts';
 
@@ -57,7 +57,7 @@ test(
       ({ id, isDrawn }) =>
         !isDrawn && !id.startsWith('situations/') && !id.endsWith('known-clients') && !(id in dependentCases),
     );
-    const sample = cases.filter((each) => isThorough || lotOf(each, 'wrong steps', 25) === 0);
+    const sample = cases.filter((each) => isInSample(each, 'wrong steps', 25));
     const found = [];
     for (const definition of sample) found.push(...(await spoilingInputs(definition)));
 

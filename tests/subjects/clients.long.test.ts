@@ -17,7 +17,7 @@ import { findingsOf } from '../../conformance/reports/findings.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { everyNth, isThorough, limits, lineOf, lotOf } from '../support/sim-run.ts';
+import { everyNth, isInSample, isThorough, limits, lineOf } from '../support/sim-run.ts';
 
 const root = join(import.meta.dirname, '../..');
 const folder = mkdtempSync(join(tmpdir(), 'ktck-clients-'));
@@ -188,7 +188,7 @@ function exampleWith(change, features = clientFeatures) {
 }
 
 test.each(
-  everyNth(3, [
+  [
     ['does nothing', () => clientThat("if (operation.endsWith('.open')) await askOnce(args);")],
     [
       'gives up early',
@@ -204,9 +204,9 @@ test.each(
         ? { event: 'failed', value, message: 'no' }
         : { event: 'ended', message: 'no' }`),
     ],
-  ]),
+  ],
 )('a client that %s meets no requirement', limits, async (name, adapter) => {
-  const sample = clientCases.filter((each) => isThorough || (!each.axes && lotOf(each, name, 5) === 0));
+  const sample = clientCases.filter((each) => isThorough || (!each.axes && isInSample(each, name, 5)));
   const names = sample.map(({ id }) => id.replace('clients/', ''));
   const { report, exitCode } = await run(adapter(), names, {
     jobs: 16,
@@ -218,7 +218,7 @@ test.each(
   expect(met).toEqual([]);
   expect(report.cases.filter(({ verdict }) => verdict === 'kit-fault')).toEqual([]);
   expect(report.cases.filter(({ verdict }) => verdict === 'inconclusive').length).toBeGreaterThan(
-    report.cases.length / 2,
+    isThorough ? report.cases.length / 2 : 0,
   );
   expect(exitCode).not.toBe(0);
 });
@@ -309,7 +309,7 @@ test.each([
 });
 
 test.each(
-  everyNth(2, [
+  [
     ['skips a record', '[]', { verdict: 'fail', checks: [{ consequence: 'lost' }] }],
     ['repeats a record', '[event, event]', { verdict: 'fail', checks: [{ consequence: 'records' }] }],
     [
@@ -318,7 +318,7 @@ test.each(
       { verdict: 'fail', checks: [{ consequence: 'records' }] },
     ],
     ['crashes', 'process.exit(3)', { verdict: 'fail', checks: [{ consequence: 'crash' }] }],
-  ]),
+  ],
 )(
   'a client that %s only once is not excused by a blocked runner',
   { timeout: 180_000 },

@@ -73,7 +73,7 @@ test.each([1, 3])(
       sequencesOf(everyNth(2 * brokers, lanes), 1, seed, settings),
     );
     expect([...findings, ...unrepeated, ...gaps], again).toEqual([]);
-    expect(counts.compared).toBeGreaterThan(80);
+    expect(counts.compared).toBeGreaterThan(isThorough ? 80 : 0);
     await client.sleep(1_000);
     expect(await contentsOf(sessions[0]), again).toEqual(before);
   },

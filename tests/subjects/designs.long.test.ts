@@ -10,7 +10,7 @@ import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { NOT_COORDINATOR, REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
-import { everyNth, isThorough, limits, lineOf } from '../support/sim-run.ts';
+import { isThorough, limits, lineOf } from '../support/sim-run.ts';
 
 const ofBatches = [
   ...['fetch/inside-a-batch', 'fetch/limits', 'fetch/progress', 'fetch/long-poll', 'records/golden-batch'],
@@ -55,7 +55,7 @@ test('a list of all nodes as replicas gets a warning', limits, async () => {
 const [loss, duplicate] = ['GUA-016-a', 'ACK-003-a'];
 const planted = Object.keys(designs).flatMap((name) => [loss, duplicate].map((id) => [name, id]));
 
-test.each([...everyNth(5, planted), ['design:split-batches', 'FET-016-a']])(
+test.each([...planted, ['design:split-batches', 'FET-016-a']])(
   '%s fails with the mutant %s',
   limits,
   async (name, mutantId) => {

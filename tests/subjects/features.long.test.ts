@@ -23,7 +23,7 @@ import { Progress } from '../../conformance/reports/terminal.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf } from '../../spec/features/index.ts';
-import { everyNth, isThorough, lotOf, repeating } from '../support/sim-run.ts';
+import { everyNth, isInSample, isThorough, repeating } from '../support/sim-run.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-features-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -39,7 +39,7 @@ async function run(limitations: string, select: readonly string[], more: Partial
       isThorough ||
       isFirstTest(each.id) ||
       select.includes(each.id) ||
-      (!each.isDrawn && lotOf(each, 'features', 12) === 0),
+      (!each.isDrawn && isInSample(each, 'features', 12)),
   );
   const outcome = await runSubject({
     address: `builtin:limited/${limitations}`,
@@ -92,7 +92,7 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
     expect(renderStatement(report)).toMatch(/Compaction, Transactions.* \| not tested \|/);
   });
 
-  test.each(everyNth(3, Object.keys(ignoredFeatures)))(
+  test.each(Object.keys(ignoredFeatures))(
     'a broker that ignores %s fails that first, and meets none of it',
     async (id) => {
       const { report, resultOf, exitCode } = await run(`ignores-feature:${id}`, [id]);

@@ -12,7 +12,7 @@ import { caseCode, sourceText } from '../../tools/case-sources.ts';
 import { changesIn } from '../../tools/changed-files.ts';
 import { isOfClient } from '../../tools/mutants/kill-client.ts';
 import { selectChanged } from '../../tools/mutants/mutant-selection.ts';
-import { seed } from '../support/sim-run.ts';
+import { sampleSeed } from '../support/sample-seed.ts';
 
 const root = join(import.meta.dirname, '../..');
 const command = join(root, 'tools/mutants.ts');
@@ -23,7 +23,7 @@ test('15 mutants, new and changed ones first, fail their own case', {
 }, async () => {
   // A mutant of the client runs in real time, and can take a minute.
   const ofBrokers = (await loadMutants()).filter((mutant) => !isOfClient(mutant));
-  const { selected } = selectChanged(ofBrokers, changesIn(root) ?? changed(), String(seed));
+  const { selected } = selectChanged(ofBrokers, changesIn(root) ?? changed(), String(sampleSeed()));
   const ids = selected.slice(0, 15).flatMap(({ id }) => ['--id', id]);
   const child = spawn(process.execPath, [command, '--own', ...ids], {
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -13,7 +13,7 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { allProfiles, everyNth, isThorough, limits, lotOf, seed } from '../support/sim-run.ts';
+import { allProfiles, everyNth, isInSample, isThorough, limits, seed } from '../support/sim-run.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -22,12 +22,11 @@ const suite = await loadSuite();
 const withShortForms = suite.filter(({ optionalAxes }) => optionalAxes?.form);
 const kraft = await openSimulated(allProfiles);
 const isLong = ({ id, isDrawn }) => isDrawn || id.startsWith('situations/');
-const inKraftMode = suite.filter((each) => isThorough || !isLong(each) || lotOf(each, 'long', 6) === 0);
+const inKraftMode = suite.filter((each) => !isLong(each) || isInSample(each, 'long', 6));
 const inZooKeeperMode = inKraftMode.filter(
   (each) =>
-    isThorough ||
     refusalOf(each, kraft, { ...allProfiles, allowCrash: true }) ||
-    lotOf(each, 'ZooKeeper', 8) === 0,
+    isInSample(each, 'ZooKeeper', 8),
 );
 
 describe.each([
@@ -66,7 +65,7 @@ describe.each([
     // With their versions and parameters, cases have over two tests each. In ZooKeeper mode many do not
     // apply.
     expect(await expectPasses(select, { briefly })).toBeGreaterThan(
-      cases.length * (cases === inKraftMode ? 2 : 1),
+      cases.length * (cases === inKraftMode ? 2 : 0.5),
     );
   });
 

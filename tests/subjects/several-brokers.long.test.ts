@@ -9,24 +9,13 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { refusedAssignments } from '../../conformance/mutants/messages/placement.ts';
 import { violates } from '../../tools/mutants/limited/expected-verdicts.ts';
-import {
-  allProfiles,
-  briefSuite,
-  isCheap,
-  isThorough,
-  limits,
-  lineOf,
-  lotOf,
-  repeating,
-  seed,
-  simRun,
-} from '../support/sim-run.ts';
+import { allProfiles, briefSuite, isCheap, isInSample, isThorough, limits, lineOf, partOf, repeating, seed, simRun } from '../support/sim-run.ts';
 
 /** The simulator has no TLS. */
 const suite = (await briefSuite()).filter(({ needs = [] }) => !needs.includes('tls'));
 const command = repeating('tests/subjects/several-brokers.long.test.ts');
 const isChosen = (definition) =>
-  isThorough || isCheap(definition) || lotOf(definition, 'own cluster', 20) === 0;
+  isCheap(definition) || isInSample(definition, 'own cluster', 20);
 const ofOneBroker = suite.filter(
   (definition) =>
     (definition.nodes ?? 1) === 1 && definition.controllers === undefined && isChosen(definition),
@@ -49,7 +38,7 @@ const sizes = [2, 3, 5];
 
 test.each(sizes)('cases for one broker pass on %i', limits, async (brokers) => {
   const cases = ofOneBroker.filter(
-    (definition) => isThorough || sizes[lotOf(definition, 'size', 4 * sizes.length)] === brokers,
+    (definition) => isThorough || sizes[partOf(definition, 'size', 4 * sizes.length)] === brokers,
   );
   expect(await faultsOf(await open(`?brokers=${brokers}`), cases, needsSoleVoter), command).toEqual([]);
 });
@@ -59,7 +48,7 @@ test('cases pass, or say why they cannot run, where the cluster chooses the lead
     .filter(isCheap)
     .filter(({ id }) => !aboutCoordinators.test(id))
     .filter(({ checks }) => !checks.some((id) => violates('refuses-assignments', id)))
-    .filter((definition) => isThorough || lotOf(definition, 'placement', 4) === 0);
+    .filter((definition) => isInSample(definition, 'placement', 4));
   const subject = withLimitations(await open(''), [refusedAssignments], 3);
   const excused =
     /the subject has put|the subject does not support|tiered storage|manual assignments|protocol of their own|on one broker/;

@@ -12,24 +12,13 @@ import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { WrongAnswers } from '../../conformance/mutants/messages/wrong-answers.ts';
 import { unusableAnswers } from '../../conformance/runner/execution/unusable-answers.ts';
-import {
-  allProfiles,
-  briefSuite,
-  isCheap,
-  isThorough,
-  limits,
-  lineOf,
-  lotOf,
-  repeating,
-  seed,
-  simRun,
-} from '../support/sim-run.ts';
+import { allProfiles, briefSuite, isCheap, isInSample, isThorough, limits, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 
 const suite = await briefSuite();
 
 test('wrong answers give verdicts, and no case throws or runs for ever', limits, async () => {
   const cases = suite.filter(
-    (definition) => isThorough || (isCheap(definition) && lotOf(definition, 'wrong answers', 5) === 0),
+    (definition) => isThorough || (isCheap(definition) && isInSample(definition, 'wrong answers', 5)),
   );
   const broker = new WrongAnswers(await openSimulated(allProfiles, '', seed));
   const faults = [];

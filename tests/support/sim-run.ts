@@ -11,14 +11,13 @@ import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
+import { sampleSeed, seedVariables } from './sample-seed.ts';
 
 export const allProfiles: Claims = { profiles: ['protocol', 'disk', 'apache'], release: newestRelease };
 
-/**
- * `KTCK_SEED` chooses the cases of a short test and what happens in them; with `KTCK_ALL_CASES=1` none is
- * left out.
- */
+/** `KTCK_SEED` chooses what happens in a simulation. sample-seed.ts says which rows of a table run. */
 export const seed: number = Number(process.env.KTCK_SEED ?? 1);
+/** With `KTCK_ALL_CASES=1` no test takes a sample. */
 export const isThorough: boolean = process.env.KTCK_ALL_CASES === '1';
 
 /**
@@ -29,18 +28,32 @@ export const limits = { timeout: isThorough ? 3_600_000 : 1_800_000 };
 
 /** The command that repeats a test file. */
 export const repeating = (file: string): string =>
-  `KTCK_SEED=${seed} ${isThorough ? 'KTCK_ALL_CASES=1 ' : ''}npm test -- ${file}`;
+  `${seedVariables()} npm test -- ${file}`;
 
 /**
  * A number below `bound` that depends only on the seed and the case, so that a new case changes nothing for
- * the others.
+ * the others. It is for tests that draw their situation; a sample of a table takes `isInSample`.
  */
 export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number =>
   chanceOf(seed, `${purpose} ${id}`)(bound);
 
-/** Every nth row of a slow table. The seed says with which one it begins. */
+/**
+ * Divides the cases into `n` parts that are the same in every run, and returns the number of parts by which
+ * that of this case follows the one that the sample has chosen.
+ */
+export const partOf = ({ id }: Pick<CaseDefinition, 'id'>, purpose: string, n: number): number =>
+  (chanceOf(1, `${purpose} ${id}`)(n) + chanceOf(sampleSeed(), purpose)(n)) % n;
+
+/** Whether the case is among the nth of the cases that runs this time. */
+export const isInSample = (definition: Pick<CaseDefinition, 'id'>, purpose: string, n: number): boolean =>
+  isThorough || partOf(definition, purpose, n) === 0;
+
+/**
+ * Every nth row of a slow table. The seed of the samples says with which one it begins, so the test must hold
+ * for each beginning. A test against false passes or false excuses runs all its rows instead.
+ */
 export const everyNth = <Row>(n: number, rows: readonly Row[]): Row[] =>
-  rows.filter((_, at) => isThorough || (at + seed) % n === 0);
+  rows.filter((_, at) => isThorough || (at + sampleSeed()) % n === 0);
 
 /** Whether the case needs no cluster of its own. */
 export const isCheap = ({ destructive, mayCrash, config, nodes = 1, controllers }: CaseDefinition): boolean =>
