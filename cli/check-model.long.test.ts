@@ -48,11 +48,14 @@ test.each([
 
 const cutTail = { steps: [{ do: 'cut-tail', bytes: 1 }] };
 
-test.each(['0.seg', '0.log', 'data'])('the test of the README finds a torn tail in a buffered %s', async (file) => {
-  const failing = checkModel(oneFileLog({ file, keepsTornTail: true }), 'log-with-faults', cutTail);
-  await expect(failing).rejects.toThrow(/The model log-with-faults failed.*RCV-00/s);
-  await checkModel(oneFileLog({ file }), 'log-with-faults', cutTail);
-});
+test.each(['0.seg', '0.log', 'data'])(
+  'the test of the README finds a torn tail in a buffered %s',
+  async (file) => {
+    const failing = checkModel(oneFileLog({ file, keepsTornTail: true }), 'log-with-faults', cutTail);
+    await expect(failing).rejects.toThrow(/The model log-with-faults failed.*RCV-00/s);
+    await checkModel(oneFileLog({ file }), 'log-with-faults', cutTail);
+  },
+);
 
 test.each([
   [{ header: 'LOG1' }, { do: 'cut-tail', bytes: 1 }, '0.seg has other data than batches'],

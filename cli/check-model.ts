@@ -225,7 +225,9 @@ async function perform(
   const ending = trace.fault?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
   const problems = ending === undefined ? violations : [...violations, ending];
   const isUnchecked = problems.length === 0 && trace.observations.length === 0;
-  const unchecked = isUnchecked ? 'none of them gets an answer of the library that the model checks' : undefined;
+  const unchecked = isUnchecked
+    ? 'none of them gets an answer of the library that the model checks'
+    : undefined;
   const whyUntested = trace.ending?.kind === 'inconclusive' ? ending : unchecked;
   return { problems, scenarios, cause, whyUntested };
 }

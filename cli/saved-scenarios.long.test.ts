@@ -13,7 +13,10 @@ afterAll(async () => {
 
 const adapter = join(folder, 'adapter.mjs');
 const source = new URL('../tests/support/one-file-log.ts', import.meta.url);
-writeFileSync(adapter, `import { oneFileLog } from '${source}'; export default oneFileLog({ header: 'LOG1' });`);
+writeFileSync(
+  adapter,
+  `import { oneFileLog } from '${source}'; export default oneFileLog({ header: 'LOG1' });`,
+);
 
 const deletion = { model: 'topics', steps: [{ do: 'delete', topic: 0, version: 1 }] };
 const commit = { model: 'mixed-on-one-broker', steps: [{ do: 'commit', log: 0 }] };

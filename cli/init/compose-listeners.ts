@@ -55,20 +55,22 @@ function advertisingSettings({ settings }: Service): ReturnType<typeof partsOf>[
     .filter(({ key, value }) => /^KAFKA_(CFG_)?LISTENERS$/.test(key) && !value.includes('0.0.0.0'));
 }
 
-/** Whether the service advertises a listener like `PLAINTEXT://:9092`, which gets its container's host name. */
+/**
+ * Whether the service advertises a listener like `PLAINTEXT://:9092`, which gets its container's host name.
+ */
 export const advertisesHostname = (service: Service): boolean =>
   advertisingSettings(service).some(({ value }) => value.includes('://:'));
 
 /** Lists the advertised addresses that may be for Kafka's clients, with those that need no login first. */
 function advertisedListeners(service: Service): Listener[] {
-  const withHost = (value: string): string => value.replaceAll('://:', `://${service.hostname ?? service.name}:`);
-  const found = advertisingSettings(service)
-    .flatMap(({ key, value }) =>
-      [...withHost(value).matchAll(/(?:(\w+):\/\/)?([\w.-]+):(\d+)/g)]
-        .map(([, name = '', host = '', port = '']) => ({ name, host, port }))
-        .filter(({ name }) => !/^(https?|controller)$/i.test(name))
-        .filter(({ host, port }) => isLoopback(host) || isKafkaPort(port) || /kafka|listeners/i.test(key)),
-    );
+  const withHost = (value: string): string =>
+    value.replaceAll('://:', `://${service.hostname ?? service.name}:`);
+  const found = advertisingSettings(service).flatMap(({ key, value }) =>
+    [...withHost(value).matchAll(/(?:(\w+):\/\/)?([\w.-]+):(\d+)/g)]
+      .map(([, name = '', host = '', port = '']) => ({ name, host, port }))
+      .filter(({ name }) => !/^(https?|controller)$/i.test(name))
+      .filter(({ host, port }) => isLoopback(host) || isKafkaPort(port) || /kafka|listeners/i.test(key)),
+  );
   const withoutLogin = found.filter(({ name }) => !/ssl|sasl|tls/i.test(name));
 
   const hostsAlone = valuesOf(service, /^(?!.*(rest|schema)).*(advertis.*host|kafka_hostname)/i)

@@ -105,7 +105,9 @@ function topologyOf({ brokers, controllers, nodes }: ComposePlan): string {
 /** States the release if the image of every node is one of Apache Kafka, so that the tests avoid its bugs. */
 function derivationOf({ nodes }: ComposePlan): string {
   const image = /(?:^|\/)(?:apache|bitnami|bitnamilegacy)\/kafka(?:-native)?:(\d+\.\d+\.\d+)/;
-  const [release, ...others] = new Set(nodes.map((node) => (node.build ? undefined : image.exec(node.image ?? '')?.[1])));
+  const [release, ...others] = new Set(
+    nodes.map((node) => (node.build ? undefined : image.exec(node.image ?? '')?.[1])),
+  );
   if (release === undefined || others.length > 0 || derivationFault(release) !== undefined) return '';
   return `# The known bugs of this release of Apache Kafka do not fail a run.\nderivedFrom: ${release}\n`;
 }

@@ -34,8 +34,8 @@ export function addSelection(command: Command): Command {
 }
 
 /**
- * Refuses a `--select` whose files have no pattern, which would otherwise select every case. An empty file for
- * `--skip` skips nothing, as it should.
+ * Refuses a `--select` whose files have no pattern, which would otherwise select every case. An empty file
+ * for `--skip` skips nothing, as it should.
  */
 function refuseEmptySelect(command: Command): void {
   if (command.getOptionValueSource('select') === 'cli' && command.opts<SelectionFlags>().select.length === 0)

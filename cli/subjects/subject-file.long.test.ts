@@ -83,14 +83,22 @@ test.each([
     'commands: {start: a, kill: b, addresses: ["127.0.0.1:1"]}\ntopology: {nodes: [3]}\n',
     'name one address for each',
   ],
-  ['a time with a unit', 'waits: {failoverMs: 30s}\n', 'must be a whole number of milliseconds: write 30000 for 30s'],
+  [
+    'a time with a unit',
+    'waits: {failoverMs: 30s}\n',
+    'must be a whole number of milliseconds: write 30000 for 30s',
+  ],
   ['a time in words', 'waits: {failoverMs: soon}\n', 'a whole number of milliseconds, such as 30000'],
   ['a size with a unit', 'limits: {maxRecordBytes: 1MB}\n', 'a whole number of bytes, such as 1048576'],
   ['a number in quotes', 'limits: {maxTopics: "5"}\n', 'must be a whole number: remove the quotes'],
   ['one value in place of a list', 'control: kill\n', 'control must be a list, such as [kill]'],
   ['yes in place of true', 'topology: {nodes: [1], reuse: yes}\n', 'topology.reuse must be true or false'],
   ['a source that is no address', 'source: github\n', 'source must be a web address, such as https://'],
-  ['a service in capitals', 'services:\n  Store: {argv: [a]}\n', 'f:6: services.Store must be a name of lower-case'],
+  [
+    'a service in capitals',
+    'services:\n  Store: {argv: [a]}\n',
+    'f:6: services.Store must be a name of lower-case',
+  ],
 ])('refuses %s', (_, text, message) => {
   expect(() => parseSubjectFile('f', head + text)).toThrow(message);
 });
@@ -106,11 +114,16 @@ test.each([
 
 test('each pattern of the schema has words and a valid example for its message', () => {
   const patternsIn = (part) =>
-    typeof part === 'object' ? [...(part.pattern ? [part] : []), ...Object.values(part).flatMap(patternsIn)] : [];
+    typeof part === 'object'
+      ? [...(part.pattern ? [part] : []), ...Object.values(part).flatMap(patternsIn)]
+      : [];
   const parts = patternsIn(schema);
   expect(parts.length).toBeGreaterThan(10);
   for (const { pattern, title, examples } of parts)
-    expect([title, examples?.[0]], pattern).toEqual([expect.any(String), expect.stringMatching(new RegExp(pattern))]);
+    expect([title, examples?.[0]], pattern).toEqual([
+      expect.any(String),
+      expect.stringMatching(new RegExp(pattern)),
+    ]);
 });
 
 test('a launch command runs in the folder of its file', () => {

@@ -85,9 +85,7 @@ const mutants = (await loadMutants())
   .filter(({ fundamental }) => !fundamental)
   .filter(({ id }) => !withoutEffect.includes(id))
   .sort((a, b) => lotOf(a, 'cell', 2 ** 30) - lotOf(b, 'cell', 2 ** 30))
-  .filter(
-    ({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id),
-  );
+  .filter(({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id));
 
 describe.each(mutants)('$id', (mutant) => {
   const definition = cases.get(mutant.killedBy);

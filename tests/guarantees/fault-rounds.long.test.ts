@@ -122,7 +122,12 @@ test.each([
   ['in two answers of that release', { answers: 2 }, undefined],
   ['on that release, beside another bug', { apis: ['ListOffsets', 'OffsetFetch'] }, undefined],
 ])('a latest offset that goes back %s (%j) is the known bug %s', async (_, row, id) => {
-  const usual = { knownAs: 'apache-kafka@4.3.1', apis: ['ListOffsets'], answers: 1, wrong: (offset) => offset - 1n };
+  const usual = {
+    knownAs: 'apache-kafka@4.3.1',
+    apis: ['ListOffsets'],
+    answers: 1,
+    wrong: (offset) => offset - 1n,
+  };
   const { knownAs, apis, answers, wrong } = { ...usual, ...row };
   let left = answers;
   const highest = new Map();
@@ -141,7 +146,9 @@ test.each([
     (hasStopped) => ({
       apis,
       response: (body, sent) =>
-        hasStopped() ? withRows(body, 'topics.partitions', (row) => change(row, sent, body.topics[0].name)) : note(body),
+        hasStopped()
+          ? withRows(body, 'topics.partitions', (row) => change(row, sent, body.topics[0].name))
+          : note(body),
     }),
     { knownAs },
   );

@@ -9,7 +9,16 @@ import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { promised } from '../../conformance/driver/waits.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
-import { allProfiles, briefSuite, isCheap, isInSample, isThorough, limits, lineOf, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isCheap,
+  isInSample,
+  isThorough,
+  limits,
+  lineOf,
+  simRun,
+} from '../support/sim-run.ts';
 
 /** The client id of a request says what becomes of its response. */
 async function resultOf(run) {

@@ -12,7 +12,16 @@ import { refusal } from '../../conformance/other-subjects/client-cases/proxy/ans
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { runCase } from '../support/one-case.ts';
-import { allProfiles, briefSuite, isCheap, isInSample, limits, lineOf, repeating, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isCheap,
+  isInSample,
+  limits,
+  lineOf,
+  repeating,
+  simRun,
+} from '../support/sim-run.ts';
 import { withEachError } from './retriable-errors.ts';
 
 const again = repeating('tests/guarantees/retriable-errors.long.test.ts');

@@ -196,14 +196,12 @@ describe('the log decides whether a record is lost', () => {
 const suite = await briefSuite();
 const named = (id) => suite.filter((each) => each.id === id);
 
-test.each(
-  [
-    ['PURG-006-a', 'Fetch'],
-    ['PURG-008-a', 'Fetch'],
-    ['GRP-009-a', 'SyncGroup'],
-    ['GRP-041-a', 'JoinGroup'],
-  ],
-)('%s fails although each %s arrives late', async (id, api) => {
+test.each([
+  ['PURG-006-a', 'Fetch'],
+  ['PURG-008-a', 'Fetch'],
+  ['GRP-009-a', 'SyncGroup'],
+  ['GRP-041-a', 'JoinGroup'],
+])('%s fails although each %s arrives late', async (id, api) => {
   const mutant = (await loadMutants()).find((each) => each.id === id);
   const subject = await openMutant(mutant, `builtin:mutant/${id}`, seed);
   const cases = await loadCases([mutant.killedBy]);

@@ -187,25 +187,23 @@ function exampleWith(change, features = clientFeatures) {
   return path;
 }
 
-test.each(
+test.each([
+  ['does nothing', () => clientThat("if (operation.endsWith('.open')) await askOnce(args);")],
   [
-    ['does nothing', () => clientThat("if (operation.endsWith('.open')) await askOnce(args);")],
-    [
-      'gives up early',
-      () =>
-        clientThat(
-          "if (operation.endsWith('.open')) await askOnce(args), events.push({ event: 'ended', message: 'no' });",
-        ),
-    ],
-    [
-      'reports an error for everything',
-      () =>
-        exampleWith(`({ event, value }) => event === 'sent' || event === 'failed'
+    'gives up early',
+    () =>
+      clientThat(
+        "if (operation.endsWith('.open')) await askOnce(args), events.push({ event: 'ended', message: 'no' });",
+      ),
+  ],
+  [
+    'reports an error for everything',
+    () =>
+      exampleWith(`({ event, value }) => event === 'sent' || event === 'failed'
         ? { event: 'failed', value, message: 'no' }
         : { event: 'ended', message: 'no' }`),
-    ],
   ],
-)('a client that %s meets no requirement', limits, async (name, adapter) => {
+])('a client that %s meets no requirement', limits, async (name, adapter) => {
   const sample = clientCases.filter((each) => isThorough || (!each.axes && isInSample(each, name, 5)));
   const names = sample.map(({ id }) => id.replace('clients/', ''));
   const { report, exitCode } = await run(adapter(), names, {
@@ -308,18 +306,12 @@ test.each([
   expect(outcome).toMatchObject({ exitCode, report: { cases: [{ verdict }] } });
 });
 
-test.each(
-  [
-    ['skips a record', '[]', { verdict: 'fail', checks: [{ consequence: 'lost' }] }],
-    ['repeats a record', '[event, event]', { verdict: 'fail', checks: [{ consequence: 'records' }] }],
-    [
-      'changes a record',
-      "{ ...event, value: 'x' }",
-      { verdict: 'fail', checks: [{ consequence: 'records' }] },
-    ],
-    ['crashes', 'process.exit(3)', { verdict: 'fail', checks: [{ consequence: 'crash' }] }],
-  ],
-)(
+test.each([
+  ['skips a record', '[]', { verdict: 'fail', checks: [{ consequence: 'lost' }] }],
+  ['repeats a record', '[event, event]', { verdict: 'fail', checks: [{ consequence: 'records' }] }],
+  ['changes a record', "{ ...event, value: 'x' }", { verdict: 'fail', checks: [{ consequence: 'records' }] }],
+  ['crashes', 'process.exit(3)', { verdict: 'fail', checks: [{ consequence: 'crash' }] }],
+])(
   'a client that %s only once is not excused by a blocked runner',
   { timeout: 180_000 },
   async (name, does, result) => {

@@ -255,12 +255,20 @@ test.each(
 test.each([
   [false, ['pass']],
   [true, ['fail', 'pass']],
-])('a buffered segment of any name is damaged, and with a torn tail left (%s) gets %j', async (keepsTornTail, verdicts) => {
-  const subject = await oneFileLog({ keepsTornTail }).open('', options);
-  const results = await run(subject, casesNamed('log/torn-tail', 'log/flipped-bit', 'properties/log-with-faults'));
-  expect(verdictsOf(results).sort()).toEqual(verdicts);
-  expect(results.at(-1).leftOut).toContain('the step truncate, because the library does not offer log.truncate');
-});
+])(
+  'a buffered segment of any name is damaged, and with a torn tail left (%s) gets %j',
+  async (keepsTornTail, verdicts) => {
+    const subject = await oneFileLog({ keepsTornTail }).open('', options);
+    const results = await run(
+      subject,
+      casesNamed('log/torn-tail', 'log/flipped-bit', 'properties/log-with-faults'),
+    );
+    expect(verdictsOf(results).sort()).toEqual(verdicts);
+    expect(results.at(-1).leftOut).toContain(
+      'the step truncate, because the library does not offer log.truncate',
+    );
+  },
+);
 
 const guide = readFileSync(new URL('../../docs/guides/write-an-adapter.md', import.meta.url), 'utf8');
 const advisedProfiles = /`--profile (\S+)`/.exec(guide)[1].split(',');

@@ -15,7 +15,7 @@ import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
 import { checkLimited } from '../../tools/mutants/limited/check-limited.ts';
 import { expectedVerdicts, rowNameOf } from '../../tools/mutants/limited/expected-verdicts.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
-import { allProfiles, everyNth, isThorough, lineOf, seed as firstSeed, simRun } from '../support/sim-run.ts';
+import { allProfiles, everyNth, seed as firstSeed, isThorough, lineOf, simRun } from '../support/sim-run.ts';
 
 const limits = { timeout: 600_000 };
 
@@ -73,21 +73,19 @@ test.each(
   expect([...violated].join() || result!.verdict, lineOf(result!)).toBe(expected);
 });
 
-test.each(
-  [
-    ['clamps:segment.bytes:1048576', 'MARK-007-b'],
-    ['clamps:segment.bytes:1048576', 'LOF-003-b'],
-    ['clamps:segment.bytes:1048576', 'RCV-001-a'],
-    ['ignores:min.insync.replicas', 'ISR-001-a'],
-    ['ignores:min.insync.replicas', 'ELE-001-a'],
-    ['fault:admits-at-once', 'GRP-009-a'],
-    ['ignores:min.insync.replicas', 'TXN-042-a'],
-    ['hides-replicas', 'GUA-019-a'],
-    ['forces-factor', 'ISR-008-a'],
-    ['refuses-assignments', 'ISR-008-a'],
-    ['fault:no-retention', 'VAL-001-b'],
-  ],
-)('with %s, the mutant %s is still found', limits, async (name, mutantId) => {
+test.each([
+  ['clamps:segment.bytes:1048576', 'MARK-007-b'],
+  ['clamps:segment.bytes:1048576', 'LOF-003-b'],
+  ['clamps:segment.bytes:1048576', 'RCV-001-a'],
+  ['ignores:min.insync.replicas', 'ISR-001-a'],
+  ['ignores:min.insync.replicas', 'ELE-001-a'],
+  ['fault:admits-at-once', 'GRP-009-a'],
+  ['ignores:min.insync.replicas', 'TXN-042-a'],
+  ['hides-replicas', 'GUA-019-a'],
+  ['forces-factor', 'ISR-008-a'],
+  ['refuses-assignments', 'ISR-008-a'],
+  ['fault:no-retention', 'VAL-001-b'],
+])('with %s, the mutant %s is still found', limits, async (name, mutantId) => {
   const mutant = (await loadMutants()).find(({ id }) => id === mutantId);
   const [definition] = await loadCases([mutant.killedBy]);
   const results = await runLimited({ names: [name], brokers: 1 }, definition, { mutant });

@@ -24,9 +24,7 @@ const kraft = await openSimulated(allProfiles);
 const isLong = ({ id, isDrawn }) => isDrawn || id.startsWith('situations/');
 const inKraftMode = suite.filter((each) => !isLong(each) || isInSample(each, 'long', 6));
 const inZooKeeperMode = inKraftMode.filter(
-  (each) =>
-    refusalOf(each, kraft, { ...allProfiles, allowCrash: true }) ||
-    isInSample(each, 'ZooKeeper', 8),
+  (each) => refusalOf(each, kraft, { ...allProfiles, allowCrash: true }) || isInSample(each, 'ZooKeeper', 8),
 );
 
 describe.each([

@@ -41,7 +41,11 @@ const apacheWords = {
     ),
 };
 
-async function run(simulated, select, { versions, words = [apacheWords], file = {}, isStarted, ...flags } = {}) {
+async function run(
+  simulated,
+  select,
+  { versions, words = [apacheWords], file = {}, isStarted, ...flags } = {},
+) {
   const open = async (_, options) => {
     const inner = await (await anyAdapterFor(simulated)).open(simulated, options);
     const { openAnother: _another, ...subject } = withLimitations(
@@ -101,9 +105,17 @@ test.each([
   [{ derivedFrom: '4.3.1' }, undefined, expect.arrayContaining(['FAULT-8', 'FAULT-28'])],
 ])('with %j, a generated case shows %s, and avoids %j', async (options, shown, avoided) => {
   const select = ['situations/admin[situation=moved-leader]'];
-  const { exitCode, report } = await run('builtin:mutant/LOF-003-e', select, { ...options, isStarted: true, seed: 1 });
+  const { exitCode, report } = await run('builtin:mutant/LOF-003-e', select, {
+    ...options,
+    isStarted: true,
+    seed: 1,
+  });
   const [{ knownFault, gaps = [] }] = report.cases;
-  expect([exitCode, knownFault?.id, gaps.flatMap(({ knownBug }) => knownBug ?? [])]).toEqual([0, shown, avoided]);
+  expect([exitCode, knownFault?.id, gaps.flatMap(({ knownBug }) => knownBug ?? [])]).toEqual([
+    0,
+    shown,
+    avoided,
+  ]);
 });
 
 test('another bug counts on a broker that is taken for Apache Kafka', async () => {

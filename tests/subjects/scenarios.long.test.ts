@@ -17,7 +17,7 @@ import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts
 import { drawSteps, shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
 import { between, listOf } from '../../conformance/properties/scenarios/fields.ts';
 import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/properties/scenarios/model.ts';
-import { drawnCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { drawnCase, savedCase, writtenCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
@@ -199,6 +199,24 @@ test.each([
 ])('the steps "%s" give %s, and no verdict for what they do not check', async (kinds, verdict, checks) => {
   const steps = kinds.split(' ').map((kind) => ({ do: kind }));
   expect(await played(savedCase('own/x', checking, steps))).toMatchObject({ verdict, checks });
+});
+
+test.each([
+  ['holds holds', 'pass'],
+  ['holds skips', 'inconclusive'],
+  ['warns skips', 'inconclusive'],
+  ['holds misses', 'inconclusive'],
+  ['holds stops holds', 'inconclusive'],
+  ['skips fails', 'fail'],
+])('the written steps "%s" give %s', async (kinds, verdict) => {
+  const model = modelWith({
+    ...checking.steps,
+    skips: stepKind(0, {}, async (stage) => stage.skipStep('it lacks an API')),
+    misses: stepKind(0, {}, async (stage) => stage.noteGap('not-occurred', 'the fault', 'all')),
+    stops: stepKind(0, {}, async (stage) => stage.check('PRD-029', 'it', 1, 2)),
+  });
+  const steps = kinds.split(' ').map((kind) => ({ do: kind }));
+  expect(await played(writtenCase('own/x', model, steps))).toMatchObject({ verdict });
 });
 
 test('a drawn scenario goes on past a failure, and reports and saves each failure once', async () => {

@@ -9,13 +9,24 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { refusedAssignments } from '../../conformance/mutants/messages/placement.ts';
 import { violates } from '../../tools/mutants/limited/expected-verdicts.ts';
-import { allProfiles, briefSuite, isCheap, isInSample, isThorough, limits, lineOf, partOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isCheap,
+  isInSample,
+  isThorough,
+  limits,
+  lineOf,
+  partOf,
+  repeating,
+  seed,
+  simRun,
+} from '../support/sim-run.ts';
 
 /** The simulator has no TLS. */
 const suite = (await briefSuite()).filter(({ needs = [] }) => !needs.includes('tls'));
 const command = repeating('tests/subjects/several-brokers.long.test.ts');
-const isChosen = (definition) =>
-  isCheap(definition) || isInSample(definition, 'own cluster', 20);
+const isChosen = (definition) => isCheap(definition) || isInSample(definition, 'own cluster', 20);
 const ofOneBroker = suite.filter(
   (definition) =>
     (definition.nodes ?? 1) === 1 && definition.controllers === undefined && isChosen(definition),

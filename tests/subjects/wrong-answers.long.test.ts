@@ -12,7 +12,18 @@ import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { WrongAnswers } from '../../conformance/mutants/messages/wrong-answers.ts';
 import { unusableAnswers } from '../../conformance/runner/execution/unusable-answers.ts';
-import { allProfiles, briefSuite, isCheap, isInSample, isThorough, limits, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isCheap,
+  isInSample,
+  isThorough,
+  limits,
+  lineOf,
+  repeating,
+  seed,
+  simRun,
+} from '../support/sim-run.ts';
 
 const suite = await briefSuite();
 

@@ -18,7 +18,8 @@ const plain = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'] }`);
 const both = /^k1=(127.0.0.1|localhost):19091 k2=\1:19092;/;
 const clusters = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'], environment: [CLUSTER_ID=c${n}] }`);
 const proxy = "proxy: { image: p, ports: ['19091:19091', '19092:19092'], depends_on: [k1] }";
-const ui = "ui: { image: ui, ports: ['8080:8080'], environment: [KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS=k1:9092] }";
+const ui =
+  "ui: { image: ui, ports: ['8080:8080'], environment: [KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS=k1:9092] }";
 const behindProxy = `${two((n) => `k${n}: { image: k }`)}\n${proxy}`;
 
 export const composeExamples: readonly ComposeExample[] = [
@@ -111,7 +112,8 @@ etcd: { image: etcd, command: '--advertise-client-urls http://etcd:2379' }`,
   },
   {
     title: 'only a controller, and a web interface',
-    services: "c: { image: k, environment: [KAFKA_PROCESS_ROLES=controller] }\nui: { image: ui, ports: ['80:80'] }",
+    services:
+      "c: { image: k, environment: [KAFKA_PROCESS_ROLES=controller] }\nui: { image: ui, ports: ['80:80'] }",
     expected: /no service seems to be a broker/,
   },
   { title: 'a wrong name', services: plain, named: ['k3'], expected: /no service "k3".* has k1, k2/ },

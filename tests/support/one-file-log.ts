@@ -1,8 +1,8 @@
 /** A log that keeps its appends in memory until `log.flush`, and then adds them to one file. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineLibrary, LibraryError, type PlugIn } from '../../index.ts';
 import { batchAt } from '../../examples/vitest-project/log.ts';
+import { defineLibrary, LibraryError, type PlugIn } from '../../index.ts';
 
 interface OneFileLogOptions {
   readonly file?: string;
@@ -36,7 +36,8 @@ export function oneFileLog({ file = '0.seg', header = '', keepsTornTail }: OneFi
         const bytes = readFileSync(path, { flag: 'a+' });
         batches = batchesIn(bytes.subarray(header.length));
         unflushed = [];
-        if (!keepsTornTail || bytes.length === 0) writeFileSync(path, Buffer.concat([Buffer.from(header), ...batches]));
+        if (!keepsTornTail || bytes.length === 0)
+          writeFileSync(path, Buffer.concat([Buffer.from(header), ...batches]));
         return { logStartOffset: String(startOffset()), logEndOffset: String(endOf(batches.at(-1))) };
       },
       'log.append': ({ batch }) => {

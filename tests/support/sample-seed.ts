@@ -1,6 +1,6 @@
 /**
- * The seed that chooses which rows of a slow table run. It changes nothing within a row, so a table whose rows
- * have all passed cannot fail because of it.
+ * The seed that chooses which rows of a slow table run. It changes nothing within a row, so a table whose
+ * rows have all passed cannot fail because of it.
  */
 
 /** Returns `KTCK_SAMPLE`, or else `KTCK_SEED`, or else 1. */

@@ -27,8 +27,7 @@ export const isThorough: boolean = process.env.KTCK_ALL_CASES === '1';
 export const limits = { timeout: isThorough ? 3_600_000 : 1_800_000 };
 
 /** The command that repeats a test file. */
-export const repeating = (file: string): string =>
-  `${seedVariables()} npm test -- ${file}`;
+export const repeating = (file: string): string => `${seedVariables()} npm test -- ${file}`;
 
 /**
  * A number below `bound` that depends only on the seed and the case, so that a new case changes nothing for

@@ -33,14 +33,16 @@ const recordedVersions = recordedBrokers.map((broker) => ({ broker, apis: [...ad
 
 /** Returns the recorded release whose brokers advertise exactly these APIs and versions. */
 export const releaseAdvertising = (advertised: ReadonlyMap<string, VersionRange>): string | undefined =>
-  recordedVersions.find(
-    ({ apis }) =>
-      apis.length === advertised.size &&
-      apis.every(([key, { min, max }]) => {
-        const range = advertised.get(apiNameOf(key) ?? String(key));
-        return range?.min === min && range.max === max;
-      }),
-  )?.broker.split('-')[0];
+  recordedVersions
+    .find(
+      ({ apis }) =>
+        apis.length === advertised.size &&
+        apis.every(([key, { min, max }]) => {
+          const range = advertised.get(apiNameOf(key) ?? String(key));
+          return range?.min === min && range.max === max;
+        }),
+    )
+    ?.broker.split('-')[0];
 
 /** Returns the release that the address of the subject, a flag or its subject file names. */
 export const statedRelease = ({ address, knownAs }: Identifiable['subject']): string | undefined =>

@@ -13,7 +13,9 @@ test.for([
 });
 
 test('a release that was only recognised has no bug to avoid', () => {
-  expect(hasKnownBug({ subject: { address: 'tcp:127.0.0.1:9092' }, recognisedAs: '4.3.1' }, 'FAULT-14')).toBe(false);
+  expect(hasKnownBug({ subject: { address: 'tcp:127.0.0.1:9092' }, recognisedAs: '4.3.1' }, 'FAULT-14')).toBe(
+    false,
+  );
 });
 
 test('an id that is not recorded throws on every subject', () => {

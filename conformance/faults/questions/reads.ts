@@ -40,13 +40,22 @@ export async function logEnds({ log, leader, start, stable, end, compare }: Aske
  * Fetches the last record of the first aborted transaction. FAULT-9 affects only later ones, so a broker that
  * exposes any aborted record fails here, before its failure could look like that bug.
  */
-async function readFirstAbort({ log, leader, stable, batches }: Pick<Asked, 'log' | 'leader' | 'stable' | 'batches'>): Promise<void> {
+async function readFirstAbort({
+  log,
+  leader,
+  stable,
+  batches,
+}: Pick<Asked, 'log' | 'leader' | 'stable' | 'batches'>): Promise<void> {
   const aborted = recordsIn(batches.filter(({ control }) => !control)).filter(
     ({ offset, value }) => offset < stable && log.outcomeOf(value) === 'aborted',
   );
   const transactionOf = ({ value }: Content): unknown => log.sent.get(value!)!.transaction;
   const last = aborted.findLast((record) => transactionOf(record) === transactionOf(aborted[0]!));
-  if (last) log.observe(await log.partition.fetch(leader, last.offset, { isolationLevel: 1, partitionMaxBytes: 1 }), 1);
+  if (last)
+    log.observe(
+      await log.partition.fetch(leader, last.offset, { isolationLevel: 1, partitionMaxBytes: 1 }),
+      1,
+    );
 }
 
 /**

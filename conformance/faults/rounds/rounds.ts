@@ -132,7 +132,13 @@ export class Rounds {
 
     const hasTime = entryOf(fault).isShort || this.#hasTimeForLongRound;
     if (hasTime && (await this.#boundaries.play(fault, castFor))) return;
+    this.#noteKillInPlaceOf(fault);
     await (this.progress.hasFailover ? this.play(plain) : this.restartAll(plain));
+  }
+
+  /** Says in the result that a round did not have the fault of its step. */
+  #noteKillInPlaceOf(fault: string): void {
+    this.#judge.noteGap('not-occurred', `a round with the fault ${fault}, which became a plain kill`, []);
   }
 
   /**
@@ -151,8 +157,10 @@ export class Rounds {
       states.logs.length === 0 ||
       !this.#hasTimeForLongRound ||
       !(await progress.recover(true))
-    )
+    ) {
+      this.#noteKillInPlaceOf(name);
       return await this.play({ ...simplestRound, until: 'clients' });
+    }
     if (progress.hasWrongData) return;
 
     await this.#clients.rest();

@@ -118,7 +118,10 @@ export async function crash(state: State): Promise<void> {
 }
 
 /** Opens an empty log, and returns its model. */
-export async function newLog<Stage extends LogStage>(stage: Stage, segmentBytes: number): Promise<State<Stage>> {
+export async function newLog<Stage extends LogStage>(
+  stage: Stage,
+  segmentBytes: number,
+): Promise<State<Stage>> {
   const empty = { startOffset: 0n, batches: [], flushed: 0, written: 0 };
   const state: State<Stage> = { ...empty, stage, segmentBytes, onOpen: 'LOG-012' };
   await open(state);

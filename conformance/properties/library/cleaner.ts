@@ -30,7 +30,8 @@ const clean = stepKind(
   { mostKeys: oneOf(allKeys, allKeys, 2, 4), lagMs: oneOf(0, 0, 1_000) },
   async (log: CleanedLog, { mostKeys, lagMs }) => {
     const { stage, segments, rounds, nowMs } = log;
-    if (segments.length < 2) return stage.skipStep('the log has no closed segment before a step roll');
+    if (segments.length < 2)
+      return stage.skipStep('the log has no closed segment, which the step roll makes');
     const args = {
       segments: segments.map(fileOf),
       firstDirtyOffset: String(log.firstDirtyOffset),

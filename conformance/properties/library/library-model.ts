@@ -12,7 +12,10 @@ import { type AnyModel, type Stage, type Step, type StepKind, stepKind } from '.
  * The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported`
  * the steps are played again without `optional` parts.
  */
-export interface LibraryStage extends Comparisons, LibraryCalls, Pick<Stage, 'enforces' | 'noteGap' | 'skipStep'> {
+export interface LibraryStage
+  extends Comparisons,
+    LibraryCalls,
+    Pick<Stage, 'enforces' | 'noteGap' | 'skipStep'> {
   /**
    * Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case
    * says so.

@@ -9,12 +9,12 @@ import {
   endOf,
   expectOutOfRange,
   flush,
+  type State as LogState,
   newLog,
   open,
   read,
   readEveryOffset,
   restartAt,
-  type State as LogState,
   truncate,
 } from './checked-log.ts';
 import { LastWrite } from './last-write.ts';
@@ -69,7 +69,12 @@ const restart = stepKind(1, { near: magnitude, below: between(1, 12) }, async (s
   const { skipStep } = state.stage;
   if (startOffset <= endOf(state)) skipStep('the log already ends beyond that offset', { do: 'flush' });
   else if (await restartAt(state, startOffset)) await append(state);
-  else skipStep('the library cannot begin a log at that offset without log.restartAt', { do: 'reopen', flushes: true, segmentBytes: state.segmentBytes });
+  else
+    skipStep('the library cannot begin a log at that offset without log.restartAt', {
+      do: 'reopen',
+      flushes: true,
+      segmentBytes: state.segmentBytes,
+    });
   await flush(state);
 });
 

@@ -29,8 +29,8 @@ export interface Stage extends CaseContext, Comparisons, Pick<Judge, 'eventually
   /** A report shows the current step as the requests of all such calls, or not at all if they name none. */
   showAs(...sent: readonly Step[]): void;
   /**
-   * Says that the current step cannot be performed. A saved scenario then does not pass, and that of a failure
-   * lacks the step. `instead` are the steps to which the part that has run amounts.
+   * Says that the current step cannot be performed. A saved scenario then does not pass, and that of a
+   * failure lacks the step. `instead` are the steps to which the part that has run amounts.
    */
   skipStep(why: string, ...instead: readonly Step[]): void;
   /** Whether the scenario has a step that disturbs a broker. */

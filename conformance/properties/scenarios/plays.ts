@@ -3,7 +3,7 @@
  * into checks.
  */
 
-import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import type { Expect } from '../../driver/checks/expect.ts';
@@ -58,15 +58,23 @@ export const playOnce = async (
     await play(plays, { ...how, steps, onFailure: plays.add });
   });
 
-/** Plays steps that a user has written down. Without a failure, a skipped step makes the case inconclusive. */
+/**
+ * Plays steps that a user has written down. Without a failure, a skipped step makes the case inconclusive.
+ */
 export const playWritten = async (venue: Venue, steps: readonly Step[]): Promise<void> =>
   await judged(venue, async (plays) => {
     const skipped: SkippedStep[] = [];
     const afterStep: Play['afterStep'] = (at, why) => {
       if (why !== undefined) skipped.push({ at, step: steps[at]!, why });
     };
-    await play(plays, { steps, afterStep, onFailure: plays.add });
-    if (![...plays.failures.values()].some((failure) => counts(plays, failure))) requireAllPerformed(skipped);
+    const { failures, rest } = await play(plays, { steps, afterStep, onFailure: plays.add });
+    const isMust = ({ error }: Failure): boolean =>
+      !(error instanceof Violation) || requirements[error.requirement].level === 'MUST';
+    if (failures.some((failure) => counts(plays, failure) && isMust(failure))) return;
+
+    const why = 'a wrong answer that fails no MUST of this run has ended the sequence before it';
+    if (rest[0]) skipped.push({ at: steps.length - rest.length, step: rest[0], why });
+    requireAllPerformed(skipped);
   });
 
 /** Makes the checks of all failures that the work has seen, however it ends. */

@@ -18,7 +18,8 @@ export function requireAllPerformed([first, ...others]: readonly SkippedStep[]):
   if (first === undefined) return;
 
   const { at, step, why } = first;
-  const more = others.length === 0 ? '' : `; neither was step ${others.map((each) => each.at + 1).join(', ')}`;
+  const more =
+    others.length === 0 ? '' : `; neither was step ${others.map((each) => each.at + 1).join(', ')}`;
   const reason = `step ${at + 1}, ${stepsText([step])}, was not performed, because ${why}${more}`;
   throw new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason });
 }
@@ -29,7 +30,9 @@ export class StepCoverage {
   /** By kind, the reason for the last skip. */
   readonly #reasons = new Map<string, string>();
 
-  /** For each such kind a phrase like `the step truncate, because the library does not offer log.truncate`. */
+  /**
+   * For each such kind a phrase like `the step truncate, because the library does not offer log.truncate`.
+   */
   get neverPerformed(): string[] {
     return [...this.#reasons]
       .filter(([kind]) => !this.#performed.has(kind))

@@ -29,7 +29,10 @@ import {
   damages,
   fileEndingWith,
   filesIn,
-  flipBitOf, isSegment, withoutSegments } from '../../../properties/library/log-damage.ts';
+  flipBitOf,
+  isSegment,
+  withoutSegments,
+} from '../../../properties/library/log-damage.ts';
 import { type BatchSpec, buildBatch, readBatches } from '../../../wire/batch.ts';
 import { toBase64 } from '../../../wire/bytes.ts';
 import { fixedChecks } from '../fixed-checks.ts';
@@ -172,7 +175,11 @@ const withoutIndexes = largeLog(
     await flush(log);
     await crash(log);
     const indexes = filesIn(log.stage.directory).filter((path) => /\b\d{20}\.(time)?index$/.test(path));
-    if (indexes.length === 0) untestable('capability', 'the library has no index files with the names of Kafka, such as 00000000000000000000.index, that could be deleted');
+    if (indexes.length === 0)
+      untestable(
+        'capability',
+        'the library has no index files with the names of Kafka, such as 00000000000000000000.index, that could be deleted',
+      );
     for (const path of indexes) rmSync(path);
     await recover(log, 'IDX-004');
   },

@@ -7,7 +7,12 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { CaseEnded, untestable } from '../../../driver/endings.ts';
 import { LastWrite } from '../../../properties/library/last-write.ts';
-import { fileEndingWith, filesIn, isSegment, withoutSegments } from '../../../properties/library/log-damage.ts';
+import {
+  fileEndingWith,
+  filesIn,
+  isSegment,
+  withoutSegments,
+} from '../../../properties/library/log-damage.ts';
 import { buildBatch, parseBatches } from '../../../wire/batch.ts';
 import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
 
@@ -166,7 +171,9 @@ const tornWrite = defineLibraryCase({
 
 /** The file that consists of the batches of the log. Without one the case does not apply. */
 function segmentOf(directory: string): { path: string; bytes: Buffer } {
-  const path = filesIn(directory).filter(isSegment).findLast((each) => isLog(readFileSync(each)));
+  const path = filesIn(directory)
+    .filter(isSegment)
+    .findLast((each) => isLog(readFileSync(each)));
   if (path === undefined) throw new CaseEnded({ kind: 'inapplicable', reason: withoutSegments });
   return { path, bytes: readFileSync(path) };
 }

@@ -107,7 +107,12 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
         recorder,
         { ...how, model, onFailure, afterStep },
         async ({ skipStep, ...checks }) =>
-          await model.begin({ ...context, ...stage, skipStep, ...withLargeNumbers(context, renumbering, checks) }),
+          await model.begin({
+            ...context,
+            ...stage,
+            skipStep,
+            ...withLargeNumbers(context, renumbering, checks),
+          }),
       );
       if (refusal && !hasAnswered) throw refusal;
       // Without an answer the invariants have held only for the model's own decisions.
@@ -140,7 +145,12 @@ const subsetsOf = <Item>(items: readonly Item[]): Item[][] =>
  * Leaves out as few optional parts as the library needs, and says in the result which kinds of steps were
  * never performed. `overall` learns the same.
  */
-async function playDrawn(context: ModelContext, model: LibraryModel, withFaults: boolean, overall = new StepCoverage()): Promise<void> {
+async function playDrawn(
+  context: ModelContext,
+  model: LibraryModel,
+  withFaults: boolean,
+  overall = new StepCoverage(),
+): Promise<void> {
   const coverage = new StepCoverage();
   const drawn = await drawSteps(model, context.random(2 ** 31), withFaults);
   let refusal: CaseEnded | undefined;
@@ -176,7 +186,11 @@ async function playAndShrink(venue: Venue, steps: readonly Step[], withFaults: b
 }
 
 /** Each history is another scenario. `coverage` learns which steps all its runs perform. */
-export const drawnLibraryCase = (model: LibraryModel, withFaults: boolean, coverage?: StepCoverage): LibraryCase => ({
+export const drawnLibraryCase = (
+  model: LibraryModel,
+  withFaults: boolean,
+  coverage?: StepCoverage,
+): LibraryCase => ({
   ...factsOf(model, withFaults),
   id: `properties/${model.name}${withFaults ? '-with-faults' : ''}`,
   ...(!withFaults && { axes: { history: ['1', '2', '3'] } }),

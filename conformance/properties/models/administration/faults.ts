@@ -66,7 +66,11 @@ async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Pr
   const { brokers, stage } = walk;
   const { cluster } = stage;
   const topic = walk.bystanders[0]!.topic as Topic;
-  if (!walk.hasReplicas || !servesStep(stage, 'AlterPartitionReassignments') || !servesStep(stage, 'ElectLeaders'))
+  if (
+    !walk.hasReplicas ||
+    !servesStep(stage, 'AlterPartitionReassignments') ||
+    !servesStep(stage, 'ElectLeaders')
+  )
     return;
   const isCut = stage.offers('links') && !cluster.linksCarryMetadata;
   let pair: number[] = [];

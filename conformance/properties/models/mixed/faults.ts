@@ -10,8 +10,7 @@ import type { Workload } from '../../../faults/workload/workload.ts';
 import { between, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { delayField } from '../../scenarios/interruptions.ts';
 import { type StepKind, type StepKinds, stepKind } from '../../scenarios/model.ts';
-import { skipStep } from './workload-steps.ts';
-import { logField } from './workload-steps.ts';
+import { logField, skipStep } from './workload-steps.ts';
 
 const preparation = {
   log: logField,
@@ -64,7 +63,11 @@ const loss = (count: number, held: Situation, atOnce = held): StepKind<Workload>
     const wanted = step.meanwhile === 'nothing' ? atOnce : held;
     const situation = isOffered(workload, wanted) ? wanted : situations.killed;
     if (situation !== wanted)
-      workload.judge.noteGap('not-offered', `the faults that need ${wanted.needs.join(' and ')}, which became kills`, []);
+      workload.judge.noteGap(
+        'not-offered',
+        `the faults that need ${wanted.needs.join(' and ')}, which became kills`,
+        [],
+      );
     await playAt(workload, situation, { ...step, isShort: step.meanwhile !== 'everything' });
   });
 

@@ -113,7 +113,8 @@ export const workloadSteps: StepKinds<Workload> = {
   'waiting-read': waitingRead,
   read,
   'delete-records': stepKind(2, { percent: oneOf(50, 20, 80, 100) }, async (workload: Workload, step) => {
-    if (!workload.offers('DeleteRecords')) return skipStep(workload, 'the subject does not serve DeleteRecords');
+    if (!workload.offers('DeleteRecords'))
+      return skipStep(workload, 'the subject does not serve DeleteRecords');
     await deleteRecords(workload, workload.logs[1]!, step.percent);
   }),
   commit: stepKind(4, { log: logField }, async (workload: Workload, step) => {
