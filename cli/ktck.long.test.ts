@@ -110,7 +110,7 @@ describe('exit codes', () => {
       '--out',
       out,
     ]);
-    expect(ran.stdout).toMatch(/Exit 1 .*\n +Tests +\d+ failed\n +Report .*\n$/);
+    expect(ran.stdout).toMatch(/Failed \(exit code 1\).*\n +Tests +\d+ failed\n.*Report .*\n$/s);
   });
 });
 

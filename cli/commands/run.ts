@@ -2,7 +2,7 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { digest } from '../../conformance/driver/chance.ts';
-import { baselineChanges, comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
+import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
 import { failedCases } from '../../conformance/reports/failed-cases.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
@@ -312,12 +312,10 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
           )),
   );
   if (outcome.report) writeTargets(format, outcome.report);
-  if (known && outcome.report)
-    screen.write(`\n${comparisonText(known.baseline, outcome.report.cases, known.path)}`);
-  const changes = known ? baselineChanges(known.baseline, outcome.report?.cases ?? []) : [];
   screen.write(
     endingText(outcome, screen, {
-      changes: [...changes, ...settleOpenFailures(outcome)],
+      comparison: known && outcome.report && comparisonText(known.baseline, outcome.report.cases, known.path),
+      earlier: settleOpenFailures(outcome),
       verbose,
       shown: early.shown,
     }),

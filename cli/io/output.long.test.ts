@@ -190,7 +190,7 @@ test.each([
   const { status, stdout } = await ktck(line);
   expect([status, stdout]).toEqual([
     exitCode,
-    expect.stringMatching(/Nothing was tested.*\n +Tests +\d+ skipped/s),
+    expect.stringMatching(/Nothing was tested.*\n +Tests +\d+ not applicable/s),
   ]);
 });
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import { findingsText } from '../../conformance/reports/terminal-failures.ts';
+import { findingList, findingsText } from '../../conformance/reports/terminal-failures.ts';
 import { checked } from '../../conformance/runner/testing/made-results.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 
@@ -27,14 +27,16 @@ test.each([
   ['wrong-response', 'builtin:mutant/PRD-002-a --select produce/invalid-acks'],
 ])('prints the snapshot %s to standard output', async (name, line) => {
   const { stdout, stderr } = run(line);
-  // A new case must not change a snapshot.
-  await expect(stdout.replace(/ of \d+ cases/g, ' of N cases')).toMatchFileSnapshot(`snapshots/${name}.txt`);
+  // A new requirement must not change a snapshot.
+  await expect(stdout.replace(/ of the [\d,]+ requirements/, ' of the N requirements')).toMatchFileSnapshot(
+    `snapshots/${name}.txt`,
+  );
   expect(stderr).toBe('');
 });
 
 test('the failure in the README is an excerpt of the real output', () => {
   const read = (path) => readFileSync(join(import.meta.dirname, path), 'utf8');
-  const [, excerpt] = /```text\n(.*?)```/s.exec(read('../../README.md'));
+  const [, excerpt] = /```text\n( +✗.*?)```/s.exec(read('../../README.md'));
   for (const part of excerpt.split(/^ +…\n/m)) expect(read('snapshots/lost-record.txt')).toContain(part);
 });
 
@@ -47,7 +49,8 @@ test('a format has standard output to itself', () => {
 test.each([80, 200])('on %i columns, 300 failures get five blocks and ten lines', (columns) => {
   const musts = requirementIds.filter((id) => requirements[id].level === 'MUST').slice(0, 300);
   const cases = musts.map((id) => checked((check) => check(id, 1, 'a long label '.repeat(99)).equals(2)));
-  const text = findingsText(findingsOf({ cases }), { columns });
+  const findings = findingsOf({ cases });
+  const text = findingsText(findings, { columns }) + findingList(findings, { columns });
   expect([text.match(/^ +Found /gm).length, text.match(/^ ?\d+\) /gm).length]).toEqual([5, 15]);
   expect(text.split('\n').length).toBeLessThan(85);
 });

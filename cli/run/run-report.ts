@@ -28,7 +28,7 @@ import type { RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { toolFacts } from '../tool.ts';
 import type { CaseRequest } from './chosen-cases.ts';
-import { openReportFolder, replaceReport } from './report-folder.ts';
+import { openReportFolder, packageUrlFrom, replaceReport } from './report-folder.ts';
 import { noteReportFolder } from './subject-reports.ts';
 
 /** The options of a run that its report needs. */
@@ -83,7 +83,7 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, head
 
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames, scenarios } = folder;
-  if (report) folder.html(renderHtml(report, frames));
+  if (report) folder.html(renderHtml(report, frames, packageUrlFrom(report.header.invocation.out ?? path)));
   return { report, summary, folder: path, frames, scenarios, exitCode: summary.exitCode };
 }
 

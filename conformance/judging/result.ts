@@ -112,6 +112,8 @@ export interface CheckResult {
   readonly isAfterFault?: boolean;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string;
+  /** It has failed, and the baseline of the run does not have this failure. */
+  readonly isNew?: true;
   /** Of a first test: this failure does not show that the feature is absent or ignored. */
   readonly isSideIssue?: true;
   /** Another requirement that describes the same behaviour. After this failure no case can meet it. */

@@ -4,6 +4,7 @@
  */
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { boundaryFaults } from '../driver/subject/boundary-faults.ts';
 import { totalReadBack } from '../judging/attempts.ts';
 import type { ReadBack } from '../judging/result.ts';
 import { checkedState } from '../judging/verdict/case-outcomes.ts';
@@ -37,7 +38,7 @@ export const isAboutDurability = (id: string): boolean => durability.includes(id
 export interface Durability {
   readonly state: 'lost' | 'unclear' | 'survived' | 'not tested';
   readonly text: string;
-  /** Its first sentence, if data was lost, wrong or unavailable. Headlines and statements begin with it. */
+  /** Its first sentence, if data was lost, wrong or unavailable. The headline has it. */
   readonly alarm?: string;
 }
 
@@ -89,7 +90,10 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict),
   );
   if (found > 0 && (summary?.leftOut || summary?.notRun || isUndecided))
-    return { state: 'not tested', text: `No loss was seen so far, but the run is incomplete.${counts}` };
+    return {
+      state: 'not tested',
+      text: `No acknowledged record was found missing, but the run is incomplete.${counts}`,
+    };
   if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
   if (selected.length === 0) return undefined;
   const blocking = selected.flatMap(failuresOf);
@@ -126,9 +130,17 @@ function lossText(losses: readonly Failure[]): string {
   return `Acknowledged ${what} ${fate}: ${namesOf(losses)}${remark}.`;
 }
 
+/** The names of these faults need an explanation, so only `--verbose` and the report have them. */
+const ofBoundaries: readonly string[] = Object.values(boundaryFaults).map(({ name }) => name);
+
 /** Says how many records were read back, missing and unread after the faults. */
 function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBack): string {
-  const kinds = faults.map((kind) => (kind === 'partition' ? 'network partition' : kind));
+  const common = faults.filter((kind) => !ofBoundaries.includes(kind));
+  const others = faults.length - common.length;
+  const kinds = [
+    ...common.map((kind) => (kind === 'partition' ? 'network partition' : kind)),
+    ...(others > 0 ? [`${common.length > 0 ? 'other ' : ''}faults of connections, services or disks`] : []),
+  ];
   const parts = [
     `${counted(found, 'record')} read back`,
     ...(lost > 0 ? [`${lost.toLocaleString('en')} missing`] : []),
@@ -136,6 +148,9 @@ function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBac
   ];
   const outcomeOf = (kind: string): string =>
     kind === 'wipe' || kind === 'power loss' ? 'found nothing to remove' : 'had no effect';
-  const remark = withoutEffect.map((kind) => ` The ${kind} ${outcomeOf(kind)}.`).join('');
+  const remark = withoutEffect
+    .filter((kind) => !ofBoundaries.includes(kind))
+    .map((kind) => ` The ${kind} ${outcomeOf(kind)}.`)
+    .join('');
   return `After ${listed(kinds) || 'the faults'}: ${parts.join(', ')}.${remark}`;
 }

@@ -11,7 +11,7 @@ import { withoutKnownWaits } from './baseline/known-waits.ts';
 import { EarlyFailures } from './early-failures.ts';
 import { findingsOf } from './findings.ts';
 import { Progress } from './terminal.ts';
-import { findingsText } from './terminal-failures.ts';
+import { findingsText, nameOfFinding } from './terminal-failures.ts';
 
 function printing(stamp = () => '') {
   const printed = [];
@@ -79,7 +79,7 @@ test.each([
   ['during a wait that is known to fail elsewhere', { budgetS: 20, baseline: listing('metadata/c') }, 2],
 ])('the time ends %s', async (_, run, exitCode) => expect((await waiting(run)).exitCode).toBe(exitCode));
 
-test('five failures are printed in detail, each once, and the end lists them in a line each', () => {
+test('five failures are printed in detail, each once, and the end does not repeat them', () => {
   const { printed, screen, early } = printing();
   const ids = requirementIds.filter(
     (id) =>
@@ -94,7 +94,8 @@ test('five failures are printed in detail, each once, and the end lists them in 
     'Failed',
     'Failed',
   ]);
-  const endOf = (some) => findingsText(findingsOf({ cases: some }), screen, 'usual', early.shown);
-  expect(endOf(cases.slice(0, 5)).trim().split('\n')).toHaveLength(5);
+  const isUnseen = (finding) => !early.shown.has(nameOfFinding(finding));
+  const endOf = (some) => findingsText(findingsOf({ cases: some }), screen, 'first', isUnseen);
+  expect(endOf(cases.slice(0, 5))).toBe('');
   expect(endOf(cases.slice(4, 6)).match(/Found/g)).toHaveLength(1);
 });

@@ -58,6 +58,8 @@ export interface Failure {
   readonly isRefusal?: boolean;
   /** The baseline of the run has it. */
   readonly isListed?: boolean;
+  /** The run has a baseline, which lacks the checks of this failure. */
+  readonly isNew?: boolean;
   readonly difference?: CheckResult['difference'];
   readonly afterErrors?: CheckResult['afterErrors'];
   /** Absent in reports of earlier releases. */
@@ -143,8 +145,9 @@ export function failuresOf(result: CaseResult): Failure[] {
         : (symptomOf(check) ?? check.req),
   );
   const failures: Failure[] = [
-    ...[...byRequirement.values()].map((own) => ({
+    ...[...byRequirement.values()].flatMap(newAndListed).map(({ checks: own, ...marks }) => ({
       ...failureOf(result, own),
+      ...marks,
       followUpOf: isFollowUp(own[0]!) ? own[0]!.followUpOf : undefined,
     })),
     ...endingOf(result),
@@ -172,6 +175,18 @@ export function failuresOf(result: CaseResult): Failure[] {
       ...(failure.consequence === 'detail' ? accepted.map(({ key }) => key) : []),
     ],
   }));
+}
+
+/**
+ * Separates the new checks of a failure from those that the baseline has, so that its entry shows a new one.
+ */
+function newAndListed(
+  checks: readonly CheckResult[],
+): (Pick<Failure, 'isNew' | 'isListed'> & { checks: readonly CheckResult[] })[] {
+  const added = checks.filter(({ isNew }) => isNew);
+  const listed = checks.filter(({ isNew }) => !isNew);
+  if (added.length === 0) return [{ checks }];
+  return [{ checks: added, isNew: true }, ...(listed.length > 0 ? [{ checks: listed, isListed: true }] : [])];
 }
 
 const undecided: readonly Verdict[] = ['kit-fault', 'harness-fault', 'inconclusive'];

@@ -1,6 +1,6 @@
 /**
- * The features of a run on a terminal: a line for each one with a result, and one line for each kind of
- * skipped ones.
+ * The features of a run on a terminal, for `--verbose` and `npm start`: a line for each one with a result,
+ * and one line for each kind of skipped ones.
  */
 
 import { grouped } from '../driver/grouped.ts';
@@ -10,17 +10,21 @@ import { coreMechanisms } from '../judging/verdict/core-faults.ts';
 import { harmless } from '../wire/harmless.ts';
 import { counted, someOf } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
-import { resultText } from './verdict-words.ts';
+import { hasEvidence, passedFaultsText, resultText } from './verdict-words.ts';
 
 const isCore = ({ feature }: FeatureResult): boolean => !!feature && coreMechanisms.includes(feature.id);
+
+/** Puts the core mechanisms before the other features. */
+export function coreFirst(features: readonly FeatureResult[]): FeatureResult[] {
+  const core = coreMechanisms.flatMap((id) => features.filter(({ feature }) => feature?.id === id));
+  return [...new Set([...core, ...features])];
+}
 
 /**
  * Returns the lines of all features. The core mechanisms come first, each with the faults that it has met.
  */
 export function featureTable(report: Report, screen: Screen): string {
-  const { features } = assess(report);
-  const core = coreMechanisms.flatMap((id) => features.filter(({ feature }) => feature?.id === id));
-  const results = [...new Set([...core, ...features])];
+  const results = coreFirst(assess(report).features);
 
   const shown = results.filter(hasLine);
   const width = Math.max(...shown.map(({ title }) => title.length));
@@ -34,7 +38,7 @@ export function featureTable(report: Report, screen: Screen): string {
   const titlesOf = (some: readonly FeatureResult[]): string[] => some.map(({ title }) => title);
   return [
     ...shown.map(
-      (result) => featureLine(result, width, screen) + grey(' '.repeat(width + 10), faultsText(result)),
+      (result) => featureLine(result, width, screen) + grey(' '.repeat(width + 6), faultsText(result)),
     ),
     ...[...grouped(skipped, ({ state }) => state)].map(([state, own]) =>
       grey(`  - skipped, ${state}: `, own.length === 1 ? nameWithReason(own[0]!) : titlesOf(own).join(', ')),
@@ -48,14 +52,16 @@ export function featureTable(report: Report, screen: Screen): string {
  * Whether the feature gets a line of its own. Cases of other features can decide some of its requirements.
  */
 function hasLine(result: FeatureResult): boolean {
-  const { state, isUnmetClaim, isSelected, met, warned } = result;
+  const { state, isUnmetClaim, isSelected } = result;
   if (['failing', 'partial', 'conforming'].includes(state)) return true;
-  return isUnmetClaim || met + warned > 0 || (isCore(result) && isSelected);
+  return isUnmetClaim || hasEvidence(result) || (isCore(result) && isSelected);
 }
 
 /** Says which faults a feature has met, or why it has met none. */
-function faultsText({ faults, state, isAbsent, isLeftOut, isSelected }: FeatureResult): string {
-  if (faults.length === 0 || isAbsent || !isSelected || (state === 'not tested' && !isLeftOut)) return '';
+function faultsText(result: FeatureResult): string {
+  const { faults, state, isAbsent, isLeftOut, isSelected } = result;
+  const isUntested = !isSelected || (state === 'not tested' && !isLeftOut);
+  if (faults.length === 0 || isAbsent || (isUntested && !passedFaultsText(result))) return '';
 
   const played = faults.filter((fault) => fault.state !== 'not run' && fault.state !== 'skipped');
   const names = played.map((fault) => (fault.state === 'passed' ? fault.name : `${fault.name} (not passed)`));
@@ -74,8 +80,10 @@ export function featureLine(result: FeatureResult, width: number, screen: Screen
   const { title, state, met, warned, untested, failed, known, isUnmetClaim } = result;
   const colour = isUnmetClaim || failed > known ? 'red' : state === 'conforming' ? 'green' : 'yellow';
   const mark = state === 'conforming' ? '✓' : state === 'failing' || isUnmetClaim ? '✗' : '~';
+  const faults = passedFaultsText(result);
   const parts = [
-    `${String(met).padStart(3)} ${met === 1 ? 'requirement' : 'requirements'} met`,
+    ...(faults ? [faults] : []),
+    ...(met > 0 || !faults ? [`${counted(met, 'requirement')} met`] : []),
     ...(warned > 0 ? [counted(warned, 'warning')] : []),
     ...(state === 'conforming' && untested > 0 ? [`${untested} not tested`] : []),
     ...(state === 'conforming' ? [] : [harmless(resultText(result))]),

@@ -32,11 +32,12 @@ const labelled = (texts: Readonly<Record<string, string | false | undefined>>): 
 export function linesOf(finding: Finding): FindingLines {
   const { requirement, title, found, frequency, exchange, call, timeline, cells, followers, unchecked } =
     finding;
-  const { suggestion } = finding;
+  const { suggestion, isNew } = finding;
   const lackingApi = cells.find(({ lacks }) => lacks)?.lacks?.[0]?.split(' ')[0];
   const observed = [
     ...labelled({ Found: found !== title && found, Seen: frequency && `in ${frequency}` }),
-    ...(exchange && !timeline ? exchangeLines(exchange) : []),
+    // The timeline of a requirement may be about a check that the baseline has.
+    ...(exchange && (!timeline || isNew) ? exchangeLines(exchange) : []),
     ...(call?.lines ??
       labelled({ Before: call?.before, Sent: call?.request, Received: call?.response, After: call?.after })),
   ];

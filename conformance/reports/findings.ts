@@ -43,6 +43,7 @@ export interface Finding
     | 'facts'
     | 'rule'
     | 'hint'
+    | 'isNew'
   > {
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
@@ -239,6 +240,7 @@ function findingOf(
     frequency,
     exchange,
     call: example.call,
+    ...(example.isNew && { isNew: true }),
     account,
     timeline: example.timeline,
     ...diagnose({ ...example, requirement: requirement ?? example.awaited }, ofSameTest, claims),

@@ -2,11 +2,11 @@
 
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import type { CaseResult, Header, Report, Summary } from '../judging/result.ts';
-import { selectingFlags } from '../judging/verdict/assessment.ts';
+import { grouped } from '../driver/grouped.ts';
+import type { CaseResult, Header, LeftOut, Summary } from '../judging/result.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
-import { counted, listed, someOf } from './phrases.ts';
+import { counted, someOf } from './phrases.ts';
 
 /** A sentence, and the command that helps where there is one. */
 export interface NotRunNotice {
@@ -42,13 +42,7 @@ export function nothingTestedText(results: readonly CaseResult[]): string | unde
   return `Nothing was tested, because no selected case applies: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;
 }
 
-/** Names the flags that have limited the run to some cases, if there are any. */
-export function selectionText(report: Report): string | undefined {
-  const flags = selectingFlags(report);
-  return flags.length > 0 ? `This run was limited by ${listed(flags)}.` : undefined;
-}
-
-/** What a run with a time limit left out, and what that means. */
+/** What a run with a time limit left out, and what that means, for the formats that programs read. */
 export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | undefined {
   if (leftOut === undefined) return undefined;
   const { reason, cases, partly, requirements, unfinished = [] } = leftOut;
@@ -64,8 +58,21 @@ export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | und
   ].join(' ');
 }
 
-/** Returns a remark such as `; 12 cases did not finish`. It is empty if all selected cases did. */
-export function unfinishedText({ leftOut, notRun }: Summary): string {
-  const count = leftOut ? leftOut.cases.length + leftOut.partly.length : notRun?.cases;
-  return count ? `; ${counted(count, 'case')} did not finish` : '';
+/** Counts the cases that the time limit has left out, as in `12 test cases, and parts of 3 more`. */
+export function leftOutCases({ cases, partly }: LeftOut): string {
+  if (cases.length === 0) return `parts of ${counted(partly.length, 'test case')}`;
+  const rest = partly.length > 0 ? `, and parts of ${partly.length.toLocaleString('en')} more` : '';
+  return `${counted(cases.length, 'test case')}${rest}`;
+}
+
+const shownReasons = 3;
+
+/** Returns a line for each of the most frequent reasons for which tests were skipped. */
+export function skipLines(results: readonly CaseResult[]): string[] {
+  const skipped = results.filter(({ verdict }) => verdict === 'untestable');
+  if (results.every(isSkipped)) return []; // The headline has the reason.
+  return [...grouped(skipped, ({ reason }) => reason)]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .slice(0, shownReasons)
+    .map(([reason, own]) => `${counted(own.length, 'test')}: ${reason}`);
 }

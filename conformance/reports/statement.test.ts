@@ -111,7 +111,7 @@ test('a run that does not fail the build names its violations, their reasons, th
   const html = markdown(renderMarkdown(report));
   expect([report.summary.exitCode, html]).toEqual([
     0,
-    expect.not.stringContaining('no checked MUST is violated'),
+    expect.stringContaining('Passed: every failure is in the baseline.'),
   ]);
   expect(html).toMatch(/kafka-tck 0\.1\.0.*run --baseline b\.yaml/);
   expect(html).toMatch(

@@ -19,10 +19,9 @@ import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
 import { wholeRowOf } from './baseline/whole-rows.ts';
-import { durabilityOf } from './durability.ts';
 import { faultTitle } from './known-faults.ts';
 import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism-results.ts';
-import { unfinishedText } from './not-run.ts';
+import { leftOutCases } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
 
 export const standings = [
@@ -227,10 +226,8 @@ function summaryOf(
   const offered = offeredItems(items, features);
   const [conforming, onPurpose, known, others, untested] = countsOf(offered);
   const notOffered = items.length - offered.length;
-  const alarm = durabilityOf(report)?.alarm;
 
   return [
-    ...(alarm ? [alarm] : []),
     isOfLibrary(report)
       ? `The subject is a library with ${counted(header.subject.claims.capabilities.length, 'operation')}. Its cases check ${counted(items.length, 'requirement')} of ${scope}, of which it meets ${conforming}.`
       : `Of the ${items.length} requirements of ${scope}, the subject meets ${conforming}.`,
@@ -239,8 +236,24 @@ function summaryOf(
     ...(crashes > 0
       ? [`It crashes or stops answering in ${crashes} ${crashes === 1 ? 'case' : 'cases'}.`]
       : []),
-    ...(cuts.length > 0 ? [`This is a partial run (${cuts.join(', ')})${unfinishedText(summary)}.`] : []),
+    ...(cuts.length > 0 ? [`This is a partial run (${cuts.join(', ')}).`] : []),
+    ...(summary.leftOut ? [`It has left out ${leftOutCases(summary.leftOut)}.`] : []),
   ].join(' ');
+}
+
+/** Lists the requirements that apply to the subject. For a library they are those of its mechanisms. */
+function applicableItems(report: Report, assessment: Assessment): Item[] {
+  const items = requirementItems(report, assessment);
+  if (!isOfLibrary(report)) return items;
+  const own = mechanismResults(report).flatMap((each) => each.requirements.map(({ id }) => id));
+  return items.filter(({ id }) => own.includes(id!));
+}
+
+/** Counts the requirements of the statement, and those of them that the run has found met or violated. */
+export function coverageOf(report: Report): { covered: number; total: number } {
+  const assessment = assess(report);
+  const covered = assessment.requirements.filter(({ state }) => state.startsWith('covered')).length;
+  return { covered, total: applicableItems(report, assessment).length };
 }
 
 /** Builds the data of the compatibility statement from a report. */
@@ -251,13 +264,10 @@ export function statementOf(report: Report): Statement {
   const isLibrary = isOfLibrary(report);
   const results = isLibrary ? [] : assessment.features;
   const mechanisms = isLibrary ? mechanismResults(report) : [];
-  const ofMechanisms = new Set<string | undefined>(
-    mechanisms.flatMap((each) => each.requirements.map(({ id }) => id)),
-  );
   const titles = results.map(({ title }) => title);
-  const items = requirementItems(report, assessment)
-    .filter(({ id }) => !isLibrary || ofMechanisms.has(id))
-    .sort((a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature));
+  const items = applicableItems(report, assessment).sort(
+    (a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature),
+  );
   const crashes = crashItems(report);
   const clients = [...grouped(report.summary.clients ?? [], ({ client }) => client)].map(
     ([client, cells]) => {

@@ -9,6 +9,7 @@
 
 import type { CaseResult } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
+import { coreFaults } from '../judging/verdict/core-faults.ts';
 import { counted, someOf } from './phrases.ts';
 
 const shownCases = 2;
@@ -98,7 +99,7 @@ export class Tally {
 
   /** Names the tests that have been running longest. */
   #runningText(): string {
-    const names = [...this.#running];
+    const names = [...this.#running].map(shownName);
     const more = names.length > shownCases ? ` and ${names.length - shownCases} more` : '';
     return names.length === 0 ? '' : `; running ${names.slice(0, shownCases).join(', ')}${more}`;
   }
@@ -114,6 +115,11 @@ export class Tally {
     return count;
   }
 }
+
+/** Returns the name that the summary has for a test: that of its core fault, if it plays one. */
+const shownName = (test: string): string =>
+  coreFaults.find(({ caseId, situation }) => caseName(caseId, situation ? { situation } : {}) === test)
+    ?.name ?? test;
 
 const timeText = (ms: number): string =>
   ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;

@@ -44,5 +44,5 @@ export function clientTotals(cells: readonly ClientCell[] = []): string | undefi
     worked: cells.filter(({ state }) => state === 'works').length,
   };
   const parts = Object.entries(counts).flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []));
-  return `Of the emulated applications, ${parts.join(', ')}.`;
+  return `Of the tests that imitate common Kafka clients, ${parts.join(', ')}.`;
 }

@@ -1,4 +1,4 @@
-/** The failures of a run on a terminal: the first five in detail, and the next ten in a line each. */
+/** The failures of a run on a terminal: the first five in detail, and a list of the first ten. */
 
 import { accountText, shortened } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
@@ -25,35 +25,40 @@ const sizes = [
 ] as const;
 type Size = (typeof sizes)[number];
 
-/** `brief` is for a run that has passed, and so has only warnings. */
-export type Detail = 'brief' | 'usual' | 'all';
-
 /**
  * Returns a name that identifies a finding during the run and at its end, when more tests may have joined it.
  */
 export const nameOfFinding = ({ verdict, requirement, title, sample }: Finding): string =>
   `${verdict} ${requirement ?? title}${sample?.isUnreadable ? ' unreadable' : ''}`;
 
+const numberAt = (at: number): string => `${String(at + 1).padStart(2)}) `;
+
 /**
- * Formats the findings for the terminal, the first ones in detail. `shown` has the names of the failures that
- * were printed in detail during the run.
+ * Formats findings in detail: the first five, shortened to share the screen, or all of them in full. Those
+ * that `isWanted` rejects are left out, and keep their numbers.
  */
 export function findingsText(
   findings: readonly Finding[],
   screen: Screen,
-  detail: Detail = 'usual',
-  shown: ReadonlySet<string> = new Set(),
+  extent: 'first' | 'all' = 'first',
+  isWanted: (finding: Finding) => boolean = () => true,
 ): string {
-  const count = { brief: 0, usual: detailed, all: findings.length }[detail];
-  const share = detail === 'all' ? Infinity : sharedLines / Math.min(count, findings.length);
-  const entries = findings.slice(0, count + listed).map((finding, at) => {
-    const lead = `${String(at + 1).padStart(2)}) `;
-    const isDetailed = at < count && (detail === 'all' || !shown.has(nameOfFinding(finding)));
-    return isDetailed ? detailedText(finding, lead, screen, share) : headOf(finding, lead, screen, 1);
-  });
-  const rest = findings.length - entries.length;
-  if (rest > 0) entries.push(`    … and ${rest} more in the report\n`);
-  return entries.join('').replace(/\n+$/, '\n\n');
+  const some = extent === 'all' ? findings : findings.slice(0, detailed);
+  const share = extent === 'all' ? Infinity : sharedLines / some.length;
+  return some
+    .map((finding, at) => (isWanted(finding) ? detailedText(finding, numberAt(at), screen, share) : ''))
+    .join('');
+}
+
+/** Formats a finding in full and without a number, as it is printed during the run. */
+export const unnumberedText = (finding: Finding, screen: Screen): string =>
+  detailedText(finding, '  ✗ ', screen);
+
+/** Lists the first findings in a line each, and counts the others. */
+export function findingList(findings: readonly Finding[], screen: Screen): string {
+  const lines = findings.slice(0, listed).map((finding, at) => headOf(finding, numberAt(at), screen, 1));
+  const rest = findings.length - lines.length;
+  return `${lines.join('')}${rest > 0 ? `    … and ${rest} more in the report\n` : ''}`;
 }
 
 /** Formats a finding in the most detailed form that fits into `mostLines`. */

@@ -18,7 +18,7 @@ import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { headline } from '../../conformance/reports/html/model.ts';
+import { headlineOf } from '../../conformance/reports/headline.ts';
 import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { reassessed } from '../../conformance/reports/traceability/renewed-verdicts.ts';
@@ -51,7 +51,7 @@ async function run(select, { limitations = [], tests, skip = [], ...more } = {})
   return {
     ...outcome,
     nextStage,
-    text: endingText(outcome, screen),
+    text: endingText(outcome, screen, { verbose: true }),
     stateOf: (id) => requirements.find((each) => each.id === id).state,
     featureNamed: (id) => features.find(({ feature }) => feature?.id === id),
   };
@@ -166,9 +166,10 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
     expect((await run(['fencing'])).text).toContain('✓ Epoch fencing');
     const cut = await run(['fencing'], { tests: 5 });
     expect(cut.text).toMatch(/~ Epoch fencing.*partial: [1-3] of \d+ cases ran/);
-    expect(cut.text.match(/limited by --select|Budget .*--budget/g)).toHaveLength(2);
-    expect(cut.text).toMatch(/Tests .* cases did not finish/);
-    expect(statementOf(cut.report).summary).toMatch(/partial run \(--select, --budget 3600s\); \d+ cases/);
+    expect(cut.text).toMatch(/limited by --select and --budget 3600s.*Left out +\d+ test cases/s);
+    expect(statementOf(cut.report).summary).toMatch(
+      /partial run \(--select, --budget 3600s\).*\d+ test cases/,
+    );
     const limitations = ['max:OffsetFetch:5', 'max:TxnOffsetCommit:2'].map(limitationNamed);
     expect((await run(['transactions/atomic'], { limitations })).text).toMatch(
       /~ Transactions.*the broker lacks TxnOffsetCommit v3, OffsetFetch v7/,
@@ -178,7 +179,9 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
   test('a claimed feature whose first test is left out gives the reason for the exit code', async () => {
     const select = ['protocol/correlation-ids', 'produce/read-your-write', 'transactions/atomic'];
     const { text, summary } = await run(select, { tests: 1, features: ['transactions'] });
-    expect(text).toMatch(/Exit 2 +--budget 3600s ended before .*, the first test of a claimed feature/);
+    expect(text).toMatch(
+      /Undecided \(exit code 2\): --budget 3600s ended before .*, the first test of a claimed feature/,
+    );
     expect(text).toContain(summary.exitReason);
   });
 
@@ -220,7 +223,7 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
       ).toHaveLength(rows);
       expect(features.reduce((sum, { items }) => sum + countsOf(items)[0], 0)).toBe(rows);
       expect(summary).toContain(`meets ${rows}.`);
-      expect(headline(report).text).toContain(`All ${rows} `);
+      expect(headlineOf(report).scope).toContain(`covered ${rows} of`);
       texts.push(text);
     }
     expect(texts.join()).toMatch(/~ .* met, partly tested/);
@@ -233,7 +236,10 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
     expect(featureNamed('topics').met).toBeGreaterThan(0);
     const met = assess(report).features.reduce((sum, each) => sum + each.met, 0);
     expect(statementOf(report).summary).toMatch(new RegExp(`meets ${met}\\..*Other violations: 1\\.`));
-    expect(headline(report).text).toContain(`1 of ${met + 1} `);
+    expect(headlineOf(report)).toMatchObject({
+      answer: expect.stringContaining('1 requirement is violated'),
+      scope: expect.stringContaining(`covered ${met + 1} of`),
+    });
     const published = committedVerdicts(report, {}, () => ({ digest: '-', date: 'x', commit: 'y' }));
     expect(reassessed(published).requirements).toEqual(published.requirements);
   });

@@ -9,8 +9,7 @@ import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts'
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import { headline } from '../../conformance/reports/html/model.ts';
-import { statementOf } from '../../conformance/reports/statement.ts';
+import { headlineOf } from '../../conformance/reports/headline.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
@@ -115,17 +114,19 @@ describe.each(['KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR', 'NOT_LEADER_OR_FOL
   (error) => {
     const found = expect.stringMatching(`restart-0.*node 1 answers Fetch at offset 0 with ${error}`);
 
-    test('fails with the error and the offset, and the headline and the statement begin with it', async () => {
+    test('fails with the error and the offset, and the headline says so', async () => {
       const { exitCode, first, report } = await run({ error });
-      const text = expect.stringMatching(/^Acknowledged records stayed UNREADABLE: ACK-002/);
+      const answer = expect.stringMatching(/^Failed.* Acknowledged records stayed UNREADABLE: ACK-002/);
       expect([exitCode, first]).toMatchObject([1, { requirement: 'ACK-002', found }]);
-      expect([headline(report), statementOf(report).summary]).toEqual([{ tone: 'bad', text }, text]);
+      expect(headlineOf(report)).toMatchObject({ tone: 'bad', answer });
     });
 
     test('is the first entry if the time ends before that is certain', async () => {
       const { exitCode, first, report } = await run({ error, budgetS: 30 });
       expect([exitCode, first]).toMatchObject([2, { verdict: 'inconclusive', found }]);
-      expect(headline(report).text).toMatch(/^It is unknown whether all acknowledged data was kept/);
+      expect(headlineOf(report).answer).toMatch(
+        /^Undecided.* It is unknown whether all acknowledged data was kept/,
+      );
     });
 
     test('passes if the broker recovers in time', async () => {
@@ -201,7 +202,7 @@ test('a final read after a crash in the rounds still finds lost records', async 
     throw new CaseEnded({ kind: 'gone', how: 'crash', node: 1, exit: 'ended with code 2', message: 'x' });
   };
   const { report } = await run({ rest });
-  expect(headline(report).text).toMatch(/^Acknowledged records were LOST/);
+  expect(headlineOf(report).answer).toMatch(/^Failed.* Acknowledged records were LOST/);
 });
 
 describe('a case that is cut off keeps', () => {
@@ -253,8 +254,8 @@ describe('a case that is cut off keeps', () => {
       await client.fetch(topicName(), 0, 0n);
       await untilTheEnd(context);
     };
-    expect(headline((await run({ budgetS: 60, rest })).report).text).toMatch(
-      /^Acknowledged records were LOST/,
+    expect(headlineOf((await run({ budgetS: 60, rest })).report).answer).toMatch(
+      /^Failed.* Acknowledged records were LOST/,
     );
   });
 });
@@ -267,5 +268,7 @@ test('rounds report a lost commit when they see it, and end under --fail-fast', 
   };
   const { report } = await run({ rest, listener: { failing: () => events.push('printed') } });
   expect(events.slice(0, 2)).toEqual(['printed', 'must end: true']);
-  expect(headline(report).text).toMatch(/^Acknowledged data was served incorrectly: GUA-030.*stopped early/);
+  expect(Object.values(headlineOf(report)).join()).toMatch(
+    /Acknowledged data was served incorrectly: GUA-030.*stopped early/,
+  );
 });

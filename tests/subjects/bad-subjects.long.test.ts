@@ -78,7 +78,7 @@ test('a subject that crashes during the run is reported, and the run ends', limi
   await finished(run, out, 3);
   await end(subject.child);
   const { status, stdout } = await run.ended;
-  expect([status, stdout]).toEqual([1, expect.stringContaining('Exit 1')]);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('Failed (exit code 1)')]);
   for (const fault of ['kit-fault', 'harness-fault', 'fail']) expect(verdicts(out)).not.toContain(fault);
   expect(events(out).at(-1)).toMatchObject({ event: 'footer', footer: { complete: true } });
 });

@@ -4,7 +4,7 @@
  *
  * Shape   `take` for all news, `done` after each job, `finish` at the end.
  */
-import { openReportFolder } from '../../cli/run/report-folder.ts';
+import { openReportFolder, packageUrlFrom } from '../../cli/run/report-folder.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { toolFacts } from '../../cli/tool.ts';
 import type { CaseOutline } from '../../conformance/case.ts';
@@ -89,7 +89,7 @@ export class StartReport {
     const summary = this.#summary(stoppedEarly);
     const report = this.#folder.finish(summary, stoppedEarly);
     const { path: folder, frames, scenarios } = this.#folder;
-    if (report) this.#folder.html(renderHtml(report, frames));
+    if (report) this.#folder.html(renderHtml(report, frames, packageUrlFrom(folder)));
     const rows =
       stoppedEarly || this.#failedForms.length > 0
         ? ''

@@ -61,7 +61,7 @@ async function startOf(log: KnownLog, leader: number): Promise<bigint | undefine
   if ((row?.logStartOffset ?? 0n) > startAtMost) return listed; // The log start offset has really moved.
   const [first] = batchesOf(row);
   if (first === undefined || first.baseOffset >= listed) return listed;
-  log.advise('LOF-002', `the earliest offset of ${log.name}`, listed, startAtMost);
+  log.advise('LOF-002', `the earliest offset of ${log.name}`, listed, startAtMost, { api: 'ListOffsets' });
   return startAtMost;
 }
 

@@ -61,7 +61,8 @@ function brief(value: Value, key = ''): string {
 
 function isEmpty(key: string, value: Value): boolean {
   if (/rrorCode$/.test(key)) return false;
-  if (/^(records|offset|timestamp|acks|topics|committedOffset|baseOffset)$/.test(key)) return false;
+  if (/^(records|offset|fetchOffset|timestamp|acks|topics|committedOffset|baseOffset)$/.test(key))
+    return false;
   // In these fields an empty text means something else than null.
   if (value === '' && /^(subscribedTopicRegex|groupId|instanceId|transactionalId)$/.test(key)) return false;
   if (typeof value === 'object' && value !== null && !(value instanceof Uint8Array))

@@ -53,7 +53,15 @@ import {
 } from './diagnoses.ts';
 import type { ApiVersions } from './dropped-versions.ts';
 import { coversAsFormerCheck } from './former-library-checks.ts';
-import { coversEveryKind, harmsData, isOfData, lossKindsOf, unrecordedAmong } from './known-losses.ts';
+import {
+  coversEveryKind,
+  harmsData,
+  isOfData,
+  lossKindsIn,
+  lossKindsOf,
+  unrecordedAmong,
+} from './known-losses.ts';
+import { withNewChecks } from './new-checks.ts';
 import { coveringWholeRow, wholeRowOf } from './whole-rows.ts';
 
 /** One known failure with its cases. */
@@ -501,6 +509,12 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
   });
   return {
     ...(comparison.kind === 'undecided' ? withRequiredGap(result, 'not-occurred', comparison.why) : result),
+    checks: withNewChecks(
+      result,
+      'failures' in comparison ? comparison.failures : [],
+      recordedFor(baseline, result),
+      unrecordedAmong(baseline, lossKindsIn(result)),
+    ),
     ...(explanations.length > 0 && { explanations }),
     expectation: expectations[comparison.kind],
     ...(comparison.kind === 'unrecorded' && { isUnrecorded: true }),

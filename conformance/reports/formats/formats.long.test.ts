@@ -228,7 +228,9 @@ test('every format says what a run with a time limit left out, and none calls it
   const text =
     'Skipped for lack of time (--budget 60s): 1 case and parts of 1 case; 1 requirement not checked: PRD-001.';
   expect(formats.tap(short)).toContain(`ok 2 - the run ended in time # SKIP ${text}`);
-  expect(formats.markdown(short)).toContain(`\n${text}\n`);
+  expect(formats.markdown(short)).toMatch(
+    /--budget 60s.*1 test case, and parts of 1 more, for lack of time/s,
+  );
   const junit = XmlDocument.fromString(formats.junit(short));
   expect([
     junit.find('//error').length,

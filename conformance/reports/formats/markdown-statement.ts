@@ -4,6 +4,7 @@
  */
 
 import type { Report } from '../../judging/result.ts';
+import { headlineOf } from '../headline.ts';
 import {
   clientHeads,
   countsOf,
@@ -15,7 +16,7 @@ import {
   statementOf,
   statementTitle,
 } from '../statement.ts';
-import { isUntouched, resultText } from '../verdict-words.ts';
+import { isUntouched, resultWithFaults } from '../verdict-words.ts';
 import { code, escaped, linkOrText, tableRow } from './markdown-text.ts';
 
 /** Renders the short form of the compatibility statement as Markdown. */
@@ -24,12 +25,19 @@ export function renderStatement(report: Report): string {
   return [
     `## ${statementTitle}: ${code(`${name} ${version}`.trim())}`,
     '',
-    ...headLines(statementOf(report)),
+    ...headlineLines(report),
+    ...statementHead(statementOf(report)),
   ].join('\n');
 }
 
+/** Renders the headline of the run as a paragraph. */
+export function headlineLines(report: Report): string[] {
+  const { answer, scope } = headlineOf(report, code);
+  return [`**${answer}** ${scope}`, ''];
+}
+
 /** Renders the summary of the statement, its origin and its table of features. */
-const headLines = (statement: Statement): string[] => [
+const statementHead = (statement: Statement): string[] => [
   statement.summary,
   '',
   `${statement.origin} ${code(statement.command, Number.POSITIVE_INFINITY)}`,
@@ -65,7 +73,7 @@ export function featureLines({ features, mechanisms }: Statement): string[] {
     ...shown.map((each) =>
       rowOf(
         each.title,
-        resultText(each.state === 'partial' ? each : { ...each, reason: undefined }),
+        resultWithFaults(each.state === 'partial' ? each : { ...each, reason: undefined }),
         each.items,
       ),
     ),
@@ -87,7 +95,7 @@ export function statementLines(report: Report): string[] {
   return [
     `### ${statementTitle}`,
     '',
-    ...headLines(statement),
+    ...statementHead(statement),
     ...(clients.length > 0 ? ofClients : []),
     ...sections.flatMap(({ title, groups }) => [`#### ${title}`, '', ...groups.flatMap(groupLines), '']),
   ];

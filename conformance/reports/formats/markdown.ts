@@ -1,25 +1,23 @@
 /**
  * A summary in Markdown, for the page of a GitHub workflow, a merge request or an issue.
  *
- * Shape   the features, with a baseline as the compatibility statement; then the table of clients, the causes
- *         of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown,
- *         HTML and mentions do not work. GitHub refuses a summary of more than 1 MiB.
+ * Shape   the summary, then the features, with a baseline as the compatibility statement; then the table of
+ *         clients, the causes of failures, then at most fifty failures. Text of the subject stands in code
+ *         spans, where Markdown, HTML and mentions do not work. GitHub refuses a summary of more than 1 MiB.
  */
 
 import type { Report } from '../../judging/result.ts';
-import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
-import { durabilityOf } from '../durability.ts';
 import { linesOf, testsText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { derivationText, evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
-import { leftOutText, selectionText } from '../not-run.ts';
 import { statementOf } from '../statement.ts';
+import { summaryRows } from '../summary-rows.ts';
 import { verdictText } from '../verdict-words.ts';
 import { type Entry, entriesOf } from './entries.ts';
-import { featureLines, statementLines } from './markdown-statement.ts';
-import { code, tableRow as row } from './markdown-text.ts';
+import { featureLines, headlineLines, statementLines } from './markdown-statement.ts';
+import { code, escaped, tableRow as row } from './markdown-text.ts';
 import { oneLine } from './plain-text.ts';
 
 const shownFindings = 10;
@@ -27,19 +25,17 @@ const shownFailures = 50;
 
 /** The report as one Markdown section. */
 export function renderMarkdown(report: Report): string {
-  const { header, summary } = report;
+  const { header } = report;
+  const { release, profiles } = header.subject.claims;
   const failures = entriesOf(report).filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const subject = code(`${header.subject.name} ${header.subject.version}`.trim());
   return [
     `## kafka-tck: ${subject}`,
     '',
-    ...[
-      durabilityOf(report)?.alarm,
-      selectionText(report),
-      leftOutText(summary),
-      derivationText(header.subject),
-    ].flatMap((text) => (text === undefined ? [] : [text, ''])),
-    `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdictOf(report)}.`,
+    ...headlineLines(report),
+    ...summaryRows(report).map(({ label, lines }) => `- **${label}:** ${lines.map(escaped).join('; ')}`),
+    '',
+    `Tested as Kafka ${release} (${profiles.join(', ')}). ${derivationText(header.subject) ?? ''}`.trim(),
     '',
     ...(header.baseline
       ? statementLines(report)
@@ -55,16 +51,6 @@ export function renderMarkdown(report: Report): string {
   ]
     .join('\n')
     .replace(/\n{2,}$/, '\n');
-}
-
-/** Explains the exit code in words. A run that does not fail the build may still violate requirements. */
-function verdictOf({ summary, cases }: Report): string {
-  if (summary.exitCode !== 0)
-    return `exit code ${summary.exitCode}${summary.exitReason ? `, because ${code(summary.exitReason)}` : ''}`;
-  const count = cases.filter((result) => isKnownFailure(result) && !result.knownFault).length;
-  if (count > 0)
-    return `${count} ${count === 1 ? 'case fails or is' : 'cases fail or are'} undecided as the baseline expects, and no failure is new`;
-  return `no checked MUST is violated${summary.knownFaults ? ', apart from known bugs' : ''}`;
 }
 
 /** Renders the table of clients with its notes. */

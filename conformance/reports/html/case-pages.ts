@@ -2,9 +2,10 @@
 
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Attempt, CaseResult, Challenge, CheckResult, Report } from '../../judging/result.ts';
+import type { Attempt, CaseResult, Challenge, CheckResult, Report, Summary } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { featureOfResult } from '../../judging/verdict/first-tests.ts';
+import { caseIndex } from '../../runner/case-index.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { frequencyText } from '../attempts-text.ts';
@@ -19,33 +20,53 @@ import { type CaseView, worstFirst } from './model.ts';
 import { badge, caseLink, command, filters, page, requirementLink, row, table } from './parts.ts';
 import { accountViews, outputLinks, outputViews } from './timeline-view.ts';
 
-/** Renders the page that lists all cases, with filters. */
-export function caseList(cases: readonly CaseView[]): VNode {
-  const rows = cases.map((each) => {
-    const reqs = each.runs[0]!.reqs;
-    const search = `${each.id} ${reqs.join(' ')} ${verdictWords[each.worst]}`.toLowerCase();
-    const took = each.runs.reduce((total, run) => total + run.durationMs, 0);
-    const cells = [
-      caseLink(each.id),
-      [badge(each.worst), ...(faultsIn(each.runs).length > 0 ? [' known bug'] : [])],
-      String(each.runs.length),
-      ...requirementLinks(reqs),
-      `${took} ms`,
-    ];
-    return row(cells, { 'data-choice': each.worst, 'data-search': search });
-  });
+/** Renders the page that lists all cases, also those that the time limit has left out, with filters. */
+export function caseList(cases: readonly CaseView[], { leftOut }: Summary): VNode {
+  const { cases: notRun = [], partly = [] } = leftOut ?? {};
+  const rows = [
+    ...cases.map((each) => listedCase(each, partly.includes(each.id))),
+    ...notRun.toSorted().map(leftOutCase),
+  ];
   const choices = worstFirst.map(
     (verdict) =>
-      [
-        verdict,
-        verdict === 'inapplicable' ? 'does not apply' : verdictWords[verdict],
-        cases.filter((each) => each.worst === verdict).length,
-      ] as const,
+      [verdict, verdictWords[verdict], cases.filter((each) => each.worst === verdict).length] as const,
   );
   return page('/cases', 'Cases', [
-    filters('cases', choices),
+    h(
+      'p',
+      { class: 'muted' },
+      'This page counts cases. A case has one test for each variant, and is counted under its worst result.',
+    ),
+    filters('cases', [...choices, ['left-out', 'left out', notRun.length]]),
     table('Cases', ['case', 'worst result', 'tests', 'requirements', 'time'], rows, 'filtered'),
   ]);
+}
+
+/** Renders a case with results as a row of the list. */
+function listedCase({ id, runs, worst }: CaseView, isInPart: boolean): VNode {
+  const { reqs } = runs[0]!;
+  const remarks = [...(faultsIn(runs).length > 0 ? [' known bug'] : []), ...(isInPart ? [' in part'] : [])];
+  const search = `${id} ${reqs.join(' ')} ${verdictWords[worst]}${remarks.join('')}`.toLowerCase();
+  const took = runs.reduce((total, run) => total + run.durationMs, 0);
+  const cells = [
+    caseLink(id),
+    [badge(worst), ...remarks],
+    String(runs.length),
+    ...requirementLinks(reqs),
+    `${took} ms`,
+  ];
+  return row(cells, { 'data-choice': worst, 'data-search': search });
+}
+
+/** Renders a case that has not run as a row of the list. It has no page. */
+function leftOutCase(id: string): VNode {
+  const { brokers, libraries, clients } = caseIndex;
+  const reqs = [...brokers, ...libraries, ...clients].find((each) => each.id === id)?.checks ?? [];
+  const cells = [id, h('span', { class: 'badge calm' }, 'left out'), '', ...requirementLinks(reqs), ''];
+  return row(cells, {
+    'data-choice': 'left-out',
+    'data-search': `${id} ${reqs.join(' ')} left out`.toLowerCase(),
+  });
 }
 
 const requirementLinks = (reqs: readonly string[]): VNode[] => [

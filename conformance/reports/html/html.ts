@@ -29,14 +29,21 @@ const routes = [
   ['/run', 'Run'],
 ] as const;
 
-/** Renders the report as one HTML file. `frames` holds the bytes of the evidence. */
-export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Array>): string {
+/**
+ * Renders the report as one HTML file. `frames` holds the bytes of the evidence. With `packageUrl`, the
+ * address of the kit's folder, the paths of its chapters and sources become links.
+ */
+export function renderHtml(
+  report: Report,
+  frames: ReadonlyMap<string, Uint8Array>,
+  packageUrl?: string,
+): string {
   const { subject, tool } = report.header;
   const cases = caseViews(report);
   const pages: VNode[] = [
     statementPage(report),
     requirementList(report),
-    caseList(cases),
+    caseList(cases, report.summary),
     runPage(report),
     ...requirementPages(report, cases),
     ...casePages(report, cases, frames),
@@ -49,7 +56,10 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
       {},
       h('div', { class: 'wrap' }, [h('p', {}, 'Conformance report'), h('h1', {}, title), navigation()]),
     ),
-    h('main', { id: 'main', class: 'wrap' }, [overview(report), ...pages.map(deferred)]),
+    h('main', { id: 'main', class: 'wrap' }, [
+      overview(report, { frames, packageUrl }),
+      ...pages.map(deferred),
+    ]),
     h('footer', {}, h('div', { class: 'wrap' }, footerText(tool.version))),
     h('script', { dangerouslySetInnerHTML: { __html: script + timelineScript } }),
   ]);

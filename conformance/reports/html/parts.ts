@@ -1,8 +1,9 @@
 /** Small pieces of the page that everything else is made of. */
 
 import type { ComponentChild, VNode } from 'preact';
-import type { CaseResult, RequirementState, Verdict } from '../../judging/result.ts';
+import type { CaseResult, Report, RequirementState, Verdict } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
+import { headlineOf } from '../headline.ts';
 import { verdictWords } from '../verdict-words.ts';
 import { h } from './element.ts';
 
@@ -24,8 +25,8 @@ export function badge(verdict: Verdict | RequirementState | 'breaks'): VNode {
     'covered-pass': 'met',
     'covered-fail': 'violated',
     'covered-warn': 'warning',
-    excluded: 'does not apply',
-    'not-selected': 'not checked',
+    excluded: 'not applicable',
+    'not-selected': 'not run',
   };
   const sign = signs[verdict] ?? '○';
   return h('span', { class: `badge ${toneOf(verdict)}` }, [
@@ -40,6 +41,12 @@ export function toneOf(verdict: Verdict | RequirementState | 'breaks'): 'good' |
   if (['fail', 'breaks', 'crash', 'timeout', 'kit-fault', 'harness-fault', 'covered-fail'].includes(verdict))
     return 'bad';
   return ['warn', 'covered-warn', 'inconclusive'].includes(verdict) ? 'warn' : 'calm';
+}
+
+/** Renders the answer of the run in its colour, and its scope. */
+export function headlineView(report: Report): VNode {
+  const { tone, answer, scope } = headlineOf(report);
+  return h('p', { class: `headline ${tone}` }, [answer, ' ', h('span', {}, scope)]);
 }
 
 export const requirementLink = (id: string): VNode =>
@@ -126,3 +133,7 @@ export const filters = (list: string, choices: readonly (readonly [string, strin
     ]),
     h('p', { class: 'found', role: 'status' }, ''),
   ]);
+
+/** Puts a comma between the parts. */
+export const withCommas = (parts: readonly VNode[]): (VNode | string)[] =>
+  parts.flatMap((part, i) => (i === 0 ? [part] : [', ', part]));

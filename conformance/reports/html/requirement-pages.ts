@@ -4,7 +4,8 @@ import type { VNode } from 'preact';
 import { type Feature, featureOf } from '../../../spec/features/index.ts';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Challenge, Report, RequirementState } from '../../judging/result.ts';
+import { isEnforced } from '../../judging/claims.ts';
+import type { Challenge, Report, RequirementState, Summary } from '../../judging/result.ts';
 import { challengeText } from '../../runner/challenges.ts';
 import { byRequirement } from '../../runner/summary.ts';
 import { faultsIn, violatedBy } from '../known-faults.ts';
@@ -19,16 +20,25 @@ const states: readonly [RequirementState, string][] = [
   ['covered-pass', 'met'],
   ['undecided', 'undecided'],
   ['untestable', 'skipped'],
-  ['excluded', 'does not apply'],
-  ['not-selected', 'not checked'],
+  ['excluded', 'not applicable'],
+  ['not-selected', 'not run'],
 ];
+
+/** Returns the states of the requirements. One outside the subject's claims does not count as not run. */
+const shownStates = ({ header, summary }: Report): Summary['requirements'] =>
+  summary.requirements.map((each) =>
+    each.state === 'not-selected' &&
+    !isEnforced(requirements[each.id as RequirementId], header.subject.claims)
+      ? { ...each, state: 'excluded' }
+      : each,
+  );
 
 /** The word by which the list is filtered to one feature. */
 export const featureKey = (feature: Feature | undefined): string => `feature:${feature?.id ?? 'own'}`;
 
 /** Renders the page that lists all requirements, with filters. */
 export function requirementList(report: Report): VNode {
-  const all = report.summary.requirements;
+  const all = shownStates(report);
   const rows = all.map(({ id, level, profile, state }) => {
     const { title, text } = requirements[id as RequirementId];
     const search = `${id} ${title} ${text} ${level} ${profile} ${featureKey(featureOf(id))}`.toLowerCase();
@@ -49,7 +59,7 @@ export function requirementList(report: Report): VNode {
 /** One page for each requirement. */
 export function requirementPages(report: Report, cases: readonly CaseView[]): VNode[] {
   const casesOf = byRequirement(cases, ({ runs }) => runs.flatMap(({ reqs }) => reqs));
-  return report.summary.requirements.map(({ id, state, reason }) =>
+  return shownStates(report).map(({ id, state, reason }) =>
     requirementPage(
       id as RequirementId,
       { state, reason },

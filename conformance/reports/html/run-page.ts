@@ -5,6 +5,7 @@
 import type { VNode } from 'preact';
 import { nameOfCapability } from '../../driver/subject/capability-names.ts';
 import type { Report } from '../../judging/result.ts';
+import { faultsText } from '../../judging/timeline/fault-counts.ts';
 import { wholeRunCommand } from '../../runner/command-line.ts';
 import { h } from './element.ts';
 import { command, page, row, table } from './parts.ts';
@@ -24,6 +25,8 @@ export function runPage(report: Report): VNode {
     ['Machine', `${environment.os} ${environment.arch}, ${environment.cpus} processors`],
     ['Seed, jobs', `${invocation.seed}, ${invocation.jobs}`],
     ['Round trip', `${invocation.measuredRttMs} ms, deadlines × ${invocation.timeoutScale}`],
+    ...(summary.faults ? [['Injected faults', faultsText(summary.faults)] as const] : []),
+    ...(summary.faultLimits ? [['Limits', summary.faultLimits.join(' ')] as const] : []),
     ['Started, finished', `${header.startedAt}, ${footer.finishedAt}`],
     ...(mergedFrom ? [['Merged', `from ${mergedFrom.length} runs`] as const] : []),
     ...(recheckOf ? [['Re-evaluated', `from the evidence of the run ${recheckOf}`] as const] : []),

@@ -14,9 +14,9 @@ import {
   statementOf,
   statementTitle,
 } from '../statement.ts';
-import { isUntouched, resultText } from '../verdict-words.ts';
+import { isUntouched, resultWithFaults } from '../verdict-words.ts';
 import { h } from './element.ts';
-import { command, page, requirementLink, row, table } from './parts.ts';
+import { command, headlineView, page, requirementLink, row, table } from './parts.ts';
 import { featureKey } from './requirement-pages.ts';
 
 const tones = ['good', 'calm', 'bad', 'bad', 'calm'] as const;
@@ -29,7 +29,8 @@ export function statementPage(report: Report): VNode {
   const { summary, origin, features, clients, sections } = statement;
   const ofClients = clients.map(({ client, columns }) => row([client, ...columns]));
   return page('/compatibility', statementTitle, [
-    h('p', { class: 'notice' }, summary),
+    headlineView(report),
+    h('p', {}, summary),
     h('p', {}, origin),
     command(statement.command),
     ...featureView(statement),
@@ -67,7 +68,7 @@ function featureTable(title: string, features: Statement['features']): VNode {
       h(
         'span',
         { class: `number ${each.isUnmetClaim ? 'bad' : (resultTones[each.state] ?? 'calm')}` },
-        resultText(each),
+        resultWithFaults(each),
       ),
       ...countsOf(each.items).map((count, at) =>
         h('span', { class: `number ${tones[at]}`, 'data-head': featureHeads[at + 2] }, count || ''),

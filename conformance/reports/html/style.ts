@@ -22,12 +22,10 @@ nav a:hover { color:var(--ink); } nav a[aria-current] { color:var(--ink); border
 main.wrap { padding-bottom:3rem; overflow-wrap:break-word; } h2 { font-size:1.35rem; margin:1.8rem 0 .6rem; overflow-wrap:anywhere; } h3 { font-size:1.05rem; margin:2rem 0 .6rem; }
 .muted { color:var(--soft); } .unseen { position:absolute; width:1px; height:1px; overflow:hidden; clip-path:inset(50%); white-space:nowrap; }
 .headline { font-size:1.35rem; font-weight:650; margin:.4rem 0 .3rem; padding:.8rem 1.1rem; border-radius:10px; }
+.headline span { display:block; font-size:1rem; font-weight:400; } .facts.summary { margin:1rem 1.1rem; }
 .headline.good { background:var(--good-back); color:var(--good); } .headline.bad { background:var(--bad-back); color:var(--bad); } .headline.unsure { background:var(--warn-back); color:var(--warn); }
 .notice p { margin:.2rem 0 .5rem; } .notice .command { color:var(--ink); }
 .notice { margin:.6rem 0; padding:.7rem 1.1rem; border-radius:10px; background:var(--warn-back); color:var(--warn); overflow-wrap:anywhere; }
-.tiles { display:grid; grid-template-columns:repeat(auto-fit, minmax(8rem, 1fr)); gap:.8rem; list-style:none; padding:0; margin:1.2rem 0; }
-.tile { background:var(--card); border:1px solid var(--line); border-radius:10px; padding:.8rem 1rem; } .tile b { display:block; font-size:1.8rem; line-height:1.15; font-variant-numeric:tabular-nums; }
-.tile span { color:var(--soft); } .tile.good b { color:var(--good); } .tile.bad b { color:var(--bad); } .tile.warn b { color:var(--warn); }
 .scroll { overflow-x:auto; background:var(--card); border:1px solid var(--line); border-radius:10px; margin:.6rem 0; }
 table { border-collapse:collapse; width:100%; } th, td { text-align:left; padding:.45rem .8rem; vertical-align:top; border-top:1px solid var(--line); }
 thead th { border-top:0; color:var(--soft); font-weight:600; font-size:.86rem; white-space:nowrap; } tbody th { font-weight:500; }

@@ -192,11 +192,12 @@ function whyLeftOut(feature: Feature | undefined, { summary }: Run): string | un
 }
 
 /**
- * Says how many of a feature's own cases ran, for example `5 of 114 cases ran (2 in part), 70 skipped`. It
- * names an unfinished case if these counts and the flags of the run do not explain what is missing.
+ * Says how many of a feature's own cases ran, for example `5 of 114 cases ran (2 in part), 70 skipped`. Those
+ * that were found not to apply are not counted. It names an unfinished case if these counts and the flags of
+ * the run do not explain what is missing.
  */
 function extentText(
-  own: readonly string[],
+  all: readonly string[],
   begun: readonly string[],
   unfinished: readonly string[],
   run: Run,
@@ -204,6 +205,7 @@ function extentText(
   const { outcomes } = run;
   const wasSkipped = (id: string): boolean =>
     outcomes.has(id) && !begun.includes(id) && hasOnly(outcomes.get(id)!, 'inapplicable', 'untestable');
+  const own = all.filter((id) => !(wasSkipped(id) && hasOnly(outcomes.get(id)!, 'inapplicable')));
   const skipped = own.filter(wasSkipped);
   const ran = own.filter((id) => (outcomes.has(id) || begun.includes(id)) && !wasSkipped(id));
   const inPart = ran.filter((id) => unfinished.includes(id));

@@ -1,0 +1,71 @@
+/** The command that the summary of a run proposes. */
+
+import type { Report } from '../../conformance/judging/result.ts';
+import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
+import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
+import type { Finding } from '../../conformance/reports/findings.ts';
+import { notRunNotice } from '../../conformance/reports/not-run.ts';
+import { asTyped, runCommand, withoutFlags } from '../../conformance/runner/command-line.ts';
+
+const [failed, undecided, knownFailureGone] = [1, 2, 3];
+
+/** A command with a comment that a shell ignores, so that the whole line can be pasted. */
+const line = (command: string, purpose: string): string => `${command}  # ${purpose}`;
+
+/** The report of a run has the selection that these flags make. */
+const selecting = ['--budget', '--select', '--skip', '--rerun-failed', '--continue'];
+
+/**
+ * Returns the commands that are useful after this run, the most useful first. `failures` are the findings
+ * that have decided its exit code, and `folder` has its report.
+ */
+export function nextCommands(report: Report, failures: readonly Finding[], folder: string): string[] {
+  const { header, summary } = report;
+  const { argv, shard, quickRun } = header.invocation;
+  const verify = summary.exitCode === failed && failures.find(({ command }) => command)?.command;
+  const withSubjectFile = notRunNotice(summary, header.subject)?.command;
+  const staleBaseline = summary.exitCode === knownFailureGone && header.baseline?.path;
+
+  const isRepeatable = argv[0] === 'run' && shard === undefined && !quickRun;
+  const isUnfinished = summary.leftOut !== undefined || summary.notRun !== undefined;
+  const isUndecided = summary.exitCode === undecided && failures.length > 0;
+  const commands = [
+    verify && line(verify, 'checks your fix'),
+    withSubjectFile && line(withSubjectFile, 'lets ktck start the broker again'),
+    staleBaseline &&
+      line(
+        runCommand(['baseline', 'prune', folder, '--baseline', staleBaseline]),
+        'removes the fixed failures',
+      ),
+    isRepeatable &&
+      !withSubjectFile &&
+      (isUnfinished || isUndecided) &&
+      line(
+        runCommand([...withoutFlags(argv, selecting), '--continue', folder]),
+        isUnfinished ? 'runs the rest' : 'repeats the undecided tests',
+      ),
+    summary.exitCode === 0 && quickRun && line(asTyped('ktck run tcp:127.0.0.1:9092'), 'tests your broker'),
+    summary.exitCode === 0 && isRepeatable && !isUnfinished && afterPass(report),
+  ];
+  return commands.filter((command): command is string => !!command);
+}
+
+/** Proposes the run that tests more than this complete one: the quick tests, all tests, or another seed. */
+function afterPass(report: Report): string | undefined {
+  const { argv, seed, quick } = report.header.invocation;
+  if (report.cases.every(isSkipped)) return undefined;
+
+  const whole = withoutFlags(
+    argv.filter((word) => word !== '--quick'),
+    [...selecting, '--req', '--level'],
+  );
+  const isSelection = selectingFlags(report).some((flag) => flag !== '--quick');
+  if (isSelection && report.cases.every(({ surface }) => surface === 'wire'))
+    return line(runCommand([...whole, '--quick']), 'runs the quick tests');
+  if (isSelection || quick) return line(runCommand(whole), 'runs all tests');
+  if (!report.cases.some(({ isDrawn }) => isDrawn)) return undefined;
+  return line(
+    runCommand([...withoutFlags(whole, ['--seed']), '--seed', `${seed + 1}`]),
+    'tries other random inputs',
+  );
+}

@@ -1,0 +1,106 @@
+/** The answer of a run in plain words. The terminal, the HTML report and the Markdown forms begin with it. */
+
+import { isGone } from '../judging/attempts.ts';
+import type { Report } from '../judging/result.ts';
+import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';
+import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { durabilityOf } from './durability.ts';
+import { isViolatedByKnownFaults } from './known-faults.ts';
+import { isOfLibrary } from './mechanism-results.ts';
+import { nothingTestedText } from './not-run.ts';
+import { counted, listed } from './phrases.ts';
+import { coverageOf } from './statement.ts';
+import { outcomeOf } from './verdict-words.ts';
+
+export interface Headline {
+  /** A pass is `unsure` if it has failures that do not count, has tested nothing, or was cut short. */
+  readonly tone: 'good' | 'bad' | 'unsure';
+  /** Passed, failed or undecided, with the reason, and any harm to acknowledged data. */
+  readonly answer: string;
+  /** What has limited the run, and how many of the requirements it has covered. */
+  readonly scope: string;
+}
+
+/** Prepares text that may come from the subject for the format in which it is shown. */
+type Quote = (text: string) => string;
+
+const answerWords = { passed: 'Passed', failed: 'Failed', undecided: 'Undecided' } as const;
+
+/** Words the result of a run. It follows the exit code of the report, which `--strict` may have changed. */
+export function headlineOf(report: Report, quote: Quote = (text) => text): Headline {
+  const { cases, summary } = report;
+  const alarm = durabilityOf(report)?.alarm;
+  const nothing = nothingTestedText(cases);
+  const answer = answerOf(summary.exitCode);
+  const code = summary.exitCode === 0 ? '' : ` (exit code ${summary.exitCode})`;
+  const reasons = { passed: whyPassed, failed: whyFailed, undecided: whyUndecided };
+  const sentences = [
+    // A run in which nothing was tested has no failure, but has shown nothing either.
+    !(nothing && answer === 'passed') && `${answerWords[answer]}${code}: ${reasons[answer](report, quote)}.`,
+    nothing && quote(nothing),
+    alarm,
+  ];
+
+  const isInDoubt = code || alarm || nothing || summary.leftOut || cases.some(isKnownFailure);
+  return {
+    tone: answer === 'failed' ? 'bad' : isInDoubt ? 'unsure' : 'good',
+    answer: sentences.filter(Boolean).join(' '),
+    scope: scopeOf(report, quote),
+  };
+}
+
+/** Says that nothing has failed, or which kinds of failures do not count. */
+function whyPassed({ cases }: Report): string {
+  if (cases.some(({ expectation }) => expectation === 'stale'))
+    return 'no failure is new, but the baseline lists one that no longer occurs';
+
+  const known = cases.filter(isKnownFailure);
+  const excuses = [
+    known.some((each) => !each.knownFault && !each.isFoundByChance) && 'is in the baseline',
+    known.some(({ knownFault }) => knownFault) && 'is a known bug of Apache Kafka',
+    known.some(({ isFoundByChance }) => isFoundByChance) && 'was found by chance',
+  ];
+  return known.length === 0 ? 'no test failed' : `every failure ${excuses.filter(Boolean).join(' or ')}`;
+}
+
+/** Counts the violated requirements and the crashes, or with a baseline the tests that fail in a new way. */
+function whyFailed(report: Report, quote: Quote): string {
+  const { header, cases, summary } = report;
+  const failed = cases.filter((result) => outcomeOf(result) === 'failed' && !result.isUnrecorded);
+  if (failed.length === 0) return whyUndecided(report, quote);
+  if (header.baseline)
+    return `${counted(failed.length, 'test')} ${failed.length === 1 ? 'has' : 'have'} a failure that is not in the baseline`;
+
+  const violated = summary.requirements.filter(({ state }) => state === 'covered-fail');
+  const known = violated.filter(({ id }) => isViolatedByKnownFaults(id, cases)).length;
+  const crashes = failed.filter(isGone).length;
+  const parts = [
+    violated.length > 0 &&
+      `${counted(violated.length, 'requirement')} ${violated.length === 1 ? 'is' : 'are'} violated${known > 0 ? ` (${known} by known bugs of Apache Kafka)` : ''}`,
+    crashes > 0 && `${counted(crashes, 'test')} ended in a crash or a hang`,
+  ];
+  return parts.filter(Boolean).join(', and ') || whyUndecided(report, quote);
+}
+
+/** Returns the reason for the exit code. Reports of earlier releases lack it. */
+function whyUndecided({ summary, footer }: Report, quote: Quote): string {
+  const reason = summary.exitReason ?? footer.stoppedEarly;
+  return reason ? quote(reason) : 'the results of the tests give the reason';
+}
+
+/** Says how much of the specification the run has covered, and which flags or events have limited it. */
+function scopeOf(report: Report, quote: Quote): string {
+  const { header, summary, footer } = report;
+  const { covered, total } = coverageOf(report);
+  const whose = isOfLibrary(report) ? 'of the tested functions' : 'that apply';
+  const coverage = `covered ${covered.toLocaleString('en')} of the ${counted(total, 'requirement')} ${whose}`;
+  const limits = [...selectingFlags(report), ...(summary.leftOut ? [summary.leftOut.reason] : [])];
+
+  if (!footer.complete)
+    return `This run was stopped early (${quote(`${footer.stoppedEarly}`)}), and ${coverage}.`;
+  if (header.invocation.quickRun) return `This run had one test for each requirement, and ${coverage}.`;
+  if (header.invocation.quick && limits.length === 1)
+    return `This run had all tests of --quick, and ${coverage}.`;
+  if (limits.length > 0) return `This run was limited by ${listed(limits)}, and ${coverage}.`;
+  return `This run ${coverage}.`;
+}
