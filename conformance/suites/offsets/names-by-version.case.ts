@@ -67,6 +67,8 @@ export default defineCase({
         ['error'],
       ).equals([NONE, 1n]);
     });
+    const knowsAll = since.every(([timestamp, first]) => !meant.has(timestamp) || version >= first);
+    if (knowsAll) expect('LOF-022', [], 'timestamps of later versions', { isVacuous: true }).equals([]);
     await client.expectAlive();
   },
 });
