@@ -112,7 +112,7 @@ async function endedAtKill(lost, reason) {
       if (lost.test(path)) await inner.call('disk.remove', { node: 1, path });
     return answer;
   };
-  const options = { signal: limit.signal, ...(reason && { plan: (cases) => [{ cases, isBrief: false }] }) };
+  const options = { signal: limit.signal, ...(reason && { plan: (cases) => [{ cases }] }) };
   const { results, partly } = await simRun(
     { ...inner, call },
     [writing('a/one'), writing('a/two')],
@@ -406,7 +406,7 @@ test.each([
   };
   const cases = [writing('a/one'), waiting];
   const subject = { ...(await openSimulated(allProfiles)), clock: 'real' };
-  const plan = () => cases.map((each) => ({ cases: [each], isBrief: false }));
+  const plan = () => cases.map((each) => ({ cases: [each] }));
   const { results, leftOut } = endedInTime(
     await simRun(subject, cases, {}, { signal: limit.signal, plan }),
     cases,

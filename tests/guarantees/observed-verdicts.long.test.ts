@@ -56,10 +56,7 @@ describe('a case gets the same verdict alone and after 20 failed cases', () => {
   }));
   const afterFailures = async (subject, cases) => {
     const plan = (admitted) =>
-      [admitted.slice(0, failing.length), admitted.slice(failing.length)].map((some) => ({
-        cases: some,
-        isBrief: false,
-      }));
+      [admitted.slice(0, failing.length), admitted.slice(failing.length)].map((some) => ({ cases: some }));
     const { results } = await simRun(subject, [...failing, ...cases], {}, { plan });
     expect(results.map(lineOf).join()).toContain('another case has waited in full');
     return verdictsOf({ results: results.filter(({ caseId }) => !caseId.startsWith('a/')) });

@@ -89,7 +89,7 @@ async function run({
   };
 
   const selected = [quick, restarting(rest && ((context) => rest(context, inner)))];
-  const plan = () => selected.map((each) => ({ cases: [each], isBrief: false }));
+  const plan = () => selected.map((each) => ({ cases: [each] }));
   const options = { signal: budget.signal, plan, skipsRestarts: true, failFast: true, troubleBetween };
   const outcome = await simRun(asReal({ ...inner, call }), selected, listener, options);
   const { results: cases, leftOut, stoppedEarly } = endedInTime(outcome, selected, 1_000);

@@ -71,7 +71,7 @@ describe('a cluster that answers only ApiVersions after ListGroups', () => {
   });
 
   test('ends the run if ktck did not start it', async () => {
-    const plan = () => [cases.slice(0, 2), cases.slice(2)].map((some) => ({ cases: some, isBrief: false }));
+    const plan = () => [cases.slice(0, 2), cases.slice(2)].map((some) => ({ cases: some }));
     const outcome = await simRun(await ignoring(stops, { lifecycle: false }), cases, {}, { plan });
     expect(verdictsOf(outcome)).toEqual(['a pass', 'b timeout', 'c untestable', 'd untestable']);
     expect(outcome.notRun.reason).toContain('no longer answers Metadata');

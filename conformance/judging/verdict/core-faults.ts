@@ -1,7 +1,7 @@
 /**
  * The core mechanisms, and the table of the faults that test them.
  *
- * Shape   a run begins with these faults, in this order. `--select FEATURE` includes those of the feature,
+ * Shape   `--quick` has all these faults. `--select FEATURE` includes those of the feature,
  *         and the feature does not conform without the ones that its subject offers.
  */
 
@@ -39,8 +39,6 @@ export interface CoreFault {
   readonly tests: readonly FeatureId[];
   /** The evidence without which it has not passed: an effect, of one of these kinds of faults if any. */
   readonly shows: { readonly effect: keyof typeof missingEffects; readonly faults?: readonly string[] };
-  /** Its test sends only a few requests, so a short run plays it before the short tests. */
-  readonly isLight?: boolean;
 }
 
 export const coreFaults: readonly CoreFault[] = [
@@ -63,7 +61,6 @@ export const coreFaults: readonly CoreFault[] = [
     caseId: 'log/written-after-recovery',
     tests: ['storage', 'durability'],
     shows: { effect: 'recovery', faults: ['power loss', 'kill'] },
-    isLight: true,
   },
   {
     name: 'diverged log',
@@ -77,7 +74,6 @@ export const coreFaults: readonly CoreFault[] = [
     caseId: 'guarantees/lost-controllers',
     tests: ['controllers'],
     shows: { effect: 'new-topic' },
-    isLight: true,
   },
   {
     name: 'moved leader',

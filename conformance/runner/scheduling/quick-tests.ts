@@ -46,8 +46,10 @@ const aimedTests: readonly string[] = [
   'isr/unanswered-change',
   'replication/alternating-leaders',
   'replication/behind-the-log-start',
+  'replication/diverged-below-log-start',
   'replication/truncated-abort',
   'replication/unknown-high-watermark',
+  'offsets/after-an-election',
   'guarantees/paused-leader',
   'guarantees/lone-leader',
 
