@@ -20,6 +20,7 @@ import { pictureFiles } from '../docs/pictures/index.ts';
 import { caseIndexFile } from './case-index.ts';
 import { withChapterTable } from './chapter-table.ts';
 import { committedResults, derivedPages } from './derived-pages.ts';
+import { withDesignRules } from './design-rules.ts';
 import { buildGuidePath, featuresJson, withStageFacts } from './feature-files.ts';
 import { findsFile } from './mutants/finds.ts';
 import { typeFiles } from './operations/type-files.ts';
@@ -42,7 +43,7 @@ const ledger: Generator = {
     const collected = given ?? (await publishedLedger(root));
     const lock = renewLock(collected.requirements, collected.lock, relock);
     const pages = [
-      ...chapterPages(collected),
+      ...(await withDesignRules(chapterPages(collected), collected)),
       { path: 'spec/text/README.md', text: chapterIndex(collected.chapters) },
       {
         path: buildGuidePath,

@@ -14,6 +14,8 @@ def apply_fetch(config, state, fetched):
         end = min(end, int(fetched["logEndOffset"]))
         if end < leader_start:
             epochs, start, end, high_watermark = {}, leader_start, leader_start, leader_start
+    elif fetched["errorCode"] == 0 and diverging and high_watermark < leader_start == int(diverging["endOffset"]):
+        epochs, start, end, high_watermark = {}, leader_start, leader_start, leader_start
     elif fetched["errorCode"] == 0 and diverging:
         end = min([end] + [first for epoch, first in epochs.items() if epoch > diverging["leaderEpoch"]])
         if diverging["leaderEpoch"] in epochs:

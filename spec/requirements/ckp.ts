@@ -70,6 +70,7 @@ export const ckp = area('CKP', {
     text: `When replication-offset-checkpoint contains a high watermark above the log end offset, the broker MUST
       start and use the log end offset as high watermark.`,
     why: 'After a crash the checkpoint can be ahead of the log.',
+    designRule: 'A stored high watermark counts only up to the log end offset.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

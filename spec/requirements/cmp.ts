@@ -25,6 +25,7 @@ export const cmp = area('CMP', {
     text: `After any number of cleanings, a consumer that reads from the log start MUST find, for every key, the
       last record appended with that key, unless that record is a tombstone that may be removed (CMP-004).`,
     why: 'Applications read a compacted topic as a table. A lost last value is a lost row.',
+    designRule: 'The cleaner keeps the last record of every key.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -38,6 +39,7 @@ export const cmp = area('CMP', {
     text: `Cleaning MUST NOT change the offset, timestamp, headers, key, value or order of a record that it keeps,
       nor the log start offset, the high watermark or the log end offset.`,
     why: 'Consumers have committed offsets, and a record is identified by its offset permanently.',
+    designRule: 'A record that stays keeps its offset and its content.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -54,6 +56,8 @@ export const cmp = area('CMP', {
       min.compaction.lag.ms is 0, it protects no segment, not even one with timestamps in the future.`,
     why: `A consumer that lags less than min.compaction.lag.ms sees every record. A record of an open transaction
       may still be aborted, so it must not replace the previous value.`,
+    designRule:
+      'Only a committed record replaces an older one, so the cleaner stops at the last stable offset.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -67,6 +71,8 @@ export const cmp = area('CMP', {
     text: `A tombstone that is the last record of its key MUST stay readable for at least delete.retention.ms after
       the first cleaning that reached it.`,
     why: 'A consumer that reads from the log start to the end within delete.retention.ms has to learn of every deletion.',
+    designRule:
+      'A tombstone stays for delete.retention.ms after it was first cleaned, whatever its timestamp is.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -147,6 +153,7 @@ export const cmp = area('CMP', {
       exactly once and in order after the restart.`,
     why: `Old and new segment files exist side by side for a moment. Recovery has to use exactly one of the two
       sets.`,
+    designRule: 'A crash during a cleaning leaves either the old segments or the new one.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -173,9 +180,8 @@ export const cmp = area('CMP', {
   }),
   'CMP-012': must({
     title: 'max.compaction.lag.ms forces a cleaning',
-    text: `When the first batch of a closed segment in the dirty part of a log is older than max.compaction.lag.ms, the
-      log MUST be cleaned whatever its dirty ratio. At the next append, an active segment that is older than
-      that lag MUST be rolled.`,
+    text: `A record MUST be removed, whatever the dirty ratio of its log, once a later record with its key is older than
+      max.compaction.lag.ms. This MUST also apply to the newest records of a log, at the latest after the next append.`,
     why: 'Some data has to be deleted within a fixed time, even in a log that changes little.',
     profile: 'protocol',
     harm: 'other',
@@ -494,6 +500,35 @@ export const cmp = area('CMP', {
     seenBy: ['wire'],
     source: [
       'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogCleanerManager.java#abortAndPauseCleaning',
+    ],
+  }),
+  'CMP-035': must({
+    title: 'A truncation aborts a running cleaning',
+    text: `If a replica truncates its log while it is being cleaned, the cleaning MUST NOT afterwards remove a record in favour
+      of one that was truncated.`,
+    why: 'The offset map still names the truncated record, so the key would lose its only value.',
+    designRule: 'A truncation aborts a running cleaning of that log.',
+    profile: 'apache',
+    harm: 'data',
+    trigger: 'fault',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#truncateTo'],
+  }),
+  'CMP-036': must({
+    title: 'Records that replace truncated ones are compacted',
+    text: `If a replica has truncated a part of its log that it had already cleaned, it MUST compact the records that it then
+      appends at those offsets like any new records.`,
+    why: 'The clean part is never put into the offset map. An old value there would outlive its tombstone, and the deleted key would return.',
+    designRule: 'After a truncation, new records at the truncated offsets count as dirty.',
+    profile: 'isr',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['CMP-019'],
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogCleanerManager.java#maybeTruncateCheckpoint',
     ],
   }),
 });

@@ -86,6 +86,7 @@ export const ctl = area('CTL', {
     text: `If the controller epoch in LeaderAndIsr, UpdateMetadata or StopReplica is lower than the highest one that the
       broker has received in any of them, the broker MUST answer STALE_CONTROLLER_EPOCH (11) and change nothing.`,
     why: 'A controller that was paused continues to send requests until it notices that it was replaced.',
+    designRule: 'A broker ignores a controller once it has heard from a later one.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -103,6 +104,7 @@ export const ctl = area('CTL', {
     text: `If the leader epoch of a partition in LeaderAndIsr is not higher than the one that the broker has, the broker
       MUST answer STALE_CONTROLLER_EPOCH (11) for this partition and leave it as it is.`,
     why: 'After each failover the controller resends state that the broker already has. That must not restart leaders or followers.',
+    designRule: 'A broker never returns to an earlier leader epoch of a partition.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -116,6 +118,8 @@ export const ctl = area('CTL', {
     text: `If LeaderAndIsr has a different topic id than the log of the partition, the broker MUST answer
       INCONSISTENT_TOPIC_ID (103) for this partition, whatever its leader epoch is.`,
     why: 'A different topic id means that the topic was deleted and created again under its name while the broker was offline.',
+    designRule:
+      'A broker does not take the log of a deleted topic for that of a new topic with the same name.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -141,8 +145,10 @@ export const ctl = area('CTL', {
     title: 'A broker becomes leader or follower according to LeaderAndIsr',
     text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records from producers in this epoch if it
       is the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from the leader. If the
-      request names the leader −1, the broker MAY keep its former leader and leader epoch instead.`,
+      request names the leader −1, or one that the last UpdateMetadata has not listed as live, the broker MAY keep its
+      former leader and leader epoch instead.`,
     why: 'LeaderAndIsr is the only way in which a broker learns its role for a partition.',
+    designRule: 'A broker leads or follows a partition as the controller has last decided.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',

@@ -42,6 +42,11 @@ export interface RequirementText {
   /** One normative sentence (or a few), containing its RFC 2119 word in capitals. */
   readonly text: string;
   readonly why: string;
+  /**
+   * Set if every broker with an ISR needs this rule, whatever its protocol between nodes and its profiles. It
+   * states the rule without the messages and files of Apache Kafka.
+   */
+  readonly designRule?: string;
   readonly profile: Profile;
   readonly harm: Harm;
   /** What it takes to violate the requirement. Model-labelled. A case or a check may state another one. */

@@ -23,6 +23,8 @@ export const ele = area('ELE', {
     text: `The controller MUST elect a replica that is in the ISR and whose broker is neither fenced nor stopping. While
       the ISR is empty, an eligible leader replica takes the place of the ISR.`,
     why: 'A record that was acknowledged with acks=all is on every in-sync replica, and perhaps on no other.',
+    designRule:
+      'Every election chooses a running member of the ISR, or an eligible leader replica if the ISR is empty.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -37,6 +39,7 @@ export const ele = area('ELE', {
       unclean.leader.election.enable is true for the topic, an administrator requests an unclean election, or the last leader
       is elected because no replica is known to have all acknowledged records (ELE-016).`,
     why: 'A leader that was not in sync would delete acknowledged records from the replicas that still have them.',
+    designRule: 'Without such a replica the partition has no leader, unless unclean elections are allowed.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -55,6 +58,8 @@ export const ele = area('ELE', {
       was acknowledged or read after a write with acks=−1. This assumes that a replica that was in the
       last ISR keeps its flushed records.`,
     why: 'Unlike a majority, an ISR needs only one surviving replica. The other one may return first, and with an old or empty log.',
+    designRule:
+      'A partition keeps its records and gets a leader as long as one replica of its last ISR keeps its log.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -96,6 +101,7 @@ export const ele = area('ELE', {
     title: 'Without eligible leader replicas the last replica stays in the ISR',
     text: `If the cluster keeps no eligible leader replicas, the controller MUST NOT remove the last replica from an ISR.`,
     why: 'With an empty ISR the controller would no longer know which replica has all acknowledged records.',
+    designRule: 'Without eligible leader replicas, the last member of an ISR stays in it.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -106,14 +112,21 @@ export const ele = area('ELE', {
   'ELE-005': must({
     title: 'Each election raises the leader epoch by one',
     text: `When the leader of a partition changes, even to none, the leader epoch in Metadata MUST be one larger than
-      before. In KRaft mode of release 4, a change that keeps the leader and all replicas MUST keep the leader epoch.`,
+      before. In KRaft mode of release 4 with a metadata.version of at least 3.6, a change that keeps the leader and all
+      replicas MUST keep the leader epoch.`,
     why: 'Replicas compare epochs to find the records that only a lost leader had.',
+    designRule: 'Every change of the leader raises the leader epoch.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${BUILDER}#tryElection`, 'KIP-101', 'KIP-320'],
+    source: [
+      `${BUILDER}#tryElection`,
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#triggerLeaderEpochBumpForIsrShrinkIfNeeded',
+      'KIP-101',
+      'KIP-320',
+    ],
     observed: ['4.3.1: as stated'],
   }),
   'ELE-006': must({
@@ -133,6 +146,7 @@ export const ele = area('ELE', {
     text: `AlterPartition MUST return INELIGIBLE_REPLICA (107) for a partition, and MUST NOT change it, if a replica of the new
       ISR is on a broker that is fenced, stopping or not registered.`,
     why: 'The controller has just removed the replica. Its leader must not add it again before the broker is back.',
+    designRule: 'The controller refuses an ISR with a replica whose broker is fenced or stopping.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -158,6 +172,7 @@ export const ele = area('ELE', {
     text: `AlterPartition from a broker that does not lead the partition MUST get INVALID_REQUEST (42) for the partition, and
       MUST NOT change it.`,
     why: 'Only the leader knows the progress of the other replicas.',
+    designRule: 'Only the leader proposes changes of the ISR.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -195,6 +210,8 @@ export const ele = area('ELE', {
       elect its replica of a partition without an in-sync replica while another replica may have all acknowledged
       records, unless unclean elections are allowed.`,
     why: 'Records that the broker had not flushed may be lost. The other replica can still return with all records.',
+    designRule:
+      'With eligible leader replicas, a broker that has crashed is not elected while another replica may have all records.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -273,6 +290,8 @@ export const ele = area('ELE', {
       records MUST be there after all replicas have returned, in whatever order they return, unless unclean elections are
       allowed.`,
     why: 'A replica that left an ISR below the minimum had all records only as long as this minimum held.',
+    designRule:
+      'After the minimum was lowered, no replica is elected that lacks a record which was committed under the new minimum.',
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -373,6 +392,8 @@ export const ele = area('ELE', {
       both the eligible leader replicas and the last known leader. An unclean election MUST end the eligibility of all
       replicas, and every election MUST clear the last known leader.`,
     why: 'No record is committed while the ISR is below the minimum, so a replica that left it at that point has all committed records.',
+    designRule:
+      'With eligible leader replicas, a replica that leaves an ISR below the minimum stays eligible until the ISR has the minimum again, or until an unclean election.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -380,6 +401,7 @@ export const ele = area('ELE', {
     applies: eligible,
     seenBy: ['wire'],
     source: [`${BUILDER}#maybePopulateTargetElr`, 'KIP-966'],
+    ambiguity: 'AMB-ELE-1',
   }),
   'ELE-030': must({
     title: 'A change of min.insync.replicas ends the eligibility of replicas',
@@ -387,6 +409,8 @@ export const ele = area('ELE', {
       of this topic and of no other. It MUST accept a change of the cluster-wide default, and then clear those
       of all topics. This does not apply to a partition without an in-sync replica (ELE-036).`,
     why: 'With a lower minimum, records are committed that the eligible leader replicas do not have.',
+    designRule:
+      'With eligible leader replicas, a change of the minimum ends the eligibility in every partition that has an ISR.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -414,6 +438,8 @@ export const ele = area('ELE', {
     text: `When min.insync.replicas is raised and the leader learns of it late, the records that the leader acknowledges with
       acks=−1 MUST survive its loss, unless unclean elections are allowed.`,
     why: 'The controller keeps a replica eligible because it assumes that the leader commits nothing below the new minimum.',
+    designRule:
+      'A leader never combines a new ISR with an older minimum than the controller has used for it.',
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -431,6 +457,7 @@ export const ele = area('ELE', {
     text: `If min.insync.replicas changes while the brokers of all replicas of a partition are stopped, the partition MUST get
       a leader when they have returned, even if unclean elections are not allowed.`,
     why: 'Operators change the minimum during an outage, and the last leader still has every committed record.',
+    designRule: 'A partition without an ISR keeps a candidate when the minimum changes.',
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -459,6 +486,60 @@ export const ele = area('ELE', {
     source: [
       'KIP-460',
       'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#electLeader',
+    ],
+  }),
+  'ELE-037': must({
+    title: 'An eligible replica that will commit alone is the only eligible one',
+    text: `If min.insync.replicas is lowered to 1 while a partition has no leader, and one of its eligible leader replicas
+      then leads and commits records alone, the controller MUST NOT elect another of them cleanly until it has
+      rejoined the ISR.`,
+    why: 'The other replicas were eligible only because nothing could be committed without them.',
+    designRule:
+      'With eligible leader replicas, a leader that can commit alone ends the eligibility of all others.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    settings: ['min.insync.replicas'],
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'KIP-966',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#removeTopicElrs',
+    ],
+    observed: ['4.3.1: the controller elects none of the replicas (FAULT-27)'],
+  }),
+  'ELE-038': must({
+    title: 'A replica that leaves the assignment is no longer eligible',
+    text: `When a reassignment removes a replica, it MUST cease to be an eligible leader replica: if its broker is assigned to
+      the partition again, the controller MUST NOT elect it cleanly until it has joined the ISR.`,
+    why: 'The broker deletes the removed replica, and begins with an empty log when it gets the partition again.',
+    designRule: 'With eligible leader replicas, a replica that leaves the assignment is no longer eligible.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'KIP-966',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#maybePopulateTargetElr',
+    ],
+    observed: ['4.3.1: the replica stays eligible, and is elected (FAULT-33)'],
+  }),
+  'ELE-039': must({
+    title: 'A broker that was unregistered is not an eligible leader',
+    text: `If a broker was unregistered, and a process registers with its id and without the epoch of a clean stop, the
+      controller MUST NOT elect its replicas cleanly until they have joined the ISR.`,
+    why: 'The controller has forgotten the last broker epoch, and the new process may run on another machine with an empty disk.',
+    designRule:
+      'With eligible leader replicas, a broker whose registration is removed is no longer eligible.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: eligible,
+    seenBy: ['wire'],
+    source: [
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker',
+      'KIP-966',
     ],
   }),
 });

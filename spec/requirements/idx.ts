@@ -75,6 +75,7 @@ export const idx = area('IDX', {
     text: `When the broker was killed and the index files of the last segment contain garbage, Fetch and
       ListOffsets MUST be answered as before.`,
     why: 'Above the recovery point a crash can damage any file, and only the log has checksums.',
+    designRule: 'An index that may not have reached the disk is rebuilt from the log.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -119,6 +120,7 @@ export const idx = area('IDX', {
     text: `ListOffsets for a timestamp ≥ 0 MUST NOT return an offset below the log start offset, even if the log start
       offset lies inside a batch or a segment.`,
     why: 'A consumer that seeks to a deleted offset gets OFFSET_OUT_OF_RANGE, and may then skip to the end of the log.',
+    designRule: 'A lookup by time returns no record below the log start offset.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',

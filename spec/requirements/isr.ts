@@ -18,6 +18,7 @@ export const isr = area('ISR', {
       replica.lag.time.max.ms, the leader MUST begin to remove it from the ISR, at the latest after one and a
       half times this period. A follower that has all records MUST stay, however long the partition is idle.`,
     why: 'Writes with acks=all wait for every replica in the ISR.',
+    designRule: 'The leader proposes to remove a follower that has lagged for too long.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',
@@ -31,6 +32,7 @@ export const isr = area('ISR', {
     text: `A follower that has reached the log end offset that the leader had at its previous fetch MUST count as caught
       up at the time of that fetch.`,
     why: 'Under continuous writes even a healthy follower never reaches the current log end offset of the leader.',
+    designRule: 'A follower that has everything that the leader had at its previous request does not lag.',
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -43,6 +45,8 @@ export const isr = area('ISR', {
     text: `A follower MUST join the ISR when its log end offset is at least the high watermark and at least the start offset of the
       current leader epoch, and MUST NOT join before.`,
     why: 'A replica in the ISR can be elected. Every committed record has to be on it.',
+    designRule:
+      'A follower joins only when it has reached the high watermark and the start of the leader epoch.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -52,9 +56,11 @@ export const isr = area('ISR', {
   }),
   'ISR-004': must({
     title: 'The high watermark counts every replica that may be in the ISR',
-    text: `The high watermark MUST NOT be above the log end offset of a replica that is in the ISR, even while its removal is
-      only proposed, or that the leader has proposed to add.`,
+    text: `The high watermark MUST NOT be above the log end offset of a replica that is in the ISR. A replica whose
+      removal is only proposed MUST still count. A replica that the leader has proposed to add MUST count already.`,
     why: 'The controller may already have accepted a proposed ISR change. The new member could then be elected without a committed record.',
+    designRule:
+      'The high watermark waits for every member of the ISR, and for every replica whose addition or removal is proposed.',
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -67,6 +73,7 @@ export const isr = area('ISR', {
     text: `The effective minimum of a partition is min.insync.replicas, or its replica count if that is lower. While the ISR
       has fewer replicas than that, the high watermark MUST NOT advance, even for records written with acks=1.`,
     why: 'A record that consumers have read must not be lost when a single replica fails.',
+    designRule: 'Nothing is committed while the ISR is below the effective minimum.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -85,6 +92,8 @@ export const isr = area('ISR', {
       drop the proposal, and the ISR is as before. After any other error, and without a response, the proposal MUST
       stay open. The leader MUST send it again, unless the error says that the leader's metadata is out of date.`,
     why: 'With two ISR changes in flight, the leader would not know which replicas the high watermark has to count.',
+    designRule:
+      'A leader has one open proposal at a time. It gives that up only when it knows that the controller has not accepted it.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -108,6 +117,8 @@ export const isr = area('ISR', {
     title: 'acks=−1 waits for every in-sync replica',
     text: `A Produce with acks=−1 MUST NOT succeed before every replica in the ISR has the records.`,
     why: 'Any in-sync replica can be elected. If one did not have the records, an acknowledged record would be lost.',
+    designRule:
+      'A write with acks=−1 is acknowledged only when the high watermark has passed it. That includes the retry of a batch that is already in the log.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -121,6 +132,7 @@ export const isr = area('ISR', {
     text: `If the ISR has fewer replicas than the effective minimum (ISR-005), a Produce with acks=−1 MUST get NOT_ENOUGH_REPLICAS
       (19), and the leader MUST NOT append the records. Produce with acks=1 MUST still succeed.`,
     why: 'The producer asked for several copies. It can send the same records again when there are enough replicas.',
+    designRule: 'Below the effective minimum, a write with acks=−1 is refused before it is appended.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -135,6 +147,7 @@ export const isr = area('ISR', {
     text: `A broker that has a replica of the partition but does not lead it MUST answer Produce with
       NOT_LEADER_OR_FOLLOWER (6) and append nothing.`,
     why: 'Two brokers that append would give one offset to two records.',
+    designRule: 'Only the leader appends records from producers.',
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -162,6 +175,8 @@ export const isr = area('ISR', {
       NOT_LEADER_OR_FOLLOWER (6), or with UNKNOWN_TOPIC_OR_PARTITION (3) if it no longer has the partition. If the ISR falls below
       the effective minimum meanwhile, it MUST answer with NOT_ENOUGH_REPLICAS_AFTER_APPEND (20) or REQUEST_TIMED_OUT (7).`,
     why: 'The next leader may not have the records, so the producer has to send them again.',
+    designRule:
+      'A broker that ceases to lead fails its waiting writes, before it truncates its log or follows another leader.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -204,6 +219,7 @@ export const isr = area('ISR', {
       Metadata MUST eventually omit it, even if nothing is written to the partition. The controller MUST NOT remove
       other replicas with it.`,
     why: 'Operators see from the ISR how many more brokers a partition can lose.',
+    designRule: 'The controller removes a lost or stopping broker from every ISR.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',
@@ -235,6 +251,7 @@ export const isr = area('ISR', {
     text: `If the broker of a follower stops after it has caught up and before the controller has added it to the ISR, the
       partition MUST eventually acknowledge records without it, and the follower MUST join the ISR after its return.`,
     why: 'Until the leader gives up a refused change, every write with acks=all waits for the stopped broker.',
+    designRule: 'After a refused proposal the leader stops waiting for that follower.',
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -247,6 +264,7 @@ export const isr = area('ISR', {
     text: `If a Produce with acks=−1 waits only for a follower that then leaves the ISR, and at least the effective minimum of
       replicas remain, it MUST succeed without a further write and without waiting for its timeout.`,
     why: 'Otherwise the request times out and the producer resends the records, which consumers cannot read in the meantime.',
+    designRule: 'The leader recomputes its high watermark when the ISR shrinks.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',

@@ -17,6 +17,7 @@ export const lec = area('LEC', {
     text: `When a replica becomes the leader in a new leader epoch, it MUST add this epoch with the log end offset to
       leader-epoch-checkpoint, even if no record follows.`,
     why: 'Followers ask the leader where earlier epochs ended. Without the entry it would answer with offsets of its own records.',
+    designRule: 'A new leader records the start of its epoch at its election, and not at its first append.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -30,6 +31,7 @@ export const lec = area('LEC', {
     text: `After a replica truncated its log, leader-epoch-checkpoint MUST NOT contain an epoch whose start offset is at or
       above the log end offset.`,
     why: 'The follower would send its next leader an epoch of which it has no record, and keep divergent records.',
+    designRule: 'A truncation removes the epochs that have no records left.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

@@ -43,6 +43,8 @@ export const lof = area('LOF', {
     text: `For a timestamp ≥ 0 ListOffsets MUST return the first record, by offset, whose stored timestamp is that
       time or later. This MUST be exact also inside compressed batches and when timestamps are out of order.`,
     why: 'A consumer that seeks to a time must not miss a record of that time.',
+    designRule:
+      'A lookup by time finds the first record at or after that time, also if timestamps are out of order. An index therefore stores the largest timestamp so far.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -208,6 +210,8 @@ export const lof = area('LOF', {
       timestamp −1, or for a time without a readable record, MUST get OFFSET_NOT_AVAILABLE (78) from version 5 on, and
       LEADER_NOT_AVAILABLE (5) before. A change of the ISR within a leader epoch does not move its start offset.`,
     why: 'The offset would be lower than the one that the former leader returned.',
+    designRule:
+      'A new leader reports no latest offset until its high watermark has reached the start of its epoch.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',

@@ -22,6 +22,7 @@ export const pipe = area('PIPE', {
       response.`,
     why: `An idempotent producer has up to five requests in flight and numbers its batches. In a different order
       the sequence numbers would have gaps.`,
+    designRule: 'The requests of one connection take effect in the order of their arrival.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -38,6 +39,8 @@ export const pipe = area('PIPE', {
     text: `A request that waits for data or time, such as a Fetch with a long max_wait_ms, MUST NOT delay requests
       on other connections, whatever the number of waiting requests and handler threads.`,
     why: `A broker has eight handler threads and can have ten thousand consumers that wait for records.`,
+    designRule:
+      'A request that waits, for records or for replication, does not keep other connections from being served.',
     profile: 'protocol',
     harm: 'crash',
     trigger: 'fault',

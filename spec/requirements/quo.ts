@@ -275,6 +275,7 @@ export const quo = area('QUO', {
     text: `When the active controller is lost and a majority of the voters is left, another one MUST become active in a later epoch,
       with all changes that were acknowledged, and MUST serve administrative requests.`,
     why: 'A cluster without a controller cannot replace a lost leader.',
+    designRule: 'A new controller has every change of the metadata that an earlier one has acknowledged.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -287,6 +288,7 @@ export const quo = area('QUO', {
     text: `A controller that was active, was frozen for so long that another one became active, and resumes, MUST answer
       NOT_CONTROLLER (41) to administrative requests that reached it meanwhile, and MUST NOT carry them out.`,
     why: "Two active controllers would undo each other's decisions.",
+    designRule: 'A controller that was replaced changes nothing.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',

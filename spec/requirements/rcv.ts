@@ -20,6 +20,7 @@ export const rcv = area('RCV', {
       and flushed record of a partition with one replica exactly once, at its offset and in order, and MUST NOT serve a record that was never
       sent. With flush.messages=1 every acknowledged record is flushed.`,
     why: 'Replication assumes that a replica keeps its flushed records across a crash.',
+    designRule: 'After a crash the log has every flushed record, and no gap below its end.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -34,6 +35,7 @@ export const rcv = area('RCV', {
       offset MUST be the base offset of that batch after startup, the file MUST end there, and the next
       append MUST get that offset.`,
     why: 'Records appended after an incomplete batch could not be read.',
+    designRule: 'Recovery removes an incomplete batch at the end of the log before anything is appended.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -47,6 +49,7 @@ export const rcv = area('RCV', {
       log MUST end at the base offset of that batch after startup, and the broker MUST NOT serve any record
       after it.`,
     why: 'Records after the damage may depend on the lost ones.',
+    designRule: 'Recovery ends the log before the first damaged batch, and removes everything after it.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -416,6 +419,8 @@ export const rcv = area('RCV', {
       has removed batches, and if indexes, producer snapshots or leader epochs above the recovery point were missing
       or outdated.`,
     why: 'A transaction whose marker was lost is open again, and a batch that was lost is not a duplicate.',
+    designRule:
+      'After a start, the leader epochs, the producer state and the indexes match the batches that recovery has kept.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

@@ -39,6 +39,7 @@ export const reg = area('REG', {
     text: `BrokerRegistration with a new incarnation id MUST return a broker epoch that is larger than that of every
       earlier registration of this broker. Repeated with the same incarnation id, it MUST return the same epoch.`,
     why: 'The epoch distinguishes a restarted broker from its previous process, whose requests may still be in flight.',
+    designRule: 'Each process of a broker registers with a larger broker epoch than the one before.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -52,6 +53,7 @@ export const reg = area('REG', {
     text: `While a process of a broker has a session, BrokerRegistration with the same broker id and another incarnation
       id MUST return DUPLICATE_BROKER_REGISTRATION (101).`,
     why: 'Two processes with one id would both believe that they lead the same partitions.',
+    designRule: 'Only one process at a time is registered with a broker id.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -66,6 +68,8 @@ export const reg = area('REG', {
       metadata up to its registration and wants to be unfenced. It MUST fence the broker again when it lets it shut
       down, or when a new process registers. is_fenced in a response MUST be the state after that heartbeat.`,
     why: 'A broker that has not loaded the topics yet would report to clients that they do not exist.',
+    designRule:
+      'A new process leads nothing and joins no ISR until it has the metadata up to its own registration.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -79,6 +83,7 @@ export const reg = area('REG', {
     text: `A broker that has sent no heartbeat for broker.session.timeout.ms MUST be fenced: Metadata no longer lists it,
       and shows its replicas as offline.`,
     why: 'Clients would wait for a broker that is gone.',
+    designRule: 'The controller fences a broker that has been silent for the session timeout.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -92,6 +97,7 @@ export const reg = area('REG', {
     text: `When a broker stops cleanly, each partition that it leads and that has another in-sync replica MUST get
       a new leader before the process ends.`,
     why: 'With a handover, clients find the new leader at once and need not wait for the session timeout.',
+    designRule: 'A broker that is asked to stop hands over its partitions first.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',
@@ -148,6 +154,8 @@ export const reg = area('REG', {
     text: `BrokerRegistration MUST contain the broker epoch with which all log directories were closed
       cleanly, and −1 if one of them was not.`,
     why: 'After a crash, records that were not flushed may be missing. The broker is then no longer an eligible leader.',
+    designRule:
+      'A broker says in its registration whether its previous process has stopped cleanly and left all its logs.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -208,6 +216,7 @@ export const reg = area('REG', {
     text: `A controller that becomes active MUST NOT fence a broker for missing heartbeats before
       broker.session.timeout.ms have passed since then.`,
     why: 'Brokers cannot send heartbeats while there is no active controller. Without a fresh session, all of them would be fenced at once.',
+    designRule: 'A new controller gives every unfenced broker a full session.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -249,9 +258,9 @@ export const reg = area('REG', {
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
-    applies: kraft,
+    applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [`${CLUSTER}#registerBroker`, 'KIP-631'],
+    source: [`${CLUSTER}#registerBroker`, 'KIP-631', 'KAFKA-16757'],
   }),
   'REG-032': must({
     title: 'A broker that asks to be fenced is fenced',

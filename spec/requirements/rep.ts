@@ -19,6 +19,7 @@ export const rep = area('REP', {
     text: `If the log of a follower and that of its leader have different records from an offset on, the follower MUST
       remove its records from that offset on, and MUST NOT remove a record below it.`,
     why: 'A leader that died may have records that no other replica had. Two replicas would return different records for one offset.',
+    designRule: "A follower truncates its log exactly to the offset at which it diverges from the leader's.",
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -32,6 +33,8 @@ export const rep = area('REP', {
     text: `If the log end offset of a follower is below the log start offset of its leader, the follower MUST remove all
       its records and continue at the log start offset of the leader.`,
     why: 'The leader has deleted the records below its log start offset, so the follower can no longer fetch them.',
+    designRule:
+      "A follower whose log ends below the leader's log start offset restarts with an empty log at that offset.",
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -44,6 +47,7 @@ export const rep = area('REP', {
     text: `After a follower removed records, recovery-point-offset-checkpoint and replication-offset-checkpoint MUST NOT
       contain an offset above its log end offset when it appends the next record.`,
     why: 'After a crash, a stale checkpoint would make new records at the truncated offsets count as committed.',
+    designRule: 'A truncation is durable, and lowers every stored offset, before the follower appends again.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -57,6 +61,7 @@ export const rep = area('REP', {
       or has offsets that do not follow the log of the
       follower, the follower MUST NOT append it, and MUST fetch from its log end offset again.`,
     why: 'Corruption on one disk or in the network must not reach the other replicas.',
+    designRule: 'A follower appends only intact batches that follow its log.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -81,6 +86,7 @@ export const rep = area('REP', {
     text: `If the log start offset of the leader is inside a batch, a follower without records MUST store this batch
       whole and begin at that log start offset.`,
     why: 'DeleteRecords can move the log start offset into a batch. New replicas could otherwise never join.',
+    designRule: 'An empty follower accepts a first batch that begins below the log start offset.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -122,6 +128,8 @@ export const rep = area('REP', {
     text: `The leader MUST regard the fetch offset of a follower as its log end offset. The Fetch response contains the high
       watermark from before this Fetch.`,
     why: 'A follower may have received records without storing them. Only its next fetch offset confirms that it has them.',
+    designRule:
+      'The leader counts a record as replicated only when the follower reports that it has appended it.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -137,6 +145,8 @@ export const rep = area('REP', {
       records, and MUST NOT regard the fetch offset as the log end offset of the follower. For an epoch above its own
       it MUST answer OFFSET_OUT_OF_RANGE (1) instead.`,
     why: "A diverged follower has different records below its fetch offset, so the leader's records would wrongly count as replicated.",
+    designRule:
+      'The leader compares the last epoch of a follower, and the end of that epoch, with its own log. The position of a follower that diverges does not count.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -163,6 +173,8 @@ export const rep = area('REP', {
     text: `In its Fetch requests a follower MUST send its log end offset as fetch offset, with the last leader epoch
       of its log and the leader epoch of the partition.`,
     why: 'The leader uses the fetch offset and the last fetched epoch to check that the logs match up to that offset.',
+    designRule:
+      'A follower reports its log end offset, the epoch of its last batch, and the leader epoch that it knows.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -176,6 +188,8 @@ export const rep = area('REP', {
     text: `A follower MUST adopt the high watermark of its leader, but not above its own log end offset, and the log start
       offset if it is higher than its own.`,
     why: 'A follower may be the next leader, and must return neither uncommitted nor deleted records.',
+    designRule:
+      "A follower adopts the leader's high watermark and log start offset, as far as its own log reaches.",
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -190,6 +204,7 @@ export const rep = area('REP', {
     text: `A follower MUST NOT append, truncate or move its high watermark based on the response to a Fetch
       that it sent in an earlier leader epoch of the partition.`,
     why: 'The former leader may have had other records.',
+    designRule: 'A follower ignores every response to a request that it has sent in an earlier leader epoch.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -203,6 +218,8 @@ export const rep = area('REP', {
       truncate its log to the end of its largest lower epoch, and no further, and fetch from there with this epoch. It
       MUST NOT raise its high watermark because of this response.`,
     why: 'After several quick elections neither log has all epochs. Only the next response shows where they diverge.',
+    designRule:
+      "A follower that lacks the leader's diverging epoch truncates to the end of its next lower epoch, and asks again. Until the logs match, its high watermark does not rise.",
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -387,6 +404,8 @@ export const rep = area('REP', {
       aborted transactions, its producer state, the results of its lookups by time and the end offsets of its leader
       epochs MUST match the batches in its log.`,
     why: 'An index or a transaction that outlives its records sends consumers to wrong offsets, or stops them permanently.',
+    designRule:
+      'After a truncation, the indexes, the producer state and the open transactions match the remaining batches.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -406,6 +425,25 @@ export const rep = area('REP', {
     seenBy: ['wire'],
     source: [
       'kafka@4.3.1:core/src/main/scala/kafka/server/AbstractFetcherManager.scala#addFetcherForPartitions',
+    ],
+  }),
+  'REP-030': must({
+    title: "A follower that diverges below the leader's log start offset restarts at that offset",
+    text: `If the log of a follower diverges from that of its leader at an offset that the leader has deleted, the follower
+      MUST continue at the log start offset of the leader and rejoin the ISR, even if that offset is inside a batch.`,
+    why: 'The leader can no longer say where the logs diverge, and its first batch may overlap the records that the follower has kept.',
+    designRule:
+      "A follower that may diverge below the leader's log start offset restarts with an empty log at that offset.",
+    profile: 'isr',
+    harm: 'client',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToFollowerOrFutureReplica',
+    ],
+    observed: [
+      '4.3.1, 3.9.2: the follower keeps its records below that offset, and does not rejoin (FAULT-12)',
     ],
   }),
 });

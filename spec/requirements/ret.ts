@@ -15,12 +15,13 @@ const log = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
 /** Append only: a number is never given twice. */
 export const ret = area('RET', {
   'RET-001': must({
-    title: 'Time-based retention deletes whole segments, oldest first',
-    text: `With delete in cleanup.policy, each retention check MUST delete, beginning with the oldest, the segments
-      whose largest timestamp is more than retention.ms ago. The log then MUST start at the base offset of the
-      first remaining segment: ListOffsets −2 returns it, a Fetch below it gets OFFSET_OUT_OF_RANGE (1), and
-      all records from it on are still served.`,
-    why: 'Disk space is limited. Deleting whole files takes the same time whatever their size.',
+    title: 'Time-based retention deletes expired records, oldest first',
+    text: `With delete in cleanup.policy, each retention check MUST delete, beginning with the oldest, the records whose
+      timestamp is more than retention.ms ago, and no younger ones; it may keep an expired record that it stores with a
+      younger one, in a unit of at most segment.bytes. The log then MUST start at the first remaining record:
+      ListOffsets −2 returns its offset, a Fetch below it gets OFFSET_OUT_OF_RANGE (1), and all records from it on are
+      still served.`,
+    why: 'Consumers can rely on retention.ms to read a record, and operators on its removal afterwards.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -32,9 +33,9 @@ export const ret = area('RET', {
   }),
   'RET-002': must({
     title: 'Size-based retention deletes down to retention.bytes, never below',
-    text: `With delete in cleanup.policy, each retention check MUST delete the oldest segments as long as the
-      remaining segments hold at least retention.bytes, and MUST NOT delete a segment because of retention.bytes if the log would become
-      smaller than that.`,
+    text: `With delete in cleanup.policy, each retention check MUST delete the oldest records, in units of at most
+      segment.bytes, as long as the remaining ones hold at least retention.bytes, and MUST NOT delete a record because
+      of retention.bytes if the log would become smaller than that.`,
     why: 'Consumers can rely on retention.bytes of data being available.',
     profile: 'protocol',
     harm: 'data',
@@ -194,6 +195,22 @@ export const ret = area('RET', {
     harm: 'data',
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.2' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#deleteOldSegments',
+    ],
+  }),
+  'RET-016': must({
+    title: 'Retention deletes only whole segments',
+    text: `After retention, the log of an Apache broker MUST start at the base offset of its first remaining segment, even if
+      that segment begins with expired records.`,
+    why: 'Deleting whole files takes the same time whatever their size.',
+    profile: 'apache',
+    harm: 'other',
+    trigger: 'ordinary',
+    followsFrom: ['RET-001'],
+    settings: ['cleanup.policy', 'retention.ms'],
+    applies: both,
     seenBy: ['wire'],
     source: [
       'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#deleteOldSegments',

@@ -8,15 +8,21 @@ import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { decisionCases } from '../../conformance/other-subjects/library-cases/cases/decision-cases.ts';
 import { violatedBy } from '../vectors/play-decisions.ts';
 
-/** Mutants whose change no operation can show, with the reason. */
+/** Mutants whose change no vector shows, with the reason. */
 const outOfReach: Readonly<Record<string, string>> = {
+  'ELE-001-c': 'no vector has a controlled shutdown while a running replica is outside the ISR',
+  'ELE-001-d': 'it changes the controller of ZooKeeper mode, which has no operations',
+  'ELE-001-e': 'it changes the controller of ZooKeeper mode, which has no operations',
+  'ELE-021-b': 'it changes the controller of ZooKeeper mode, which has no operations',
   'ELE-029-a': 'it changes only a leader with the id 0, and this program plays no vector with other numbers',
+  'ELE-029-e': 'it changes DescribeTopicPartitions, which no operation answers',
   'FET-001-a': 'it changes only a negative fetch offset, which no follower sends',
   'FET-009-a': 'it changes the last stable offset, which no operation returns',
   'FET-009-b': 'it changes the log start offset of a leader, which no operation returns',
   'FET-009-c': 'it changes the last stable offset, which no operation returns',
   'QUO-001-a': 'it changes only a quorum of one voter, and the vectors of votes have several',
   'QUO-007-a': 'it changes the node that asks for votes, and the operations have only the one that answers',
+  'REP-026-c': 'it changes the handling of an error of ListOffsets, which no operation has as input',
 };
 
 const wanted = process.argv.slice(2);

@@ -30,6 +30,7 @@ const mutant = fields(
     release: matching('^[0-9]+(\\.[0-9]+)+$'),
     mode: oneOf('zk'),
     requirement: requirementId,
+    clause: whole(1),
     killedBy: text,
     axis: text,
     secondCase: text,

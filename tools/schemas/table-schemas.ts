@@ -140,6 +140,7 @@ const requirement = fields(
     source: names,
   },
   {
+    designRule: text,
     observed: names,
     ambiguity: text,
     followsFrom: some(requirementId),

@@ -44,6 +44,8 @@ export interface Bug extends SourceChange {
   readonly mode?: 'zk';
   /** The requirement that it violates. */
   readonly requirement?: string;
+  /** The clause of that requirement, from 1: one of its sentences that have its level, such as MUST. */
+  readonly clause?: number;
   /** The case that must fail on it, or a file of `spec/vectors` if no case can. */
   readonly killedBy?: string;
   /** The only part of that case that runs, such as `held=Fetch-response`. */

@@ -18,6 +18,11 @@ const sentence = (text: string) => ({
 });
 const one = must(sentence('A broker MUST do one thing.'));
 const two = should(sentence('A broker SHOULD do another thing.'));
+const withTwoClauses = must({
+  ...sentence('A broker MUST keep a record. It MUST NOT change it.'),
+  harm: 'data',
+  designRule: 'Records stay.',
+});
 
 const challenge = {
   id: 'CHA-001',
@@ -93,6 +98,14 @@ const defects: [gate: string, defect: (ledger: Ledger) => Partial<Ledger>][] = [
   ['must-without-code', () => ({ marks: [] })],
   ['must-without-case', () => ({ cases: [], mutants: [] })],
   ['must-without-mutant', () => ({ mutants: [] })],
+  ['clause', (l) => ({ mutants: [{ ...l.mutants[0]!, clause: 2 }] })],
+  [
+    'clause',
+    (l) => ({
+      requirements: new Map([...l.requirements, ['AAA-001', withTwoClauses]]),
+      mutants: [{ ...l.mutants[0]!, clause: 1 }],
+    }),
+  ],
   ['repeated-mark', (l) => ({ marks: [...l.marks, { ...l.marks[0]!, line: 5, kind: 'line' }] })],
   ['stale-exemption', () => ({ exemptions: new Map([['AAA-001', exemption(['case'])]]) })],
   ['stale-exemption', () => ({ exemptions: new Map([['AAA-002', exemption(['case'])]]) })],

@@ -5,6 +5,7 @@
  * Source  The rules follow those of duvet: resolve ids, hash texts, and report outdated exemptions.
  */
 import { createHash } from 'node:crypto';
+import { clausesOf } from '../../../spec/requirements/clauses.ts';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import type { Evidence } from '../../../spec/requirements/exemptions.ts';
 import { soundChallenges } from './challenges.ts';
@@ -120,6 +121,26 @@ const mustHasEvidence: Gate = (ledger) => {
 };
 
 /**
+ * A rule of the design whose violation harms data has a mutant for each of its clauses, and no mutant names a
+ * clause that its requirement lacks.
+ */
+const clausesHaveMutants: Gate = (ledger) =>
+  [...ledger.requirements].flatMap(([id, requirement]) => {
+    const clauses = clausesOf(requirement).map((_, at) => at + 1);
+    const named = ledger.mutants.flatMap((mutant) => (mutant.requirement === id && mutant.clause) || []);
+    const needsEach =
+      requirement.designRule !== undefined && requirement.harm === 'data' && clauses.length > 1;
+    const missing = needsEach ? clauses.filter((clause) => !named.includes(clause)) : [];
+    const messages = [
+      ...missing.map((clause) => `clause ${clause} of ${id} has no mutant: add one with "clause": ${clause}`),
+      ...named
+        .filter((clause) => !clauses.includes(clause))
+        .map((clause) => `a mutant names clause ${clause} of ${id}, which has only ${clauses.length}`),
+    ];
+    return messages.map((message) => ({ gate: 'clause', id, message }));
+  });
+
+/**
  * A file names a requirement either at the lines that decide or, if no single line does, at the declaration.
  */
 const markedOnce: Gate = (ledger) => {
@@ -233,6 +254,7 @@ export const gates: Readonly<Record<string, Gate>> = {
   splicedOnce,
   uniqueIds,
   mustHasEvidence,
+  clausesHaveMutants,
   markedOnce,
   staleExemption,
   lockedSentences,

@@ -44,6 +44,8 @@ const aimedTests: readonly string[] = [
   'isr/uncommitted-records',
   'isr/below-minimum',
   'isr/unanswered-change',
+  'isr/unanswered-addition',
+  'isr/joining-too-early',
   'replication/alternating-leaders',
   'replication/behind-the-log-start',
   'replication/diverged-below-log-start',
@@ -63,6 +65,7 @@ const aimedTests: readonly string[] = [
   'membership/unregistration',
   'metadata/stopped-leader',
   'election/no-replica-left',
+  'election/lagging-replica[occasion=controlled-shutdown]',
 
   // Storage
   'guarantees/whole-restart',

@@ -24,6 +24,16 @@ export default defineCase({
     const elected = await stopped.untilLed(stopped.follower);
     if (elected.leader === stopped.follower.id) evidence('eligible');
 
+    const awaited = await withoutLeader(context);
+    await returns(context, awaited.leader, -1n);
+    const { leader } = await nextState(context, awaited, awaited.leader);
+    expect(
+      'ELE-015',
+      leader,
+      'leader after only the last leader has returned, from a crash',
+      'cluster-state',
+    ).equals(-1);
+
     const crashed = await withoutLeader(context);
     await returns(context, crashed.follower, -1n);
     const without = await nextState(context, crashed);
@@ -92,12 +102,19 @@ async function withoutLeader(context: CaseContext): Promise<Leaderless> {
   return { leader, follower, state, untilLed };
 }
 
-/** The state after the next election, or the present one if there is none for some time. */
-async function nextState({ client }: CaseContext, { follower, state }: Leaderless): Promise<PartitionState> {
+/**
+ * The state after the next election, or the present one if there is none for some time. The session of
+ * `alive` goes on meanwhile.
+ */
+async function nextState(
+  { client }: CaseContext,
+  { follower, state }: Leaderless,
+  alive = follower,
+): Promise<PartitionState> {
   const before = await state();
   let after = before;
   const pause = async (ms: number): Promise<void> => {
-    await follower.heartbeat();
+    await alive.heartbeat();
     await client.sleep(ms);
     after = await state();
   };

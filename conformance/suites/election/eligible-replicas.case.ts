@@ -126,7 +126,11 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBroker
     await errorOfElection(client, topic, 'unclean'),
     'error code of an unclean election while 0 leads',
   ).isError('ELECTION_NOT_NEEDED');
-  await cluster.unfence(b);
+
+  await cluster.fence(a);
+  await errorOfElection(client, topic, 'unclean');
+  await cluster.expect('ELE-029', 'after an unclean election', topic, [c, [c], [], []]);
+  await cluster.unfence(a, b);
 }
 
 async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {

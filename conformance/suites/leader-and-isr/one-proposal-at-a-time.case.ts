@@ -1,4 +1,4 @@
-import { INELIGIBLE_REPLICA, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { INELIGIBLE_REPLICA, NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import type { AlterPartitionResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
@@ -56,10 +56,10 @@ export default defineCase({
     const catchUp = async ({ id }: FakeZkBroker): Promise<unknown> =>
       await fetchAsFollower(context, { id, epoch: -1n }, { node, topic });
     /** The next proposal, while this follower shows that it is in sync. */
-    const proposalFor = async (follower: FakeZkBroker): Promise<NodeRequest | undefined> =>
+    const proposalFor = async (follower?: FakeZkBroker): Promise<NodeRequest | undefined> =>
       await client.eventually(
         async () => {
-          await catchUp(follower);
+          if (follower) await catchUp(follower);
           await controller.serve();
           return controller.waiting;
         },
@@ -92,7 +92,14 @@ export default defineCase({
       .equals([8, [node, first, second]])
       .orStop();
     await answer(two!, { errorCode: INELIGIBLE_REPLICA });
-    expect('ISR-006', proposed(await proposalFor(other)), 'the proposal after INELIGIBLE_REPLICA').equals(
+    const three = await proposalFor(other);
+    expect('ISR-006', proposed(three), 'the proposal after INELIGIBLE_REPLICA')
+      .equals(proposed(two))
+      .orStop();
+
+    // No follower fetches, so only a proposal that is still open can be sent.
+    await answer(three!, { errorCode: REQUEST_TIMED_OUT });
+    expect('ISR-006', proposed(await proposalFor()), 'the proposal after REQUEST_TIMED_OUT').equals(
       proposed(two),
     );
   },

@@ -17,7 +17,7 @@ const count = 6;
 export default defineCase({
   id: 'replication/diverged-below-log-start',
   why: 'A former leader must rejoin even if the offsets at which its log diverges were deleted while it was away.',
-  checks: ['GUA-064'],
+  checks: ['REP-030', 'GUA-064'],
   nodes: 3,
   needs: ['pause'],
   apis: { ...partitionApis, DeleteRecords: 0 },
@@ -69,6 +69,7 @@ export default defineCase({
       return view?.replicas.every((id) => view.isr.includes(id)) || undefined;
     });
     const what = 'whether the former leader rejoins the ISR, as it does for another topic';
-    expect('GUA-064', isInSync ?? false, what, { key: 'rejoins' }).equals(true);
+    for (const id of ['REP-030', 'GUA-064'] as const)
+      expect(id, isInSync ?? false, what, { key: 'rejoins' }).equals(true);
   },
 });

@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
   batchBytesOf,
@@ -27,9 +27,9 @@ async function withOldFirstBatch(context: CaseContext): Promise<string | undefin
 export default defineCase({
   id: 'retention/by-age',
   why: 'Segments past retention.ms are deleted, and all APIs show the new log start offset.',
-  checks: ['RET-001'],
+  checks: ['RET-001', 'RET-016'],
   waitsFor: ['retention'],
-  minEvidence: { kept: 4 },
+  minEvidence: { kept: 3 },
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
@@ -46,18 +46,24 @@ export default defineCase({
     const twoBatches = await withOldFirstBatch(context);
     await afterRetention(context);
 
-    expect('RET-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(2n);
+    const found = await earliest(context, topic);
+    // A broker that deletes single records has also removed the old one at offset 2.
+    const start = found === 3n ? found : 2n;
+    expect('RET-001.1', found, 'earliest offset', 'log-start').equals(start);
+    if (found === start) expect('RET-016', found, 'earliest offset', 'log-start').equals(2n);
     const below = await client.fetch(topic, 0, 1n);
     expect('RET-001.2', below.errorCode, 'error code of a fetch below the start').isError(
       'OFFSET_OUT_OF_RANGE',
     );
-    const at = await client.fetch(topic, 0, 2n);
-    expect('RET-001.2', [at.errorCode, at.batches[0]?.baseOffset], 'a fetch at the start', ['error']).equals([
+    const at = await client.fetch(topic, 0, start);
+    const base = at.batches[0]?.baseOffset;
+    expect('RET-001.2', [at.errorCode, base], 'a fetch at the start', ['error']).equals([
       NONE,
-      2n,
+      base === start ? start : 2n,
     ]);
-    const after = contents(await client.fetchAll(topic, 0, 2n));
-    expect('RET-001.2', after, 'records from the start on').equals(before);
+    const remains = ({ offset }: Content): boolean => offset >= start;
+    const after = contents(await client.fetchAll(topic, 0, start)).filter(remains);
+    expect('RET-001.2', after, 'records from the start on').equals(before.filter(remains));
     if (twoBatches !== undefined)
       expect(
         'RET-001.1',

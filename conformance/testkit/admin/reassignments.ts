@@ -1,15 +1,16 @@
-/** Starts, cancels and lists reassignments of partition 0. */
+/** Starts, cancels and lists reassignments, by default of partition 0. */
 import type { Client } from '../../driver/client/client.ts';
 
-/** Reassigns partition 0 to these replicas, and returns the error code. `null` cancels the reassignment. */
+/** Reassigns a partition to these replicas, and returns the error code. `null` cancels the reassignment. */
 export async function errorOfReassignment(
   client: Client,
   topic: string,
   replicas: readonly number[] | null,
+  partitionIndex = 0,
 ): Promise<number | undefined> {
   const answer = await client.call('AlterPartitionReassignments', {
     timeoutMs: 30_000,
-    topics: [{ name: topic, partitions: [{ partitionIndex: 0, replicas: replicas && [...replicas] }] }],
+    topics: [{ name: topic, partitions: [{ partitionIndex, replicas: replicas && [...replicas] }] }],
   });
   return answer.errorCode || answer.responses[0]?.partitions[0]?.errorCode;
 }

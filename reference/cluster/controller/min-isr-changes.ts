@@ -131,7 +131,7 @@ function candidatesOf(
   { eligibleLeaders = [], lastKnownLeaders = [] }: PartitionImage,
   minIsr: number,
 ): readonly number[] {
-  if (minIsr > 1) return eligibleLeaders;
+  if (minIsr > 1) return eligibleLeaders; // ELE-037
   const lastLeader = eligibleLeaders.find((id) => lastKnownLeaders.includes(id));
   return lastLeader === undefined ? eligibleLeaders.slice(0, 1) : [lastLeader];
 }

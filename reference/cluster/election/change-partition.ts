@@ -141,9 +141,8 @@ function withEligibleLeaders(
     return { ...draft, eligibleLeaders: [], lastKnownLeaders: [] };
 
   const held = [...new Set([...partition.isr, ...(partition.eligibleLeaders ?? [])])]; // ELE-029
-  const eligibleLeaders = held.filter(
-    (id) => !draft.isr.includes(id) && !unclean.includes(id) && draft.replicas.includes(id),
-  );
+  const assigned = held.filter((id) => draft.replicas.includes(id)); // ELE-038
+  const eligibleLeaders = assigned.filter((id) => !draft.isr.includes(id) && !unclean.includes(id));
   const isLeaderless = draft.isr.length === 0 && partition.leader >= 0;
   return {
     ...draft,

@@ -32,6 +32,6 @@ export function decideUnregistration(
   const value = { brokerId, brokerEpoch: broker.epoch };
   const removal: MetadataRecord = { type: 'UnregisterBrokerRecord', version: 0, value };
   // As after a crash: the next process with this id may have an empty disk, so it is not an eligible leader.
-  const records = [...withoutBroker(view, brokerId, { hasCrashed: true }), removal];
+  const records = [...withoutBroker(view, brokerId, { hasCrashed: true }), removal]; // ELE-039
   return { result: { errorCode: errorCodes.NONE }, records };
 }

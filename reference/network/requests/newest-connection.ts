@@ -20,7 +20,7 @@ export function onNewestConnection(handler: ApiHandler<'AlterPartition'>): ApiHa
 
   return (request, respond, now) => {
     const { connection, body } = request;
-    const isAbandoned = connection < (newest.get(body.brokerId) ?? connection); // ISR-004
+    const isAbandoned = connection < (newest.get(body.brokerId) ?? connection); // FEN-005
     if (isAbandoned) {
       respond.close(`broker ${body.brokerId} has sent AlterPartition on a newer connection`);
       return;

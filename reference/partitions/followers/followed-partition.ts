@@ -220,7 +220,7 @@ export class FollowedPartition {
    * the deleted ones, so neither they nor their producers may stay.
    */
   #divergesBelowStart(leaderEnd: number, leaderStart: Int64): boolean {
-    return leaderEnd === leaderStart && this.#log.highWatermark < leaderEnd;
+    return leaderEnd === leaderStart && this.#log.highWatermark < leaderEnd; // REP-030
   }
 
   /** Truncates the log. The effect is `retry` if nothing has changed, and `stopped` if the log refuses. */

@@ -108,11 +108,12 @@ export class LogCleaner implements Actor, LogWatcher {
    * @requirement REP-003
    */
   truncated(log: PartitionLog): void {
-    if (this.#running?.log === log) this.#giveUp();
+    if (this.#running?.log === log) this.#giveUp(); // CMP-035
     if (!this.#hasCheckpoints) this.#loadCheckpoints();
     const checkpoint = this.#checkpointOf(log);
     const { baseOffset } = log.segments.at(-1)!;
-    if ((checkpoint.endOf(log) ?? 0) > baseOffset) log.logDir.guard(() => checkpoint.note(log, baseOffset));
+    const hasLostCleanPart = (checkpoint.endOf(log) ?? 0) > baseOffset; // CMP-036
+    if (hasLostCleanPart) log.logDir.guard(() => checkpoint.note(log, baseOffset));
   }
 
   /** Removes the checkpoint entry of a log that has left its directory. */

@@ -82,7 +82,7 @@ export function applyRetention(state: LogState, now: Now): number {
     flushAll(state, now.wallMs);
   }
 
-  const refused = raiseLogStart(state, segments[count]!.baseOffset);
+  const refused = raiseLogStart(state, segments[count]!.baseOffset); // RET-016
   assert(refused === undefined, 'retention ends at the high watermark');
   // After a crash only the epochs show that these offsets are not remote.
   if (config.tiered) state.epochs.write();

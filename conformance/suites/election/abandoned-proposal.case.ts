@@ -1,0 +1,51 @@
+import { INELIGIBLE_REPLICA } from '../../../spec/protocol/generated/error-codes.ts';
+import { defineCase } from '../../case.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+
+/** The first version with the broker epochs of the new ISR. */
+const version = 3;
+/** Enough for a broker to learn of a change. */
+const metadataMs = 500;
+
+export default defineCase({
+  id: 'election/abandoned-proposal',
+  why: 'After a refusal the leader commits records without the follower. A delayed copy of its request must not add that follower.',
+  checks: ['FEN-005'],
+  controllers: 1,
+  config: fakeBrokerConfig,
+
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
+    // The first copy of the proposal is delayed on this connection, which the leader has given up.
+    const abandoned = await client.connect(cluster.controller);
+    await abandoned.call('ApiVersions', 0, {});
+    const leader = await FakeBroker.join(context);
+    const follower = await FakeBroker.open(context);
+    await follower.register('first');
+    const topic = topicName();
+    const { leaderEpoch } = await createOn(context, topic, [leader.id, follower.id], [leader.id]);
+
+    const topicId = await client.topicId(topic);
+    const newIsrWithEpochs = [leader, follower].map(({ id, epoch }) => ({
+      brokerId: id,
+      brokerEpoch: epoch,
+    }));
+    const proposal = { partitionIndex: 0, leaderEpoch, partitionEpoch: 0, newIsrWithEpochs };
+    if ((await leader.alterPartition(topicId, proposal)) !== INELIGIBLE_REPLICA)
+      untestable('the controller did not refuse the fenced follower');
+
+    await follower.untilUnfenced();
+    const topics = [{ topicId, partitions: [{ ...proposal, leaderRecoveryState: 0 }] }];
+    await abandoned.tryRequest('AlterPartition', version, {
+      brokerId: leader.id,
+      brokerEpoch: leader.epoch,
+      topics,
+    });
+    const isInIsr = async () => (await partitionState(client, topic)).isr.includes(follower.id);
+    const what = 'the delayed copy of a refused proposal has added the follower to the ISR';
+    expect('FEN-005', await client.within(metadataMs, isInIsr, Boolean), what, { key: 'added' }).equals(
+      false,
+    );
+  },
+});

@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+
+/** Enough for a broker to learn of an election. */
+const metadataMs = 500;
+
+export default defineCase({
+  id: 'election/unregistered-candidate',
+  why: 'An operator unregisters a lost broker, and gives its id to a machine with an empty disk.',
+  checks: ['ELE-039'],
+  since: '4.1',
+  controllers: 1,
+  config: fakeBrokerConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [last, replaced] = [await FakeBroker.join(context), await FakeBroker.join(context)];
+    const topic = topicName();
+    const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
+    await createOn(context, topic, [last.id, replaced.id], undefined, configs);
+    await replaced.heartbeat({ wantFence: true });
+    await untilInSync(client, topic, [last.id]);
+    await last.heartbeat({ wantFence: true });
+    await untilPartition(client, topic, ({ leader }) => leader === -1);
+
+    await replaced.request('UnregisterBroker', { brokerId: replaced.id });
+    await replaced.register('on another machine');
+    await replaced.untilUnfenced();
+    const { leader } = await client.within(
+      metadataMs,
+      async () => await partitionState(client, topic),
+      (state) => state.leader !== -1,
+    );
+    expect('ELE-039', leader, 'leader while the last leader is away', 'cluster-state').equals(-1);
+  },
+});

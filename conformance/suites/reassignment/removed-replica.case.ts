@@ -1,0 +1,46 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { expectKeptWithoutStaleReplica, storeValue } from '../../testkit/cluster/stale-candidate.ts';
+
+/** Partition 0 keeps its two replicas, so a minimum that is limited for the whole topic stays 2. */
+const partition = 1;
+
+export default defineCase({
+  id: 'reassignment/removed-replica',
+  why: 'A broker deletes a replica that it has lost. If it gets the partition again, it begins with an empty log.',
+  checks: ['ELE-038', 'ELE-002'],
+  nodes: 3,
+  needs: ['lifecycle'],
+  apis: { AlterPartitionReassignments: 0 },
+  destructive: true,
+  mayDamage: true,
+  trigger: 'fault',
+
+  async run(context) {
+    const { client, cluster, topicName, untestable } = context;
+    const [, last, stale] = cluster.nodes as [number, number, number];
+    const topic = topicName();
+    const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
+    await client.createTopic(topic, { partitions: 2, replicas: [last, stale], configs });
+    const reassign = async (replicas: readonly number[]): Promise<void> => {
+      if ((await errorOfReassignment(client, topic, replicas, partition)) !== NONE)
+        untestable(`the subject does not reassign the partition to [${replicas.join(', ')}]`);
+      await client.waitFor(
+        preparation(`the replicas [${replicas.join(', ')}]`),
+        async () => await partitionState(client, topic, { partition }),
+        (state) => sorted(state.replicas).join() === sorted(replicas).join(),
+      );
+    };
+
+    await reassign([last]);
+    await storeValue(client, { topic, partition }, 'alone');
+    await cluster.stop(stale, 'clean');
+    await reassign([last, stale]);
+
+    const requirements = { election: 'ELE-038', records: 'ELE-002' } as const;
+    await expectKeptWithoutStaleReplica(context, { topic, partition, last, stale }, requirements, ['alone']);
+  },
+});
