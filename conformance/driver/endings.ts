@@ -106,6 +106,8 @@ export type Ending =
       readonly isPartialRead?: boolean;
       /** The promised state that did not come. */
       readonly awaited?: string;
+      /** See stall-rule.ts. */
+      readonly isStall?: true;
       /** Of an example: the number of checks that the case had made until then. */
       readonly checksBefore?: number;
     } & Pick<Meaning, 'consequence' | 'after'>)

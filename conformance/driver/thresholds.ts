@@ -31,8 +31,8 @@ export const thresholds = {
   stallMs: 2_000,
 
   /**
-   * For a state, if the case names no time. It covers two periods of Kafka's slower timers, such as
-   * `replica.lag.time.max.ms`.
+   * For a state other than a recovery, if the case names no time. It covers two periods of Kafka's slower
+   * timers, such as `replica.lag.time.max.ms`.
    */
   stateMs: 90_000,
   /**
@@ -44,15 +44,8 @@ export const thresholds = {
    * For a leader, a coordinator, and the return of data after the last repair: "eventually" in chapter 39.
    */
   recoveryMs: 60_000,
-  /**
-   * For a replica of a small log to rejoin the ISR, while all brokers answer promptly and no ISR changes. The
-   * requests between the nodes of Apache Kafka time out after 30 s.
-   */
-  rejoinMs: 40_000,
   /** The default of `waits.failoverMs`. Apache Kafka fences a broker after 9 s. */
   failoverMs: 15_000,
-  /** A stall is certain after so many of the longest failover that was seen. Split votes need a few. */
-  failoversPerStall: 10,
   /** Until every broker knows a new topic. The case goes on afterwards, because it may have cut one off. */
   metadataMs: 10_000,
   /**

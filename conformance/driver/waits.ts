@@ -13,6 +13,7 @@ import type { Expect } from './checks/expect.ts';
 import type { Meaning } from './checks/meaning.ts';
 import { show } from './checks/values.ts';
 import { CaseEnded, type Ending } from './endings.ts';
+import { moreTimeText, Promptness, type StallRule } from './stall-rule.ts';
 import type { Subject } from './subject/operations.ts';
 import { perform } from './subject/perform.ts';
 import { thresholds } from './thresholds.ts';
@@ -41,7 +42,7 @@ export const promised = (promisedBy: RequirementId | OwnRequirementId, what: str
 export const preparation = (what: string): Awaited => ({ what });
 
 export interface WaitLimits {
-  /** By default 90 seconds. */
+  /** By default 90 seconds, and after a fault on several brokers the time that a recovery is granted. */
   readonly timeoutMs?: number;
   /**
    * The pause between two reads, by default 100 ms. A function gets the number and the sum of the earlier
@@ -159,13 +160,13 @@ export async function poll<Value>(
 }
 
 /** Ends the case after a wait has timed out. */
-export function endAfterTimeout(awaited: Awaited, detail: string): never {
+export function endAfterTimeout(awaited: Awaited, detail: string, isStall = false): never {
   const message = `timed out waiting for ${awaited.what} ${detail}`;
   const requirement = awaited.promisedBy as RequirementId | undefined;
   throw new CaseEnded(
     requirement === undefined
       ? { kind: 'inconclusive', cause: 'not-reached', reason: message }
-      : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement, awaited: awaited.what },
+      : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement, awaited: awaited.what, ...(isStall && { isStall }) },
   );
 }
 
@@ -208,11 +209,15 @@ export class CaseWaits implements Waiter {
   /** `expect.undeclared` of the case. Outside a case, every timeout ends the work. */
   report: Expect | undefined;
   watcher: WaitWatcher | undefined;
+  /** Without it no timeout is a stall. */
+  stallRule: StallRule | undefined;
   enforces = (_: RequirementId): boolean => true;
   /** Describes the wait that is under way, such as `a new leader; the last value was -1`. */
   describeOpen: (() => string) | undefined;
   readonly #reported = new Set<string | undefined>();
   #checks = 0;
+  /** The last wait has ended in a stall, and no check has followed. */
+  #hasStalled = false;
   #overdue: Overdue = {};
   #declared: readonly string[] = [];
 
@@ -239,6 +244,13 @@ export class CaseWaits implements Waiter {
       for (const wait of this.ended) if (wait.outcome !== 'reached') wait.requirement ??= requirement;
   }
 
+  /** Returns whether the check that is being made is the first one after a stall. */
+  takeStall(): boolean {
+    const hasStalled = this.#hasStalled;
+    this.#hasStalled = false;
+    return hasStalled;
+  }
+
   readonly waitFor: Waiter['waitFor'] = async (awaited, read, isDone = () => true, limits = {}) => {
     const { value, timeout } = await this.#poll(
       read,
@@ -246,7 +258,7 @@ export class CaseWaits implements Waiter {
       limits,
       awaited,
     );
-    return timeout === undefined ? value! : endAfterTimeout(awaited, timeout);
+    return timeout === undefined ? value! : this.#end(awaited, timeout);
   };
 
   readonly waitOrReport: Waiter['waitOrReport'] = async (awaited, read, isDone, options = {}) => {
@@ -259,16 +271,18 @@ export class CaseWaits implements Waiter {
       return await this.waitFor(preparation(awaited.what), read, isEnough, limits);
     }
 
-    const { value, timeout } = await this.#poll(read, isReached, limits, awaited);
+    const { value, timeout, lasted } = await this.#poll(read, isReached, limits, awaited);
     if (timeout === undefined) return value!;
     const { what, promisedBy } = awaited;
     if (!this.report || !promisedBy || value === undefined || !isEnough(value))
-      endAfterTimeout(awaited, timeout);
+      return this.#end(awaited, timeout);
 
     // The case no longer relies on the state, so a shortened wait explains none of its later failures.
     if (this.ended.at(-1)?.outcome === 'shortened') this.ended.pop();
     this.#reported.add(promisedBy);
-    this.report(promisedBy as RequirementId, awaited.shown?.(value as never) ?? value, what, meaning).holds(
+    const shown = awaited.shown?.(value as never) ?? value;
+    const message = `timed out waiting for ${what} ${lasted}${lastValueText(shown)}`;
+    this.report(promisedBy as RequirementId, shown, what, { message, ...meaning }).holds(
       () => false,
       'this state within the timeout',
     );
@@ -289,6 +303,13 @@ export class CaseWaits implements Waiter {
 
   readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
     (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
+
+  /** Ends the case after a timeout. One that goes on all the same has failed, if a promised MUST has stalled. */
+  #end(awaited: Awaited, timeout: string): never {
+    const isStall = this.takeStall();
+    this.hasFailed ||= isStall && this.stallRule!.canFail(awaited.promisedBy);
+    return endAfterTimeout(awaited, timeout, isStall);
+  }
 
   /** Returns the shorter limit that applies to this wait, or infinity. */
   #shortenedMs(awaited: Awaited | undefined): number {
@@ -320,37 +341,65 @@ export class CaseWaits implements Waiter {
     };
   }
 
+  /** The limit of a wait that states none. */
+  get #defaultMs(): number {
+    const { grantedMs = 0, isRecovering } = this.stallRule ?? {};
+    return isRecovering?.() ? grantedMs : Math.max(thresholds.stateMs, grantedMs);
+  }
+
+  /** `--timeout-scale` makes a limit longer, never shorter. */
+  #longer(ms: number): number {
+    return Math.max(ms, this.#clock.scaled(ms));
+  }
+
   /**
-   * Polls within the scaled or shortened limit, and records how the wait ended. Returns the last value, and
-   * after a timeout a text that describes it. On a real clock it ends a case early that has already failed
-   * and had a timeout of `eventually`.
+   * Ends the work of a case that has already failed, if a wait on a real clock takes long: after a timeout of
+   * `eventually`, or once a recovery is late. The state may still come, so no check may follow.
+   */
+  #skipAfterFailure(elapsedMs: number, awaited: Awaited | undefined): void {
+    const { hasFailed, unchecked, stallRule, watcher } = this;
+    if (!hasFailed) return;
+    if (unchecked && elapsedMs >= this.#longer(thresholds.afterFailureMs)) throw new CaseEnded(unchecked);
+    if (!stallRule?.isRecovering() || elapsedMs <= (watcher?.lateMs ?? Infinity)) return;
+
+    stallRule.noteSkipped(awaited?.what ?? 'a state', awaited?.promisedBy);
+    throw new CaseEnded({ kind: 'stopped' });
+  }
+
+  /**
+   * Polls within the scaled or shortened limit, and records how the wait ended, and whether in a stall.
+   * Returns the last value, and after a timeout the texts that describe it with and without that value.
    */
   async #poll<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean,
-    { timeoutMs: statedMs = thresholds.stateMs, ...limits }: WaitLimits,
+    { timeoutMs: statedMs = this.#defaultMs, ...limits }: WaitLimits,
     awaited?: Awaited,
-  ): Promise<{ readonly value: Value; readonly timeout?: string }> {
-    // `--timeout-scale` makes a limit longer, never shorter.
-    const longer = (ms: number): number => Math.max(ms, this.#clock.scaled(ms));
-    const timeoutMs = longer(statedMs);
+  ): Promise<{ readonly value: Value; readonly timeout?: string; readonly lasted?: string }> {
+    const timeoutMs = this.#longer(statedMs);
+    const { stallRule } = this;
+    const isPreparation = awaited !== undefined && awaited.promisedBy === undefined;
+    const mayStall = stallRule && !isPreparation && statedMs >= stallRule.grantedMs;
+    const promptness = mayStall ? new Promptness(stallRule) : undefined;
+    const spentBeforeMs = limits.spentMs?.() ?? 0;
 
     let beganMs: number | undefined;
     let elapsedMs = 0;
+    let pausedMs = 0;
     const sleep = async (ms: number): Promise<void> => {
       const { monotonicMs } = await this.#clock.sleep(ms);
+      pausedMs += ms;
+      await promptness?.note(pausedMs + (limits.spentMs?.() ?? 0) - spentBeforeMs);
       if (monotonicMs === undefined) return;
       beganMs ??= monotonicMs;
       elapsedMs = monotonicMs - beganMs;
-      // The state may still come, so the case makes no further check.
-      if (this.hasFailed && this.unchecked && elapsedMs >= longer(thresholds.afterFailureMs))
-        throw new CaseEnded(this.unchecked);
+      this.#skipAfterFailure(elapsedMs, awaited);
     };
 
     // The requirement of a wait may depend on the last value.
-    const isCut = (): boolean => elapsedMs < timeoutMs && elapsedMs >= longer(this.#shortenedMs(awaited));
+    const isCut = (): boolean => elapsedMs < timeoutMs && elapsedMs >= this.#longer(this.#shortenedMs(awaited));
     const spentMs = (): number =>
-      isCut() || elapsedMs >= timeoutMs + longer(thresholds.slowReadsMs)
+      isCut() || elapsedMs >= timeoutMs + this.#longer(thresholds.slowReadsMs)
         ? Number.POSITIVE_INFINITY
         : (limits.spentMs?.() ?? 0);
     const isReached = this.#watched(isDone, () => elapsedMs, awaited);
@@ -368,12 +417,21 @@ export class CaseWaits implements Waiter {
       });
     if (!timedOut && awaited) this.reached.push({ ...awaited });
 
+    // A wait with pauses of its own has probed no node.
+    this.#hasStalled = outcome === 'timed-out' && promptness?.isPrompt === true && pausedMs > 0;
     if (!timedOut) return { value };
-    const time =
+
+    const lasted =
       missed === 'timed-out'
-        ? `${Math.round(timeoutMs / 1000)} s`
-        : `${Math.round(elapsedMs / 1000)} s (another case has waited in full)`;
-    return { value, timeout: `after ${time}${lastValueText(value)}` };
+        ? `after ${Math.round(timeoutMs / 1000)} s${this.#remarksOn(statedMs)}`
+        : `after ${Math.round(elapsedMs / 1000)} s (another case has waited in full)`;
+    return { value, lasted, timeout: `${lasted}${lastValueText(value)}` };
+  }
+
+  /** Says whether the nodes were prompt during a wait that has timed out, and how its limit is raised. */
+  #remarksOn(limitMs: number): string {
+    const prompt = this.#hasStalled ? ', although all nodes answered promptly' : '';
+    return limitMs === this.stallRule?.grantedMs ? `${prompt} (${moreTimeText})` : prompt;
   }
 }
 

@@ -6,11 +6,11 @@
  * Errors  a part that would end the case is noted in `workload.endings`; see `throwFirstEnding`.
  */
 
+import { CaseEnded } from '../driver/endings.ts';
 import { endAfterTimeout, preparation, promised } from '../driver/waits.ts';
 import type { Question, Scene, Situation } from './scene.ts';
 import { durableLogs, untilFailedOver } from './steps/failover.ts';
 import { moveLeaders } from './steps/moves.ts';
-import { watchRejoining } from './steps/rejoining.ts';
 import { endTransactions, openTransactions } from './workload/progress.ts';
 import { describe, ledBy } from './workload/requests.ts';
 import { afterLoss, undisturbed } from './workload/rules.ts';
@@ -164,9 +164,11 @@ async function recover(scene: Scene): Promise<void> {
   await scene.ask('anyTime');
   await workload.attempt('recovery', async () => {
     const wasInSync = !brokers.hasIncompleteIsr;
-    await workload.untilInSync(wasInSync ? watchRejoining(workload) : undefined);
-    if (wasInSync && brokers.hasIncompleteIsr)
-      endAfterTimeout(preparation('all replicas in sync'), 'after the fault');
+    await workload.untilInSync();
+    if (!wasInSync || !brokers.hasIncompleteIsr) return;
+    // The wait has reported the replica that stays away, where a requirement applies.
+    if (scene.judge.enforces('GUA-009')) throw new CaseEnded({ kind: 'stopped' });
+    endAfterTimeout(preparation('all replicas in sync'), 'after the fault');
   });
   for (const log of workload.logs) log.divergesAt = undefined;
 

@@ -12,6 +12,7 @@ import { consequenceOf } from '../driver/checks/consequences.ts';
 import { differenceOf } from '../driver/checks/difference.ts';
 import { meaningOf } from '../driver/checks/meaning.ts';
 import { CaseEnded } from '../driver/endings.ts';
+import { grantedMsOf } from '../driver/stall-rule.ts';
 import { partitionApis } from '../testkit/cluster/partition-requests.ts';
 import { fillStates } from './filling.ts';
 import { play, throwFirstEnding } from './play.ts';
@@ -227,6 +228,6 @@ function createCaseJudge(context: CaseContext, failed: Set<string>, isUndisturbe
   };
 
   const eventually: Judge['eventually'] = async (read, isDone) =>
-    await context.client.eventually(read, isDone, { timeoutMs: 60_000, intervalMs: 200 });
+    await context.client.eventually(read, isDone, { timeoutMs: grantedMsOf(context.cluster.waits), intervalMs: 200 });
   return { ...context, check, advise: check, eventually };
 }

@@ -118,6 +118,8 @@ export interface CheckResult {
   readonly isSideIssue?: true;
   /** Another requirement that describes the same behaviour. After this failure no case can meet it. */
   readonly disputes?: string;
+  /** The state was absent for all the time that it is granted, while all nodes answered promptly. */
+  readonly isStall?: true;
   /** A successful retry clears this failure; see verdict/rule.ts. */
   readonly isTransient?: true;
   /**

@@ -282,13 +282,14 @@ describe('an answer that is wrong before the first fault', () => {
 });
 
 test.each([
-  ['after a failover needs no retry', 2, undefined],
-  ['before any failover needs one', 1, true],
-])('a stall %s, and no node is restarted for it', async (_, stops, isTransient) => {
+  ['after a failover', 2],
+  ['before any failover', 1],
+])('a stall %s needs no retry, and no node is restarted for it', async (_, stops) => {
   const refusal = changing('Produce', 'responses.partitionResponses', { errorCode: 6 });
   const { checks, faults } = await run(playing({}, {}), (hasStopped) => refusal(() => hasStopped(stops)));
   const check = checks.find(({ verdict }) => verdict === 'fail');
-  expect([check.req, check.isTransient, faults.kill]).toEqual(['GUA-003', isTransient, stops]);
+  expect([check.req, check.isTransient, faults.kill]).toEqual(['GUA-003', undefined, stops]);
+  expect(check.message).toMatch(/absent for 60 s.*waits\.failoverMs/);
 });
 
 describe('a wrong answer that a lag may explain', () => {

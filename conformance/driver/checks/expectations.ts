@@ -30,6 +30,8 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly lossKind?: string;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string | undefined;
+  /** It has failed after a wait that has ended in a stall; see ../stall-rule.ts. */
+  readonly isStall?: true;
   /** Something else may have caused the outcome, so it is shown but does not count. */
   readonly excusedBy?: Excuse;
 }

@@ -23,8 +23,6 @@ const startMs = 20_000;
 /** How long a fault at the disk waits for its moment, unless the subject states the size of a burst. */
 const strikeMs = 6_000;
 const statedStrikeMs = 60_000;
-/** The client of a service may back off after an outage, so that counts as a failover of this length. */
-const serviceRecoveryMs = 3_000;
 
 /** See GUA-100. */
 const silenceMs = 60_000;
@@ -100,10 +98,8 @@ export class BoundarySteps {
     await progress.bringBackExcept(away);
 
     if (!(await session.within(startMs, () => faults.haveStarted))) return false;
-    const beganMs = await session.nowMs();
     if (!(await session.within(progress.patienceMs, () => clients.writer !== undefined))) return false;
 
-    if (away.includes(progress.leader)) progress.stalls.noteFailover((await session.nowMs()) - beganMs);
     progress.leader = clients.writer!;
     return true;
   }
@@ -151,8 +147,6 @@ export class BoundarySteps {
    */
   async withFailingStorage(storage: Storage, action: () => Promise<unknown>): Promise<void> {
     const { session, cluster } = this;
-    if (storage === 'service') this.progress.stalls.noteRecovery(serviceRecoveryMs);
-
     session.storage.begin(storage);
     await action().finally(() => {
       const endExcuse = session.storage.end([...cluster.nodes, ...cluster.controllers]);

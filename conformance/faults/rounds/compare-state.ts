@@ -20,7 +20,7 @@ import {
   type SteppingClient,
 } from './cycles/stepping-client.ts';
 import { correctedAnswers, lastingAnswers } from './lasting-answers.ts';
-import { answersOf, lastedMsOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
+import { answersOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
 import type { RoundSession } from './session.ts';
 import type { Stalls } from './stalls.ts';
 
@@ -94,8 +94,7 @@ export class StateComparison {
     const unsettled = await this.#unsettled(answersOf(entries));
     this.#retire(unsettled.filter(({ isFinal }) => isFinal));
     const wrong = this.#ofActiveKinds(unsettled);
-    const lastedMs = lastedMsOf(entries, await this.#session.nowMs());
-    if (wrong.length > 0) this.#retire(await this.#outlastingStall(wrong, lastedMs));
+    if (wrong.length > 0) this.#retire(await this.#outlastingStall(wrong));
     this.#postponed.update(entries, []);
   }
 
@@ -115,8 +114,7 @@ export class StateComparison {
     const leftMs = this.#recovery.leftMs();
     if (leftMs === Infinity || entries.length === 0) return false;
 
-    const lastedMs = lastedMsOf(entries, await this.#session.nowMs());
-    const spareMs = leftMs - this.#settleMs - stalls.certainMs({ lastedMs });
+    const spareMs = leftMs - this.#settleMs - stalls.certainMs;
     return spareMs > 0 && spareMs < waitsInRound * patienceMs;
   }
 
@@ -251,7 +249,7 @@ export class StateComparison {
   }
 
   /** Repeats the wrong questions until a stall is certain, and returns the answers that are still wrong. */
-  async #outlastingStall(wrong: readonly Answer[], lastedMs: number): Promise<readonly Answer[]> {
+  async #outlastingStall(wrong: readonly Answer[]): Promise<readonly Answer[]> {
     const first = wrong[0]!;
     const awaited = promised(requirementOf(first), `the right answer about ${subjectOf(first)}`);
     const seen = (): string => differenceOf(first);
@@ -262,7 +260,7 @@ export class StateComparison {
       if (!isOver) lasting = await this.#askAgain(lasting);
       return isOver || lasting.length === 0;
     });
-    const stall = await this.#recovery.stalls.wait(awaited, isSettled, { seen, lastedMs });
+    const stall = await this.#recovery.stalls.wait(awaited, isSettled, { seen });
     isOver = true;
     return stall === undefined ? [] : lasting;
   }

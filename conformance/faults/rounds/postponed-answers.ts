@@ -53,7 +53,3 @@ export class PostponedAnswers {
 
 export const answersOf = (entries: readonly Postponed[]): Answer[] =>
   entries.flatMap(({ answers }) => answers);
-
-/** Returns the time for which all these entries have been wrong. */
-export const lastedMsOf = (entries: readonly Postponed[], nowMs: number): number =>
-  Math.min(...entries.map(({ sinceMs }) => nowMs - sinceMs));

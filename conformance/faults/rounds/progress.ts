@@ -22,6 +22,8 @@ import { Stalls } from './stalls.ts';
 /** The repair must come before the start of a node times out. */
 const mostPatienceMs = 20_000;
 const leastPatienceMs = 4_000;
+/** For a controller to elect a replica whose broker has just registered. */
+const electionMs = 2_000;
 /** A node may lose its leadership right after a write, but not in more rounds in a row than this. */
 const mostUnreadRounds = 2;
 
@@ -144,21 +146,44 @@ export class Progress {
     if (!(await session.within(mostPatienceMs, () => faults.haveStarted))) return false;
     const beganMs = await session.nowMs();
     const patienceMs = laterCut ? leastPatienceMs / 2 : this.patienceMs;
-    const hasProgress = await session.within(patienceMs, () => (clients.writer ?? elected()) !== undefined);
+    const outcome = await this.#awaitLeader(patienceMs, others, () => (clients.writer ?? elected()) !== undefined);
+    const hasProgress = outcome === 'progress';
 
     const tookMs = (await session.nowMs()) - beganMs;
     const isFailover = out.includes(this.leader) && measuresFailover;
-    if (hasProgress && isFailover) this.stalls.noteFailover(tookMs);
-    else if (hasProgress) this.stalls.noteRecovery(tookMs);
 
     // A plain failover that has not come gets more time in the next round.
-    const isMeasured = hasProgress || (restart === 'none' && !this.isDegraded);
+    const isMeasured = hasProgress || (outcome === 'timeout' && restart === 'none' && !this.isDegraded);
     if (isMeasured && isFailover) this.#failoverMs = Math.max(this.#failoverMs, tookMs);
     if (!hasProgress) return false;
 
     this.leader = clients.writer ?? elected()!;
     if (until !== 'election' && !laterCut) await faults.cutOff(isCutOff ? out : []);
     return true;
+  }
+
+  /**
+   * Waits for progress, but not for a leader that cannot be elected: all serving nodes have then named no
+   * leader, and no serving node in the ISR, for longer than an election takes.
+   */
+  async #awaitLeader(
+    patienceMs: number,
+    serving: readonly number[],
+    hasProgress: () => boolean,
+  ): Promise<'progress' | 'no candidate' | 'timeout'> {
+    const session = this.#session;
+    const lacksCandidate = (node: number): boolean => {
+      const view = this.#clients.views.get(node);
+      return view !== undefined && view.leader < 0 && !view.isr.some((id) => serving.includes(id));
+    };
+    const isHopeless = (): boolean => this.showsReplicas && serving.every(lacksCandidate);
+    const endMs = (await session.nowMs()) + patienceMs;
+
+    for (let leftMs = patienceMs; leftMs > 0 && !hasProgress(); leftMs = endMs - (await session.nowMs())) {
+      if (!(await session.within(leftMs, () => hasProgress() || isHopeless()))) break;
+      if (!(await session.within(electionMs, () => hasProgress() || !isHopeless()))) return 'no candidate';
+    }
+    return hasProgress() ? 'progress' : 'timeout';
   }
 
   /** Requires a new topic while only one node is lost. A partition may wait for its last replica instead. */
@@ -225,12 +250,10 @@ export class Progress {
     await this.endFaults();
 
     const clients = this.#clients;
-    const beganMs = await this.#session.nowMs();
     const awaited = promised('GUA-003', 'an acknowledged record after all faults have ended');
     await this.require(awaited, () => clients.writer !== undefined, {
       seen: () => clients.producers.refusedWrites,
     });
-    this.stalls.noteRecovery((await this.#session.nowMs()) - beganMs);
     this.leader = clients.writer ?? this.leader;
   }
 
@@ -242,7 +265,7 @@ export class Progress {
     const isInSync = this.allShow(this.#nodes, survivesOneLoss);
     const awaited = promised('GUA-064', 'a complete ISR after all faults have ended');
     if (mayGiveUp && !this.#isCatchUpOverdue) await this.#session.within(this.patienceMs, isInSync);
-    else await this.require(awaited, isInSync, { leastMs: thresholds.recoveryMs });
+    else await this.require(awaited, isInSync);
 
     this.#isCatchUpOverdue = !isInSync();
     this.isDegraded &&= !isInSync();

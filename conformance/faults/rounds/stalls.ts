@@ -1,12 +1,11 @@
 /**
  * Waits for progress that a requirement promises, and decides when its absence is a failure.
  *
- * Shape   a stall is certain once it has outlasted `waits.failoverMs` and ten times the longest failover so
- *         far, while all running nodes answered promptly. Any other one times out as the waits of other cases
- *         do, and counts only if a retry repeats it.
+ * Shape   it applies driver/stall-rule.ts while the clients of the rounds go on.
  * Units   milliseconds. Only pauses count, so a busy machine gets more time.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { grantedMsOf, moreTimeText } from '../../driver/stall-rule.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { type Awaited, endAfterTimeout } from '../../driver/waits.ts';
 import type { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
@@ -15,36 +14,17 @@ import type { RoundSession } from './session.ts';
 interface Requiring {
   /** Describes what the cluster does instead. */
   readonly seen?: () => string | undefined;
-  /** The least time for work that takes longer than an election, such as copying a log. */
-  readonly leastMs?: number;
-  /** For so long the state has already been absent, while faults went on. */
-  readonly lastedMs?: number;
 }
 
 const probeIntervalMs = 1_000;
-/** Faults may have delayed the state, so the time of so many failovers must pass without one. */
-const leastCalmFailovers = 3;
 
 export class Stalls {
   readonly #session: RoundSession;
   readonly #faults: LastingFaults;
-  #longestFailoverMs = 0;
-  #hasSeenFailover = false;
 
   constructor(session: RoundSession, faults: LastingFaults) {
     this.#session = session;
     this.#faults = faults;
-  }
-
-  /** Notes how long the cluster has taken to serve again after a fault. */
-  noteRecovery(ms: number): void {
-    this.#longestFailoverMs = Math.max(this.#longestFailoverMs, ms);
-  }
-
-  /** Notes a recovery from the loss of the leader. Before the first one, no stall is certain. */
-  noteFailover(ms: number): void {
-    this.#hasSeenFailover = true;
-    this.noteRecovery(ms);
   }
 
   /** Waits for a promised state, and ends the rounds if it does not come. It repairs nothing. */
@@ -60,27 +40,19 @@ export class Stalls {
     endAfterTimeout(awaited, stall);
   }
 
-  /** Returns how long a wait must last until the stall is certain. */
-  certainMs({ leastMs = 0, lastedMs = 0 }: Requiring): number {
-    if (!this.#hasSeenFailover) return Infinity;
-
-    const { judge, partition } = this.#session;
-    const statedMs = Math.max(leastMs, partition.brokers.failoverMs);
-    const measuredMs = Math.max(
-      thresholds.failoversPerStall * this.#longestFailoverMs - lastedMs,
-      leastCalmFailovers * this.#longestFailoverMs,
-    );
-    return Math.max(statedMs, judge.cluster.scaled(statedMs), measuredMs);
+  /** How long a wait must last until the stall is certain. */
+  get certainMs(): number {
+    const { waits, scaled } = this.#session.judge.cluster;
+    return Math.max(grantedMsOf(waits), scaled(grantedMsOf(waits)));
   }
 
   /** Waits for a promised state, and describes the stall once it is certain. Wrong data ends the wait. */
   async wait(awaited: Awaited, holds: () => boolean, options: Requiring = {}): Promise<string | undefined> {
     const session = this.#session;
     const { client } = session.judge;
-    const { failoverMs } = session.partition.brokers;
-    const certainMs = this.certainMs(options);
-    const usualMs = Math.max(thresholds.recoveryMs, 2 * failoverMs);
-    const timeoutMs = certainMs > 2 * usualMs ? usualMs : Math.max(usualMs, certainMs + probeIntervalMs);
+    const { certainMs } = this;
+    // The wait scales its limit itself.
+    const timeoutMs = grantedMsOf(session.judge.cluster.waits) + probeIntervalMs;
 
     let spentMs = 0;
     let promptMs = 0;
@@ -89,14 +61,13 @@ export class Stalls {
       await this.#faults.expectRunning();
       spentMs += probeIntervalMs;
       promptMs = (await this.#areNodesPrompt()) ? promptMs + probeIntervalMs : 0;
-      return promptMs > certainMs || options.seen?.();
+      return promptMs >= certainMs || options.seen?.();
     };
     const limits = { timeoutMs, intervalMs: 1, spentMs: () => spentMs };
     await client.waitFor(awaited, read, (value) => value === true, limits);
 
-    if (promptMs <= certainMs || holds()) return undefined;
-    const longest = (this.#longestFailoverMs / 1000).toFixed(1);
-    return `for ${spentMs / 1000} s, although the nodes answered promptly, the longest failover took ${longest} s, and waits.failoverMs is ${failoverMs}`;
+    if (promptMs < certainMs || holds()) return undefined;
+    return `for ${spentMs / 1000} s, although all nodes answered promptly (${moreTimeText})`;
   }
 
   /** Whether each running node answers ApiVersions without stalling. */

@@ -233,9 +233,9 @@ export class Workload {
 
   /**
    * Waits until every running broker shows all replicas in sync. Otherwise the work goes on with
-   * `brokers.hasIncompleteIsr`. `watch` is called before each look.
+   * `brokers.hasIncompleteIsr`.
    */
-  async untilInSync(watch?: () => Promise<void>): Promise<void> {
+  async untilInSync(): Promise<void> {
     const { brokers, intact } = this;
     const awaited = replicasInSync(brokers, 'the topics');
     const areLed = (views: readonly { leader: number }[]): boolean =>
@@ -243,7 +243,6 @@ export class Workload {
 
     for (const node of brokers.running) {
       const behind = async (): Promise<{ leader: number }[]> => {
-        await watch?.();
         const views = await describe(brokers, intact, node);
         return intact.flatMap((log) => {
           const { leader = -1, replicas = [], isr = [] } = views.get(log) ?? {};

@@ -4,6 +4,7 @@
  * Units   milliseconds of the journal.
  */
 
+import { grantedMsOf } from '../../driver/stall-rule.ts';
 import { absence, type Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
@@ -230,7 +231,7 @@ export class CaseData {
   /** How long the cluster may take to recover: at least twice the subject's failover time. */
   get #recoveryMs(): number {
     const { subject, deadlines } = this.#session;
-    const waitMs = Math.max(thresholds.recoveryMs, 2 * (subject.waits?.failoverMs ?? 0));
+    const waitMs = grantedMsOf(subject.waits);
     return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 

@@ -150,7 +150,7 @@ export class FinalRead {
     );
     if (lasting && (await this.#servesFetch(lasting.node)))
       return { ...lasting, why: failedFetchText(lasting) };
-    // A recovery has the time of at least two stated failovers.
+    // The read has lasted until the end of the granted time, but may have begun after its start.
     return this.#leaderless.findStalled(this.open.partitions, recoveryMs / 2);
   }
 

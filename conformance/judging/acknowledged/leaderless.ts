@@ -1,6 +1,5 @@
 /**
- * Decides when a partition that stays without a leader in a final read has stalled. As in the rounds of
- * faults, that takes ten times the longest failover, during which all nodes answer promptly.
+ * Decides when a partition that stays without a leader in a final read has stalled, by driver/stall-rule.ts.
  *
  * Units   milliseconds of the journal.
  */
@@ -39,33 +38,13 @@ export class Leaderless {
     }
   }
 
-  /**
-   * Returns one of these partitions that has had no leader for longer than both `leastMs` and
-   * `failoversPerStall` times its longest failover.
-   */
+  /** Returns one of these partitions that has had no leader for longer than `leastMs`. */
   findStalled(scopes: ReadonlySet<PartitionScope>, leastMs: number): Unreadable | undefined {
     for (const [scope, sinceMs] of this.#sinceMs) {
       const lastedMs = this.#lastMs - sinceMs;
-      const limitMs = Math.max(leastMs, thresholds.failoversPerStall * this.#longestFailoverMs(scope));
       const why = `every node has named no leader for ${Math.round(lastedMs / 1000)} s`;
-      if (scopes.has(scope) && lastedMs > limitMs) return { scope, why, after: [] };
+      if (scopes.has(scope) && lastedMs > leastMs) return { scope, why, after: [] };
     }
     return undefined;
-  }
-
-  /**
-   * Returns the longest time from a fault or repair to the first write after it, or 0. Only writes before the
-   * next fault or repair count.
-   */
-  #longestFailoverMs({ events }: PartitionScope): number {
-    const { calls } = this.#journal;
-    const writesMs = events
-      .filter(({ kind }) => kind === 'write')
-      .map(({ atMs, sinceMs }) => sinceMs ?? atMs);
-    const failovers = calls.flatMap(({ atMs, doneMs = atMs }, at) => {
-      const firstMs = writesMs.find((ms) => doneMs < ms && ms < (calls[at + 1]?.atMs ?? Infinity));
-      return firstMs === undefined ? [] : firstMs - doneMs;
-    });
-    return Math.max(0, ...failovers);
   }
 }

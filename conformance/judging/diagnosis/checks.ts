@@ -106,6 +106,7 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(isAfterFault !== undefined && { isAfterFault }),
     ...(observation.lossKind && { lossKind: observation.lossKind }),
     ...(observation.unsettledError && { unsettledError: observation.unsettledError }),
+    ...(observation.isStall && { isStall: true }),
     ...(observation.isSideIssue && { isSideIssue: true }),
     ...(observation.disputes && { disputes: observation.disputes }),
     consequence: consequenceOfObservation(observation),

@@ -24,7 +24,7 @@ export interface Observed {
   readonly isLogChecked: boolean;
 }
 
-type Failure = Pick<CheckResult, 'diag' | 'difference' | 'consequence' | 'exchange'>;
+type Failure = Pick<CheckResult, 'diag' | 'difference' | 'consequence' | 'exchange' | 'isStall'>;
 
 const words = (text: string): ReadonlySet<unknown> => new Set(text.split(/\s+/));
 
@@ -82,9 +82,11 @@ export function classifyResponse(failure: Failure): ResponseClass {
 
   const isLate = kind === 'duration' && isAbove;
   const hasNoReply = kind === 'reply' && actual !== 'answer';
-  if (isTemporaryError(error) || isLate || hasNoReply) return 'missing';
+  // A slow machine does not explain a stall, but an election does.
+  const missing = failure.isStall ? 'cluster-state' : 'missing';
+  if (isTemporaryError(error) || isLate || hasNoReply) return missing;
   const isSilent = difference ? exchange?.isUnanswered && absentValues.has(actual) : silences.includes(diag);
-  if (isSilent && !isAboutData(consequence)) return 'missing';
+  if (isSilent && !isAboutData(consequence)) return missing;
 
   if ([error, ...errors].some((name) => roleErrors.has(name))) return 'cluster-state';
   // A fenced broker gets no replica. An invalid assignment that was accepted is wrong in any state.

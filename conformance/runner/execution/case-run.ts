@@ -22,6 +22,7 @@ import { type Claims, isEnforced } from '../../judging/claims.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
 import { failedRequest } from '../../judging/verdict/failed-request.ts';
 import { type AxisValues, extentOf, missingApi } from '../plan.ts';
+import { stallRuleOf } from './case-stalls.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { CutOff } from './cut-off.ts';
 import { Examples } from './examples.ts';
@@ -119,6 +120,7 @@ export class CaseRun {
     this.names = topicNames(execution);
     this.context = this.#makeContext();
     this.client.waits.enforces = this.context.enforces;
+    this.client.waits.stallRule = stallRuleOf(this);
     this.client.waits.report = this.context.expect.undeclared;
     this.examples = new Examples({
       ...this.context,
@@ -255,9 +257,11 @@ export class CaseRun {
     client.waits.hasFailed ||= isViolation;
     if (!execution.definition.isDrawn) client.waits.noteCheck(requirement, passed);
 
-    this.#observations.push(passed ? observation : { ...this.#moment, ...observation });
+    const stall = client.waits.takeStall() && ({ isStall: true } as const);
+    this.#observations.push(passed ? observation : { ...this.#moment, ...observation, ...stall });
     this.positions.push(this.transcript.position);
-    if (isViolation) execution.onViolation?.(this.trace);
+    // A setting that is not in effect may excuse the check when the case has ended.
+    if (isViolation && client.preconditions.unmetSettings.length === 0) execution.onViolation?.(this.trace);
   }
 
   /** Returns the ending for a valid request whose error has caused this failure, if there is one. */

@@ -26,6 +26,7 @@ import { type DataVerdict, dataVerdict } from '../../judging/acknowledged/verdic
 import { failedChecks, hasFailed } from '../../judging/attempts.ts';
 import { isEnforced } from '../../judging/claims.ts';
 import { heldNames, isViolation, showsWrongData } from '../../judging/diagnosis/checks.ts';
+import type { CheckResult } from '../../judging/result.ts';
 import { untilEnded } from '../../judging/timeline/node-output.ts';
 import { judge, type Trace } from '../../judging/verdict/attempt.ts';
 import { asDataChecks, type DataFacts, withData } from '../../judging/verdict/data.ts';
@@ -75,6 +76,7 @@ export class DataAttempt {
   readonly #surroundings: Surroundings;
   #whyOff: string | undefined;
   #wasRead = false;
+  #announcement: NodeJS.Timeout | undefined;
   #wrongAnswers = 0;
   #isConcluded = false;
   #storedJournal: Uint8Array | undefined;
@@ -129,6 +131,7 @@ export class DataAttempt {
     const { data } = this;
     const { ending, isAfterFault } = trace;
     const { awaitOthers, cutOff, options } = this.#surroundings;
+    clearTimeout(this.#announcement);
     const crash = ending?.kind === 'gone' && ending.how === 'crash' ? ending : undefined;
     const crashed = crash?.node;
     if (crashed !== undefined && crash?.exit === undefined)
@@ -162,9 +165,18 @@ export class DataAttempt {
     if (isRead || this.isKept || data.journal.hasWritten) await this.conclude();
   };
 
+  /** Announces a failed check at once in the rounds of faults, and otherwise unless the case soon ends. */
+  readonly noteViolation = (trace: Trace): void => {
+    const { isOpenEnded, destructive } = this.#attempted.definition;
+    clearTimeout(this.#announcement);
+    if (isOpenEnded) this.announce(trace);
+    else if (destructive && trace.isAfterFault && this.#surroundings.subject.clock === 'real')
+      this.#announcement = setTimeout(() => this.announce(trace), slowReadMs).unref();
+  };
+
   /**
-   * Tells the listener about wrong data that no retry can clear, before the attempt has its result; in the
-   * rounds of faults, about any certain failure. It renews the verdict on the data, stores the evidence and
+   * Tells the listener about wrong data that no retry can clear, before the attempt has its result; after a
+   * fault, about any certain failure. It renews the verdict on the data, stores the evidence and
    * sets `isAnnounced`. In a simulation it does nothing.
    */
   readonly announce = (trace: Trace): void => {
@@ -176,8 +188,11 @@ export class DataAttempt {
     // Only the end of the attempt shows what has stopped the case, and which checks it has left out.
     const { ending: _ending, fault: _fault, ...seen } = trace;
     const judgement = judge(definition, { ...seen, unchecked: definition.checks }, options.claims);
-    // The rounds of faults would go on for minutes, so they announce any certain failure.
-    const urgent = definition.isOpenEnded ? failedChecks(judgement) : judgement.checks.filter(showsWrongData);
+    // A test with faults may go on for minutes, so it announces any failure that no retry clears.
+    const isOwnFailure = ({ followUpOf, unsettledError }: CheckResult): boolean =>
+      trace.isAfterFault === true && !followUpOf && !unsettledError;
+    const failed = failedChecks(judgement).filter((check) => definition.isOpenEnded || isOwnFailure(check));
+    const urgent = [...failed, ...judgement.checks.filter(showsWrongData)];
     const isCertain = urgent.some((check) => classifyResponse(check) === 'wrong');
     if (!isCertain && !this.hasFindings) return;
 

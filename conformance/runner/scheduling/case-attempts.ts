@@ -291,7 +291,7 @@ export class CaseAttempts {
       exitAfterSteps: () => host.exits.afterSteps(),
       cutOff,
       waitWatcher,
-      onViolation: definition.isOpenEnded ? data.announce : undefined,
+      onViolation: data.noteViolation,
       debugging: options.debugging?.(host.subject),
       afterCase: async (trace, names, unmet) => {
         await data.afterCase(trace, names, unmet);

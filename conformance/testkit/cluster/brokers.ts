@@ -10,14 +10,13 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { FailoverClient } from '../../driver/client/failover-client.ts';
+import { grantedMsOf } from '../../driver/stall-rule.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { PowerLoss } from '../../driver/subject/operations.ts';
 import { oldestApiVersions } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
-
-const minRecoveryTimeoutMs = 60_000;
 
 /**
  * Kills, pauses and restarts the brokers of a case, and sends requests that may get no response.
@@ -55,11 +54,7 @@ export class Brokers extends FailoverClient {
   readonly hasKnownBug: Cluster['hasKnownBug'] = (id) => this.#cluster.hasKnownBug(id);
 
   constructor({ client, cluster }: Pick<CaseContext, 'client' | 'cluster'>) {
-    const recoveryTimeoutMs = Math.max(
-      minRecoveryTimeoutMs,
-      2 * (cluster.waits.failoverMs ?? thresholds.failoverMs),
-    );
-    super(client, { responseTimeoutMs: 6_000, recoveryTimeoutMs, intervalMs: 200 });
+    super(client, { responseTimeoutMs: 6_000, recoveryTimeoutMs: grantedMsOf(cluster.waits), intervalMs: 200 });
     this.#cluster = cluster;
     this.hasSharedStorage = cluster.design.hasSharedStorage;
   }
