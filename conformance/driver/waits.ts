@@ -166,7 +166,14 @@ export function endAfterTimeout(awaited: Awaited, detail: string, isStall = fals
   throw new CaseEnded(
     requirement === undefined
       ? { kind: 'inconclusive', cause: 'not-reached', reason: message }
-      : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement, awaited: awaited.what, ...(isStall && { isStall }) },
+      : {
+          kind: 'unexpected',
+          diagnosis: 'timed-out',
+          message,
+          requirement,
+          awaited: awaited.what,
+          ...(isStall && { isStall }),
+        },
   );
 }
 
@@ -304,7 +311,9 @@ export class CaseWaits implements Waiter {
   readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
     (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
 
-  /** Ends the case after a timeout. One that goes on all the same has failed, if a promised MUST has stalled. */
+  /**
+   * Ends the case after a timeout. One that goes on all the same has failed, if a promised MUST has stalled.
+   */
   #end(awaited: Awaited, timeout: string): never {
     const isStall = this.takeStall();
     this.hasFailed ||= isStall && this.stallRule!.canFail(awaited.promisedBy);
@@ -397,7 +406,8 @@ export class CaseWaits implements Waiter {
     };
 
     // The requirement of a wait may depend on the last value.
-    const isCut = (): boolean => elapsedMs < timeoutMs && elapsedMs >= this.#longer(this.#shortenedMs(awaited));
+    const isCut = (): boolean =>
+      elapsedMs < timeoutMs && elapsedMs >= this.#longer(this.#shortenedMs(awaited));
     const spentMs = (): number =>
       isCut() || elapsedMs >= timeoutMs + this.#longer(thresholds.slowReadsMs)
         ? Number.POSITIVE_INFINITY

@@ -228,6 +228,9 @@ function createCaseJudge(context: CaseContext, failed: Set<string>, isUndisturbe
   };
 
   const eventually: Judge['eventually'] = async (read, isDone) =>
-    await context.client.eventually(read, isDone, { timeoutMs: grantedMsOf(context.cluster.waits), intervalMs: 200 });
+    await context.client.eventually(read, isDone, {
+      timeoutMs: grantedMsOf(context.cluster.waits),
+      intervalMs: 200,
+    });
   return { ...context, check, advise: check, eventually };
 }

@@ -103,7 +103,10 @@ test('a wrong answer is announced at once, and a late wait after it is given up'
     if (isWrong && ++sleeps === 50) await announced.promise;
   };
 
-  const { result, failed } = await run(limitationsOf, { listener: { failing: announced.resolve }, beforeSleep });
+  const { result, failed } = await run(limitationsOf, {
+    listener: { failing: announced.resolve },
+    beforeSleep,
+  });
   expect(failedChecks(await announced.promise).map(({ req }) => req)).toContain('LOF-001');
   expect(failed.map(({ req }) => req)).not.toContain('GUA-009');
   expect(result.gaps).toContainEqual(expect.objectContaining({ cause: 'time', requirements: ['GUA-009'] }));

@@ -35,7 +35,12 @@ const plainTopics = ({ created }) => created.filter((name) => name.endsWith('-pl
 
 test('steps fill their topics once, report their own faults, and delete the topics', limits, async () => {
   const { subject, topics } = countingTopics(await openEqualNodes(seed));
-  const { results, leftovers } = await simRun({ ...subject, keepsTopics: true }, casesOf('stop', 'power'), {}, quick);
+  const { results, leftovers } = await simRun(
+    { ...subject, keepsTopics: true },
+    casesOf('stop', 'power'),
+    {},
+    quick,
+  );
 
   expect(results.filter(({ verdict }) => verdict !== 'pass').map(lineOf), command).toEqual([]);
   expect(results.map(({ axes, isStep, readBack }) => [axes.situation, isStep, readBack.faults])).toEqual([
@@ -51,22 +56,27 @@ test('steps fill their topics once, report their own faults, and delete the topi
 });
 
 test('a step finds the loss of earlier records, and the next one fills new topics', limits, async () => {
-  let situation;
+  const begun = [];
   const withoutFirstRecords = {
     apis: ['Fetch'],
     request: (sent) => {
-      if (situation !== 'restarted-cleanly' || !sent.body.topics[0]?.topic.endsWith('-plain')) return sent;
+      if (begun.at(-1) !== 'restarted-cleanly' || !sent.body.topics[0]?.topic.endsWith('-plain')) return sent;
       const later = (row) => (row.fetchOffset === 0n ? { ...row, fetchOffset: 3n } : row);
       return { ...sent, body: withRows(sent.body, 'topics.partitions', later) };
     },
   };
   const { subject, topics } = countingTopics(await openEqualNodes(seed), withoutFirstRecords);
-  const started = (_, axis) => void (situation = axis.situation);
+  const started = (_, axis) => begun.push(axis.situation);
   const skip = ['situations/power[situation=lost-power]'];
   const { results } = await simRun(subject, casesOf('stop', 'power'), { started }, { ...quick, skip });
 
-  expect(results.map(({ verdict }) => verdict), command).toEqual(['pass', 'fail', 'pass']);
-  expect(failedChecks(results[1]).map(({ req }) => req)).toEqual(expect.arrayContaining(['GUA-014', 'ACK-002']));
+  expect(
+    results.map(({ verdict }) => verdict),
+    command,
+  ).toEqual(['pass', 'fail', 'pass']);
+  expect(failedChecks(results[1]).map(({ req }) => req)).toEqual(
+    expect.arrayContaining(['GUA-014', 'ACK-002']),
+  );
   expect(plainTopics(topics)).toHaveLength(2);
 });
 
@@ -77,7 +87,10 @@ test.each(everyNth(4, decidedBySteps))('the steps of $killedBy kill $id', limits
   const cases = suite.filter(({ id }) => id === mutant.killedBy);
   const subject = await openMutant(mutant, 'builtin:mutant', seed);
   const { results } = await simRun(subject, cases, {}, { scope: 'whole', failFast: true });
-  expect(results.flatMap(failedChecks).map(({ req }) => req), command).toContain(mutant.requirement);
+  expect(
+    results.flatMap(failedChecks).map(({ req }) => req),
+    command,
+  ).toContain(mutant.requirement);
 });
 
 test('a cluster whose followers serve no consumers passes a step without a long wait', limits, async () => {
@@ -89,13 +102,16 @@ test('a cluster whose followers serve no consumers passes a step without a long 
   };
   const subject = await openMutant(onlyLeadersServe, 'builtin:mutant', seed);
   const { results } = await simRun(subject, casesOf('admin'), {}, quick);
-  expect(results.map(({ verdict }) => verdict), command).toEqual(['pass']);
+  expect(
+    results.map(({ verdict }) => verdict),
+    command,
+  ).toEqual(['pass']);
   expect(results[0].checks.map(({ req }) => req)).not.toContain('FET-033');
 });
 
 test('a wiped node may stay silent while another one is paused', limits, async () => {
   const inner = await openEqualNodes(seed);
-  let resumed;
+  let resumed: PromiseWithResolvers<void> | undefined;
   const call = async (name, args) => {
     if (name === 'node.pause') resumed = Promise.withResolvers();
     if (name === 'node.start') await resumed?.promise;
@@ -104,7 +120,12 @@ test('a wiped node may stay silent while another one is paused', limits, async (
     return answer;
   };
   const select = ['situations/wipe[situation=wiped-last-replica,state=two-of-two,question=ends]'];
-  const { results } = await simRun(asReal({ ...inner, call }), casesOf('wipe'), {}, { claims: isrClaims, select });
+  const { results } = await simRun(
+    asReal({ ...inner, call }),
+    casesOf('wipe'),
+    {},
+    { claims: isrClaims, select },
+  );
 
   expect(results[0].verdict, lineOf(results[0])).toBe('pass');
   expect(results[0].gaps.map(({ text }) => text)).toContainEqual(expect.stringContaining('stayed silent'));

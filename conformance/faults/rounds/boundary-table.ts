@@ -139,7 +139,7 @@ const boundaryTable = {
 
   'lost-responses': { ...atServices('lost-responses', everyLink, briefMs), isEarly: true },
   'held-bytes': { ...atServices('held-bytes', oneServiceForEachNode, longMs), isEarly: true },
-  'silent-connections': atServices('silent-connections', everyLink, longMs),
+  'silent-connections': { ...atServices('silent-connections', everyLink, longMs), isEarly: true },
   'service-pause': atServices('service-pause', oneService, longMs),
   'service-kill': atServices('service-kill', oneService, briefMs),
 

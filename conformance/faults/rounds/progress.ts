@@ -146,7 +146,11 @@ export class Progress {
     if (!(await session.within(mostPatienceMs, () => faults.haveStarted))) return false;
     const beganMs = await session.nowMs();
     const patienceMs = laterCut ? leastPatienceMs / 2 : this.patienceMs;
-    const outcome = await this.#awaitLeader(patienceMs, others, () => (clients.writer ?? elected()) !== undefined);
+    const outcome = await this.#awaitLeader(
+      patienceMs,
+      others,
+      () => (clients.writer ?? elected()) !== undefined,
+    );
     const hasProgress = outcome === 'progress';
 
     const tookMs = (await session.nowMs()) - beganMs;

@@ -26,7 +26,8 @@ export function stallRuleOf({ execution, watched, caseSubject, context }: CaseRu
     areNodesPrompt: async () =>
       subject.clock !== 'real' ||
       (await Promise.all(runningNodes(watched).map(({ id }) => answers(id)))).every(Boolean),
-    canFail: (id) => requirements[id as RequirementId]?.level === 'MUST' && context.enforces(id as RequirementId),
+    canFail: (id) =>
+      requirements[id as RequirementId]?.level === 'MUST' && context.enforces(id as RequirementId),
     noteSkipped: (what, requirement) =>
       context.noteGap(
         'time',

@@ -54,7 +54,11 @@ export class Brokers extends FailoverClient {
   readonly hasKnownBug: Cluster['hasKnownBug'] = (id) => this.#cluster.hasKnownBug(id);
 
   constructor({ client, cluster }: Pick<CaseContext, 'client' | 'cluster'>) {
-    super(client, { responseTimeoutMs: 6_000, recoveryTimeoutMs: grantedMsOf(cluster.waits), intervalMs: 200 });
+    super(client, {
+      responseTimeoutMs: 6_000,
+      recoveryTimeoutMs: grantedMsOf(cluster.waits),
+      intervalMs: 200,
+    });
     this.#cluster = cluster;
     this.hasSharedStorage = cluster.design.hasSharedStorage;
   }
