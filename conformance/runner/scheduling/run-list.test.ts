@@ -78,6 +78,12 @@ describe('the list of all cases', () => {
     ).toEqual(quick.toSorted());
   });
 
+  test('plays the first steps on two clusters, or on the only one', () => {
+    const clustersOn = (one) =>
+      entriesOf({ scope: 'quick', subject: one }).filter(([name]) => name?.startsWith('situations/')).length;
+    expect([subject, { ...subject, openAnother: undefined }].map(clustersOn)).toEqual([2, 1]);
+  });
+
   test('keeps the waits for compaction behind the faults, if the subject has only one cluster', () => {
     const names = entriesOf({ scope: 'quick', subject: { ...subject, openAnother: undefined } }).flat();
     expect(names.indexOf('compaction/tombstones')).toBeGreaterThan(names.indexOf('isr/last-replica'));

@@ -64,7 +64,9 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
 
   const failover = list.entriesOf(list.take(rows.failover));
   const claimed = list.entriesOf(list.take(rows.claimed));
-  const steps = list.stepsOf(rows.steps);
+  // One sequence would outlast all other quick tests, and its last steps are those that lose data.
+  const half = subject.openAnother ? Math.ceil(rows.steps.length / 2) : rows.steps.length;
+  const [steps, lastSteps] = [rows.steps.slice(0, half), rows.steps.slice(half)].map((some) => list.stepsOf(some));
 
   // A selection is not divided, because it would need a second cluster for its other tests.
   const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
@@ -77,8 +79,9 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
   const quick = [
     ...failover,
     ...claimed,
-    ...steps,
+    ...steps!,
     ...list.entriesOf(short.filter((part) => !waiting.includes(part))),
+    ...lastSteps!,
     ...list.entriesOf(list.take(rows.coreFaults)),
     ...list.entriesOf(list.take(rows.rounds)),
     ...byCluster(list.entriesOf([...list.take(rows.aimed), ...waiting]), facts),
