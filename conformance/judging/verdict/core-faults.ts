@@ -60,7 +60,8 @@ export const coreFaults: readonly CoreFault[] = [
     name: 'torn log',
     caseId: 'log/written-after-recovery',
     tests: ['storage', 'durability'],
-    shows: { effect: 'recovery', faults: ['power loss', 'kill'] },
+    // The crash may take all earlier records. The one that follows it must outlast the clean restart.
+    shows: { effect: 'recovery', faults: ['restart'] },
   },
   {
     name: 'diverged log',

@@ -66,7 +66,9 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
   const claimed = list.entriesOf(list.take(rows.claimed));
   // One sequence would outlast all other quick tests, and its last steps are those that lose data.
   const half = subject.openAnother ? Math.ceil(rows.steps.length / 2) : rows.steps.length;
-  const [steps, lastSteps] = [rows.steps.slice(0, half), rows.steps.slice(half)].map((some) => list.stepsOf(some));
+  const [steps, lastSteps] = [rows.steps.slice(0, half), rows.steps.slice(half)].map((some) =>
+    list.stepsOf(some),
+  );
 
   // A selection is not divided, because it would need a second cluster for its other tests.
   const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
