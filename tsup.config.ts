@@ -17,6 +17,7 @@ const data = [
   'spec/fixtures/client-requests.json',
   'examples',
   'cli/real-clients/programs',
+  'cli/repro/programs',
 ];
 const isShipped = (path: string): boolean => !/\.test\.ts$|vitest-project/.test(path);
 

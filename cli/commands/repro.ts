@@ -37,7 +37,7 @@ import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from '.
 const examples = `
 In a terminal it shows the requests and responses that decide the checks; in a pipe or a file every frame.
 For a requirement or an API it repeats a failure of the subject's last report, or else runs the simplest cases and shows one.
-For a known bug it starts Apache Kafka, and leaves steps, settings, logs and data in one folder.
+For a known bug it starts Apache Kafka, and leaves a ticket, steps, settings, logs and data in one folder.
 
 Examples:
   ktck repro GUA-014 --subject ktck.subject.yaml

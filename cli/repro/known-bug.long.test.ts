@@ -35,7 +35,9 @@ async function repro(id, address, knownAs) {
 }
 
 test.each(bugEntries)('$id is explained, and its test is one in which it is recognised', async (bug) => {
-  expect(await explanationOf(bug.id.toLowerCase())).toMatch(/promise:.*Steps:.*Expected:.*Actual:.*Cause:/s);
+  expect(await explanationOf(bug.id.toLowerCase())).toMatch(
+    /promise:.*Steps:.*Expected:.*Observed:.*Cause, as concluded/s,
+  );
 
   const { test: name = bug.case, release } = bug.reproduction;
   const selection = { select: [name], skip: [], reqs: [], levels: [] };
@@ -61,6 +63,13 @@ test.each([
   expect(run.exitCode).toBe(exitCode);
   for (const text of [ending, readFileSync(join(run.folder, 'README.md'), 'utf8')])
     expect(text).toContain(result);
+  const [ticket, program] = ['ticket.txt', 'Fault8.java'].map((name) =>
+    readFileSync(join(run.folder, 'ticket', name), 'utf8'),
+  );
+  expect(ticket).toMatch(
+    /^Summary: A lookup.*Affects versions: .*4\.3\.1.*libs\/\*" Fault8\.java.*Observed/s,
+  );
+  expect(program).toMatch(/^public class Fault8 .*static class Comparison .*static class Logs /ms);
   // `ktck run --select CASE` prints the failure too.
   for (const text of [ending, endingText(run, screen)])
     expect(/LOF-003.*Found.*Rule/s.test(text)).toBe(exitCode === 1);

@@ -32,6 +32,15 @@ export const bugEntries: readonly BugEntry[] = recorded;
 export const statusText = ({ status, upstream }: BugEntry): string =>
   upstream ? `${status} (${upstream})` : status;
 
+/** Whether `ktck repro` has shown the bug in a measured run. */
+export const isRepeatable = ({ reproduction }: BugEntry): boolean => (reproduction.failed ?? 0) > 0;
+
+/** Names the releases that have shown the bug, and says so if it could not be shown again. */
+export function releasesText(bug: BugEntry): string {
+  const releases = bug.reproducedOn.join(', ');
+  return isRepeatable(bug) ? `Reproduced on ${releases}` : `Seen on ${releases}, and not reproduced since`;
+}
+
 /** Says how often `ktck repro` has shown the bug. */
 export function rateText({ reproduction: { release, runs, failed } }: BugEntry): string {
   if (runs === undefined) return `The rate of the command on ${release} is not measured.`;
@@ -56,9 +65,11 @@ export function entryParts(bug: BugEntry): Readonly<Record<string, readonly stri
     ],
     Steps: bug.steps.map((step, at) => `${at + 1}. ${step}`),
     Expected: [bug.expected],
-    Actual: bug.evidence.map(({ shows, source }) => `${shows} (${source})`),
-    Cause: [cause ? `${cause.says} (${cause.source})` : 'The cause is unknown.'],
-    Releases: [`Reproduced on ${bug.reproducedOn.join(', ')}.${passes} ${stepsText(bug)}`],
+    Observed: bug.evidence.map(({ shows, source }) => `${shows} (${source})`),
+    'Cause, as concluded from the source': [
+      cause ? `${cause.says} (${cause.source})` : 'The cause is unknown.',
+    ],
+    Releases: [`${releasesText(bug)}.${passes} ${stepsText(bug)}`],
     Status: [`${statusText(bug)}.${statusNote ? ` ${statusNote}` : ''}`],
     Command: [`\`ktck repro ${bug.id}\`. ${rateText(bug)}`],
   };

@@ -4,16 +4,23 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { javaProgram } from '../../cli/repro/java-program.ts';
 import { knownFaults } from '../../conformance/judging/verdict/known-faults.ts';
-import { faultCounts } from './faults-page.ts';
+import { currentFaults, faultCounts } from './faults-page.ts';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
 test('the README counts the bugs of Apache Kafka as their page does', () => {
-  const pattern = /(\d+) bugs in Apache.*?(\d+) of which/s;
-  const { current, losing } = faultCounts;
+  const pattern = /(\d+) bugs in Apache.*?(\d+) of which.*?reported (\d+) of them/s;
+  const { current, losing, knownUpstream } = faultCounts;
   const [, ...counts] = pattern.exec(read('README.md'));
-  expect(counts.map(Number)).toEqual([current, losing]);
+  expect(counts.map(Number)).toEqual([current, losing, knownUpstream]);
+});
+
+test('each counted bug that loses records or gives wrong data has a Java program', () => {
+  const worst = currentFaults.filter(({ harm }) => harm === 'lost records' || harm === 'wrong data');
+  expect(worst.map(({ id }) => id)).toContain('FAULT-11');
+  expect(worst.filter(({ id }) => javaProgram(id) === undefined).map(({ id }) => id)).toEqual([]);
 });
 
 test('each bug lists the releases whose published verdicts show it', () => {
