@@ -20,6 +20,8 @@ export interface StallRule {
   readonly grantedMs: number;
   /** Whether the case has injected a fault into several brokers, so that its waits are for a recovery. */
   isRecovering(): boolean;
+  /** Whether the parts of the case go on without each other, so that giving up a wait hides no other part. */
+  readonly maySkipWaits: boolean;
   /** Whether each running node answers a request that needs no other node within `thresholds.stallMs`. */
   areNodesPrompt(): Promise<boolean>;
   /** Whether the case fails if it violates this requirement. */

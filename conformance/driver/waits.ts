@@ -369,7 +369,8 @@ export class CaseWaits implements Waiter {
     const { hasFailed, unchecked, stallRule, watcher } = this;
     if (!hasFailed) return;
     if (unchecked && elapsedMs >= this.#longer(thresholds.afterFailureMs)) throw new CaseEnded(unchecked);
-    if (!stallRule?.isRecovering() || elapsedMs <= (watcher?.lateMs ?? Infinity)) return;
+    const isLate = elapsedMs > (watcher?.lateMs ?? Infinity);
+    if (!isLate || !stallRule?.maySkipWaits || !stallRule.isRecovering()) return;
 
     stallRule.noteSkipped(awaited?.what ?? 'a state', awaited?.promisedBy);
     throw new CaseEnded({ kind: 'stopped' });

@@ -4,7 +4,7 @@ import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
 import { controllerAmong } from './steps/faults.ts';
 import { advance, openTransactions } from './workload/progress.ts';
 import type { State } from './workload/state.ts';
-import type { StateTopic } from './workload/topics.ts';
+import type { StateTopic, TopicShape } from './workload/topics.ts';
 import type { Workload } from './workload/workload.ts';
 
 /** The broker that a situation is about, and a second one, which leads partitions that the first follows. */
@@ -41,13 +41,21 @@ export async function fillStates(
   return roles;
 }
 
-/** Creates a topic for each state, with enough partitions for each order of two brokers. */
-export async function createStates(workload: Workload, wanted: readonly State[]): Promise<StateTopic[]> {
-  const isReplicated = wanted.some(({ replicas }) => replicas > 1);
-  return await workload.topics.create(wanted, ({ replicas }) => ({
+/**
+ * Creates a topic for each state, with enough partitions for each order of two brokers. `first` is the state
+ * without which the workload cannot go on.
+ */
+export async function createStates(
+  workload: Workload,
+  wanted: readonly State[],
+  first: State = wanted[0]!,
+): Promise<StateTopic[]> {
+  const isReplicated = first.replicas > 1;
+  const shapeOf = ({ replicas }: State): TopicShape => ({
     partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
     replicationFactor: isReplicated ? replicas : workload.judge.client.replicationFactor,
-  }));
+  });
+  return await workload.topics.create(wanted, shapeOf, first);
 }
 
 /**

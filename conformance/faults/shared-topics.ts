@@ -7,7 +7,7 @@
 
 import { grouped } from '../driver/grouped.ts';
 import { chooseRoles, createStates, partitionsFor, type Roles, writeFirstRecords } from './filling.ts';
-import { states } from './states.ts';
+import { plainState, states } from './states.ts';
 import { moveLeaders } from './steps/moves.ts';
 import type { KnownLog } from './workload/known-log.ts';
 import { advance, openTransactions } from './workload/progress.ts';
@@ -23,18 +23,29 @@ export interface FilledTopics extends Pick<Workload, 'audits' | 'isAfterKill'> {
   readonly firstLeaders: ByLog<number>;
 }
 
+/** What a step needs of its topics. */
 interface Wishes {
   readonly isController: boolean | undefined;
-  readonly hasLargeBatches: boolean;
+  isAsked(question: string): boolean;
 }
 
-/** Its limit is lowered only once, and every later audit would read its large batch. */
-const isOfOneStep = ({ largeBatchBytes }: State): boolean => largeBatchBytes !== undefined;
+/**
+ * The states that are not shared, each with the question for which a step fills a topic of its own. The limit
+ * of `large` is lowered only once. Preallocated segments rule out a power loss that cuts files, and a wipe
+ * takes the only replica.
+ */
+const ofOneStep: Readonly<Record<string, string>> = {
+  large: 'size-limit',
+  'old-and-preallocated': 'cleaning',
+  'one-replica': 'writes',
+};
+
+const isShared = ({ name }: State): boolean => !(name in ofOneStep);
 
 /** Says in the result which states the earlier steps have not passed on. */
 function noteMissingStates({ logs, judge }: Workload): void {
   const names = states
-    .filter((state) => !isOfOneStep(state) && (!needsIsr(state) || judge.enforces('ELE-033')))
+    .filter((state) => isShared(state) && (!needsIsr(state) || judge.enforces('ELE-033')))
     .filter((state) => !logs.some((log) => log.state === state))
     .map(({ name }) => name);
   if (names.length > 0)
@@ -56,12 +67,14 @@ export class SharedTopics {
    * Takes over the topics of the earlier step or creates them, chooses the roles and the partitions, and lets
    * the clients write to these.
    */
-  async prepare({ isController, hasLargeBatches }: Wishes): Promise<Roles> {
+  async prepare({ isController, isAsked }: Wishes): Promise<Roles> {
     const workload = this.#workload;
     if (this.#earlier) await this.#takeOver(this.#earlier);
 
-    const missing = states.filter((state) => (isOfOneStep(state) ? hasLargeBatches : !this.#earlier));
-    for (const topic of await createStates(workload, missing))
+    const missing = states.filter((state) =>
+      isShared(state) ? !this.#earlier : isAsked(ofOneStep[state.name]!),
+    );
+    for (const topic of await createStates(workload, missing, plainState))
       for (const view of topic.partitions) this.#firstLeaders.set(workload.add(topic, view), view.leader);
 
     const roles = await this.#selectPartitions(isController);
@@ -70,20 +83,19 @@ export class SharedTopics {
   }
 
   /**
-   * Returns what the next step can use, or `undefined` if this one has given up a replicated partition or
-   * the replicas are not in sync. It forgets the log start offsets of the partitions that were not in use.
+   * Returns what the next step can use, or `undefined` if this one has given up a shared partition or the
+   * replicas are not in sync. It forgets the log start offsets of the partitions that were not in use.
    */
   handOver(): FilledTopics | undefined {
     const { logs, brokers, audits, isAfterKill } = this.#workload;
-    const shared = [...this.#firstLeaders].filter(([{ state }]) => !isOfOneStep(state));
-    const retired = shared.map(([log]) => log).filter(({ isRetired }) => isRetired);
-    if (brokers.hasIncompleteIsr || retired.some(({ state }) => state.replicas > 1)) return undefined;
+    const shared = [...this.#firstLeaders].filter(([{ state }]) => isShared(state));
+    if (brokers.hasIncompleteIsr || shared.some(([{ isRetired }]) => isRetired)) return undefined;
 
     for (const [log] of shared.filter(([each]) => !logs.includes(each))) {
       log.startAtLeast = 0n;
       for (const node of logs[0]!.lostPower) log.lostPower.add(node);
     }
-    const kept = topicsOf(logs).filter((topic) => !topicsOf(retired).includes(topic));
+    const kept = topicsOf(logs);
     const firstLeaders = new Map(shared.filter(([{ partition }]) => kept.includes(partition.topic)));
     return { firstLeaders, audits, isAfterKill };
   }

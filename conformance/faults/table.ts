@@ -139,7 +139,7 @@ async function playStep(
     own === 'all' || [...questionsOfEveryStep, ...own].includes(name);
   const { workload, failed } = createWorkload(context);
   const shared = new SharedTopics(workload, sequence.takeOver() as FilledTopics | undefined);
-  const roles = await shared.prepare({ isController, hasLargeBatches: isAsked('size-limit') });
+  const roles = await shared.prepare({ isController, isAsked });
 
   const scene = new Scene(workload, {
     ...roles,

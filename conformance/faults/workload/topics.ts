@@ -59,15 +59,19 @@ export class Topics {
   }
 
   /**
-   * Creates a topic for each state, and waits for its leaders. It leaves out the later states that are
-   * refused.
+   * Creates a topic for each state, and waits for its leaders. It leaves out the refused states other
+   * than `first`.
    */
-  async create(states: readonly State[], shapeOf: (state: State) => TopicShape): Promise<StateTopic[]> {
+  async create(
+    states: readonly State[],
+    shapeOf: (state: State) => TopicShape,
+    first: State = states[0]!,
+  ): Promise<StateTopic[]> {
     const { topicName, enforces, noteGap } = this.#judge;
     const made: State[] = [];
     for (const state of states.filter((each) => !needsIsr(each) || enforces('ELE-033'))) {
       const refusal = await this.#tryCreate(state, shapeOf(state)).catch((error: unknown) => {
-        if (state === states[0] || !(error instanceof CaseEnded && 'reason' in error.ending)) throw error;
+        if (state === first || !(error instanceof CaseEnded && 'reason' in error.ending)) throw error;
         return 'its topic is refused';
       });
       if (refusal === undefined) made.push(state);
@@ -83,7 +87,7 @@ export class Topics {
         isLed,
       );
       const hasFactor = partitions[0]!.replicas.length === shapeOf(state).replicationFactor;
-      if (hasFactor || state.replicas === states[0]!.replicas) topics.push({ state, name, partitions });
+      if (hasFactor || state.replicas === first.replicas) topics.push({ state, name, partitions });
       else
         noteGap(
           'not-offered',

@@ -22,6 +22,7 @@ export function stallRuleOf({ execution, watched, caseSubject, context }: CaseRu
   return {
     grantedMs: grantedMsOf(subject.waits),
     isRecovering: () => isAboutFailover && caseSubject.hasDisturbed,
+    maySkipWaits: definition.isDrawn === true,
     // No machine slows a simulated node down, and a further request would change what happens with a seed.
     areNodesPrompt: async () =>
       subject.clock !== 'real' ||
