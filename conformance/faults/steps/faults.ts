@@ -19,6 +19,10 @@ import { loseWithRequests, noteDivergence, strand, writeOnce } from './unreplica
 /** Longer than voters wait for their leader, and shorter than a session. */
 const awayMs = 2_500;
 const lateMs = 700;
+/** Longer than a short timeout for the transfer of a snapshot. */
+const transferMs = 6_000;
+/** Enough to begin catching up, and too short to end it. */
+const catchUpMs = 10;
 /** The repair must come before the start of a node times out. */
 const silentStartMs = 20_000;
 export const effectiveCut =
@@ -67,9 +71,8 @@ export async function keepAway(scene: Scene, how: 'kill' | 'stop' | 'pause'): Pr
 }
 
 /**
- * Keeps the victim away until the others have taken a snapshot, and disturbs its return twice. It is killed
- * while its leader may be sending it that snapshot, and paused right after its start. No later restart may
- * heal what it has then got wrong.
+ * Pauses the victim until the others have taken a snapshot and its transfer has timed out, and pauses it
+ * again while it catches up. It is not restarted, which would heal what it has got wrong.
  */
 export async function interruptCatchUp(scene: Scene): Promise<void> {
   const { workload, judge, victim } = scene;
@@ -78,10 +81,10 @@ export async function interruptCatchUp(scene: Scene): Promise<void> {
   if (workload.endings.has('failover')) return;
 
   await writeBurst(workload, log);
-  await judge.client.sleep(awayMs);
-  await scene.lose('kill', victim);
+  await judge.client.sleep(transferMs);
 
   await scene.bringBack(victim);
+  await judge.client.sleep(catchUpMs);
   await scene.lose('pause', victim);
   await writeOnce(scene);
   await judge.client.sleep(lateMs);
