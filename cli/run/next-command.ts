@@ -3,9 +3,16 @@
 import type { Report } from '../../conformance/judging/result.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
+import { preventsPass } from '../../conformance/judging/verdict/gap-rules.ts';
 import type { Finding } from '../../conformance/reports/findings.ts';
 import { notRunNotice } from '../../conformance/reports/not-run.ts';
-import { asTyped, runCommand, withoutFlags } from '../../conformance/runner/command-line.ts';
+import {
+  asTyped,
+  repeatCommand,
+  repeatFolder,
+  runCommand,
+  withoutFlags,
+} from '../../conformance/runner/command-line.ts';
 
 const [failed, undecided, knownFailureGone] = [1, 2, 3];
 
@@ -44,21 +51,42 @@ export function nextCommands(report: Report, failures: readonly Finding[], folde
         runCommand([...withoutFlags(argv, selecting), '--continue', folder]),
         isUnfinished ? 'runs the rest' : 'repeats the undecided tests',
       ),
+    summary.exitCode === undecided && !isUnfinished && failures.length === 0 && afterGap(report),
     summary.exitCode === 0 && quickRun && line(asTyped('ktck run tcp:127.0.0.1:9092'), 'tests your broker'),
     summary.exitCode === 0 && isRepeatable && !isUnfinished && afterPass(report),
   ];
   return commands.filter((command): command is string => !!command);
 }
 
+/** Proposes the tests that can close a gap which has left the run undecided. No failure has an entry for it. */
+function afterGap({ header, cases }: Report): string | undefined {
+  const { argv } = header.invocation;
+  const open = cases.find(({ gaps }) => gaps?.some(preventsPass));
+  if (open === undefined) return undefined;
+
+  const [requirement] = open.gaps!.find(({ cause }) => cause === 'undecided')?.requirements ?? [];
+  if (requirement === undefined || argv[0] !== 'run')
+    return line(repeatCommand(open.repro.command, argv), 'repeats the undecided test');
+  const rest = withoutFlags(withoutSelection(argv), ['--shard', '--out']);
+  return line(
+    runCommand([...rest, '--req', requirement, '--out', repeatFolder]),
+    'decides the open requirement',
+  );
+}
+
+/** Removes the flags that limit a run to some of its tests. */
+const withoutSelection = (argv: readonly string[]): string[] =>
+  withoutFlags(
+    argv.filter((word) => word !== '--quick'),
+    [...selecting, '--req', '--level'],
+  );
+
 /** Proposes the run that tests more than this complete one: the quick tests, all tests, or another seed. */
 function afterPass(report: Report): string | undefined {
   const { argv, seed, quick } = report.header.invocation;
   if (report.cases.every(isSkipped)) return undefined;
 
-  const whole = withoutFlags(
-    argv.filter((word) => word !== '--quick'),
-    [...selecting, '--req', '--level'],
-  );
+  const whole = withoutSelection(argv);
   const isSelection = selectingFlags(report).some((flag) => flag !== '--quick');
   if (isSelection && report.cases.every(({ surface }) => surface === 'wire'))
     return line(runCommand([...whole, '--quick']), 'runs the quick tests');

@@ -50,12 +50,18 @@ async function waiting({ dueS = Infinity, budgetS = Infinity, id = 'META-001', w
   };
 }
 
-test('a late wait, the failed attempt and the failure are each printed when they occur', async () => {
+test('a late wait and its failure are each printed when they occur', async () => {
   expect((await waiting({})).printed).toEqual([
     '15 s: Still waiting: metadata/b (META-001) has waited 15 s for a leader; the last value was -1\n',
-    expect.stringMatching(/^90 s: Attempt 1 failed: metadata.b: META-001: timed out.*\n$/),
-    expect.stringMatching(/^180 s: +✗ META-001 .*Found/s),
+    expect.stringMatching(/^90 s: +✗ META-001 .*Found/s),
   ]);
+});
+
+test('a failed attempt gets a line, with the name that the summary has for its core fault', () => {
+  const { printed, early } = printing();
+  const failed = checked((check) => check('GUA-013', 1, 'the leader').equals(2));
+  early.failedOnce({ ...failed, attempt: 1, caseId: 'situations/links', axes: { situation: 'isolated' } });
+  expect(printed).toEqual([expect.stringMatching(/^Attempt 1 failed: isolated leader: GUA-013/)]);
 });
 
 const listing = (name, diagnosis = 'timed-out value') => ({
@@ -64,7 +70,7 @@ const listing = (name, diagnosis = 'timed-out value') => ({
 
 test.each([
   ['during a late wait', { budgetS: 20 }, 2],
-  ['before the retry', { budgetS: 95 }, 2],
+  ['after the stall has been decided', { budgetS: 95 }, 1],
   ['during a wait that is not late', { budgetS: 10 }, 0],
   ['within the stated time of a failover', { budgetS: 20, waits: { failoverMs: 30_000 } }, 0],
   ['after a late state has come', { budgetS: 30, dueS: 20 }, 0],

@@ -16,14 +16,14 @@ import { type Finding, findingsOf } from './findings.ts';
 import { someOf } from './phrases.ts';
 import type { Progress, Screen } from './terminal.ts';
 import { detailed, detailedText, nameOfFinding } from './terminal-failures.ts';
-import { outcomeOf } from './verdict-words.ts';
+import { outcomeOf, shownName } from './verdict-words.ts';
 
 const mostCharacters = 240;
 
 const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 const waitText = ({ test, requirements, text }: OpenWait): string =>
-  `${test} (${someOf(requirements)}) ${text}`;
+  `${shownName(test)} (${someOf(requirements)}) ${text}`;
 
 export class EarlyFailures {
   /** The names of the failures that were printed in detail. */
@@ -42,7 +42,7 @@ export class EarlyFailures {
   failed(result: CaseResult, header?: Header): void {
     if (outcomeOf(result) !== 'failed' || !this.#isFirst('failed', causesOf(result))) return;
     if (this.shown.size >= detailed && !failuresOf(result).some(harmsAcknowledged)) {
-      this.#line(`Failed: ${testNameOf(result)}: ${reasonOf(result)}`);
+      this.#line(`Failed: ${shownName(testNameOf(result))}: ${reasonOf(result)}`);
       return;
     }
     this.#failed.set(testNameOf(result), result);
@@ -54,7 +54,9 @@ export class EarlyFailures {
   /** Prints a line for a failed attempt, unless its cause has been noted already. */
   failedOnce(attempt: CaseResult): void {
     if (outcomeOf(attempt) === 'failed' && this.#isFirst('failed once', causesOf(attempt)))
-      this.#line(`Attempt ${attempt.attempt} failed: ${testNameOf(attempt)}: ${reasonOf(attempt)}`);
+      this.#line(
+        `Attempt ${attempt.attempt} failed: ${shownName(testNameOf(attempt))}: ${reasonOf(attempt)}`,
+      );
   }
 
   /** Prints a line for a wait that has become late, once for each requirement. */

@@ -13,6 +13,7 @@ import {
   type FeatureResult,
   type PlayedFault,
 } from '../judging/verdict/assessment.ts';
+import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { durabilityOf } from './durability.ts';
 import { coreFirst } from './feature-table.ts';
 import { faultsIn } from './known-faults.ts';
@@ -42,7 +43,7 @@ export function summaryRows(report: Report): SummaryRow[] {
   return rowsOf({
     Tests: totalsText(cases),
     Data: dataText(report),
-    Faults: [...coreFaultLines(assessment, report), roundsText(cases)],
+    Faults: !cases.every(isSkipped) && [...coreFaultLines(assessment, report), roundsText(cases)],
     'Left out': summary.leftOut && `${leftOutCases(summary.leftOut)}, for lack of time`,
     Known: knownBugLines(assessment, cases),
   });

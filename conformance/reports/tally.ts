@@ -9,8 +9,8 @@
 
 import type { CaseResult } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
-import { coreFaults } from '../judging/verdict/core-faults.ts';
 import { counted, someOf } from './phrases.ts';
+import { shownName } from './verdict-words.ts';
 
 const shownCases = 2;
 
@@ -115,11 +115,6 @@ export class Tally {
     return count;
   }
 }
-
-/** Returns the name that the summary has for a test: that of its core fault, if it plays one. */
-const shownName = (test: string): string =>
-  coreFaults.find(({ caseId, situation }) => caseName(caseId, situation ? { situation } : {}) === test)
-    ?.name ?? test;
 
 const timeText = (ms: number): string =>
   ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;

@@ -5,8 +5,9 @@
 
 import { isOwnCase } from '../case.ts';
 import { hasFailed, isNoteworthy } from '../judging/attempts.ts';
-import type { CaseResult, Verdict } from '../judging/result.ts';
+import { type CaseResult, caseName, type Verdict } from '../judging/result.ts';
 import type { FeatureResult } from '../judging/verdict/assessment.ts';
+import { coreFaults } from '../judging/verdict/core-faults.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { counted } from './phrases.ts';
 
@@ -27,6 +28,11 @@ export const verdictWords: Readonly<Record<Verdict | 'breaks', string>> = {
 /** The verdict of this case in words. An exception in a case of `--cases` is not a bug in ktck. */
 export const verdictText = (verdict: keyof typeof verdictWords, caseId = ''): string =>
   verdict === 'kit-fault' && isOwnCase(caseId) ? 'error in your case' : verdictWords[verdict];
+
+/** Returns the name that the summary has for a test: that of its core fault, if it plays one. */
+export const shownName = (test: string): string =>
+  coreFaults.find(({ caseId, situation }) => caseName(caseId, situation ? { situation } : {}) === test)
+    ?.name ?? test;
 
 const outcomes = [
   'failed',

@@ -92,6 +92,26 @@ test('lost records are one failure, whose scenario ends with their round and fai
   expect((await run(savedCase('own/saved', onThree, scenarios[0].steps), early)).failed).toEqual(['ACK-002']);
 });
 
+test('a wrong earliest offset is shown with its ListOffsets, and not with the Fetch that disproves it', async () => {
+  // The Fetch has the same number as its high watermark.
+  const latest = (row) => (row.timestamp === -2n ? { ...row, timestamp: -1n } : row);
+  const steps = [
+    { do: 'round', ...simplest, until: 'clients' },
+    { do: 'situation', situation: 'moved-leader' },
+  ];
+  const { checks } = await run(savedCase('own/situation', onThree, steps), (hasStopped) => ({
+    apis: ['ListOffsets'],
+    request: (sent) =>
+      hasStopped() ? { ...sent, body: withRows(sent.body, 'topics.partitions', latest) } : sent,
+  }));
+  const wrong = checks.filter(({ req, verdict }) => req === 'LOF-002' && verdict === 'fail');
+  expect(new Set(wrong.map(({ exchange }) => exchange?.api))).toEqual(new Set(['ListOffsets']));
+  expect(wrong[0].exchange).toMatchObject({
+    request: expect.stringContaining('timestamp: -2'),
+    fieldName: 'offset',
+  });
+});
+
 test.each([
   ['GUA-030', 'OffsetFetch', { committedOffset: -1n }],
   ['GUA-022', 'ListOffsets', { offset: 0n }],

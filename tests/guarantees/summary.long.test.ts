@@ -181,6 +181,16 @@ test('an undecided run gives its reason, and the command that repeats its tests'
   expect(open.text).toMatch(/--continue \S+ {2}# repeats the undecided tests\n/);
 });
 
+test('a wrong answer that no selected test checks is the reason of an undecided run', async () => {
+  const response = (body) =>
+    withRows(body, 'responses.partitions', (row) => ({ ...row, lastStableOffset: -1n }));
+  const open = await run(['produce/read-your-write'], { limitations: [{ apis: ['Fetch'], response }] });
+  expectReadable(open, /^Undecided \(exit code 2\): .*FET-009/);
+  expect(open.text).toMatch(
+    /Next +.* run SUBJECT --req FET-009 --out \S+ {2}# decides the open requirement\n/,
+  );
+});
+
 test('a run that --strict leaves undecided does not say that it has passed', async () => {
   const limitations = [{ lacks: ['crash'] }];
   const strict = await run(['produce/read-your-write', 'log/killed'], { limitations, strict: true });

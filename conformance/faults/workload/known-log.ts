@@ -146,6 +146,9 @@ export class KnownLog {
     }
   }
 
+  /** For `after` of a check that follows further requests. */
+  readonly recentExchanges: Judge['recentExchanges'] = () => this.#judge.recentExchanges();
+
   /** An offset from which a Fetch gets the last few records. */
   get nearEnd(): bigint {
     const offset = this.end - (this.state.largeBatchBytes ? 1n : 12n);

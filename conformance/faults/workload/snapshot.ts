@@ -55,13 +55,17 @@ export async function readFrom(
  */
 async function startOf(log: KnownLog, leader: number): Promise<bigint | undefined> {
   const listed = succeeded(await log.partition.listEarliest(leader))?.offset;
+  const after = log.recentExchanges();
   const { startAtMost } = log;
   if (listed === undefined || listed <= startAtMost || log.state.cleanup === 'retention') return listed;
   const row = await log.partition.fetch(leader, startAtMost);
   if ((row?.logStartOffset ?? 0n) > startAtMost) return listed; // The log start offset has really moved.
   const [first] = batchesOf(row);
   if (first === undefined || first.baseOffset >= listed) return listed;
-  log.advise('LOF-002', `the earliest offset of ${log.name}`, listed, startAtMost, { api: 'ListOffsets' });
+  log.advise('LOF-002', `the earliest offset of ${log.name}`, listed, startAtMost, {
+    api: 'ListOffsets',
+    after,
+  });
   return startAtMost;
 }
 
