@@ -58,7 +58,9 @@ export function nextCommands(report: Report, failures: readonly Finding[], folde
   return commands.filter((command): command is string => !!command);
 }
 
-/** Proposes the tests that can close a gap which has left the run undecided. No failure has an entry for it. */
+/**
+ * Proposes the tests that can close a gap which has left the run undecided. No failure has an entry for it.
+ */
 function afterGap({ header, cases }: Report): string | undefined {
   const { argv } = header.invocation;
   const open = cases.find(({ gaps }) => gaps?.some(preventsPass));
