@@ -8,8 +8,12 @@ import type { Tree } from '../../wire/tree.ts';
 import { ClusterWatch } from './state/cluster-watch.ts';
 import { Journal } from './state/journal.ts';
 
-const batch = (offset: number, value: string): Uint8Array =>
-  buildBatch({ baseOffset: BigInt(offset), records: [{ value: new TextEncoder().encode(value) }] });
+const batch = (offset: number, value: string, producer = {}): Uint8Array =>
+  buildBatch({
+    ...producer,
+    baseOffset: BigInt(offset),
+    records: [{ value: new TextEncoder().encode(value) }],
+  });
 
 const brokers = [1, 2, 3];
 
@@ -17,6 +21,9 @@ export class ScriptedCluster {
   readonly session = { nodes: brokers.map((id) => ({ id, host: '127.0.0.1', port: 0 })) };
   readonly journal: Journal;
   readonly call: Subject['call'];
+  /** While it is set, each value has its own sequence number, so that a repeated one is a retry. */
+  isIdempotent = false;
+  readonly #values: string[] = [];
 
   constructor(subject: Partial<Subject> = {}) {
     const watch = new ClusterWatch({
@@ -30,7 +37,7 @@ export class ScriptedCluster {
 
   /** Sends a request, and returns the function that answers it. */
   send(node: number, api: string, request: Tree): (response: Tree) => TranscriptFrame[] {
-    const version = api === 'DeleteTopics' ? 6 : 7;
+    const version = { DeleteTopics: 6, DeleteRecords: 2 }[api] ?? 7;
     const header = { correlationId: 1, clientId: null };
     const common = { ordinal: 0, connection: 1, what: 'frame', api, version, node } as const;
     const frame = (direction: 'sent' | 'received', bytes: Uint8Array): TranscriptFrame => ({
@@ -66,9 +73,11 @@ export class ScriptedCluster {
 
   /** Sends a record, and returns the function that answers the request. */
   receives(node: number, name: string, value: string, acks = -1): (response: Tree) => TranscriptFrame[] {
+    if (!this.#values.includes(value)) this.#values.push(value);
+    const producer = { producerId: 1n, producerEpoch: 0, baseSequence: this.#values.indexOf(value) };
     return this.send(node, 'Produce', {
       acks,
-      topicData: [{ name, partitionData: [{ records: batch(0, value) }] }],
+      topicData: [{ name, partitionData: [{ records: batch(0, value, this.isIdempotent ? producer : {}) }] }],
     });
   }
 

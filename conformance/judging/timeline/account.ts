@@ -6,6 +6,7 @@
  */
 import { byTime, condensed, type EventKind, type TimelineEvent } from '../acknowledged/state/events.ts';
 import type { FaultEvent } from '../acknowledged/state/faults.ts';
+import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { Facts } from './facts.ts';
 import type { Focus } from './focus.ts';
 
@@ -46,18 +47,24 @@ const routineRank = 5;
 /** So many writes in a row may have caused a snapshot or a new segment. */
 const leastInBurst = 500;
 
+/** Adds to a plain acknowledgement that it was that of a retry, if it was. */
+function withRetry(event: TimelineEvent, scope: Focus['scope']): TimelineEvent {
+  const isRetry = event.offsets && scope instanceof PartitionScope && scope.roles.firstAttemptOf(event.atMs);
+  return isRetry ? { ...event, text: `${event.text} for a batch that is sent again` } : event;
+}
+
 /** All events of the focus and all faults, condensed, with their marks. */
 export function markedEvents(focus: Focus, faults: readonly FaultEvent[]): MarkedEvent[] {
   const { scope, contradiction, confirmation, checked } = focus;
   const marked = new Map<number, MarkedEvent>();
-  if (checked) marked.set(checked.atMs, { ...checked, mark: 'noticed' });
+  if (checked) marked.set(checked.atMs, { ...withRetry(checked, scope), mark: 'noticed' });
   if (confirmation) {
     const { event, text } = confirmation;
     marked.set(event.atMs, { ...event, ...marked.get(event.atMs), text, isConfirmation: true });
   }
   if (contradiction) {
     const { earlier, event, text } = contradiction;
-    marked.set(earlier.atMs, { ...earlier, mark: 'contradicted' });
+    marked.set(earlier.atMs, { ...withRetry(earlier, scope), mark: 'contradicted' });
     marked.set(event.atMs, { ...event, text, mark: 'contradiction' });
   }
   const outcomes = [...(scope?.related ?? [])].flatMap(({ events }) =>

@@ -12,6 +12,7 @@ import type { Scopes } from '../acknowledged/state/scopes.ts';
 import { lostElection } from './lost-election.ts';
 import type { NodeStates } from './node-states.ts';
 import { replicaHistory } from './replica-history.ts';
+import { deletionFacts, retryFacts } from './special-facts.ts';
 
 /** In the order in which they are printed. */
 export const factNames = [
@@ -19,7 +20,9 @@ export const factNames = [
   'lostTopic',
   'lostElection',
   'acknowledgedAlone',
+  'retried',
   'acknowledgedRetry',
+  'onlyRetry',
   'acknowledgedWhenReplaced',
   'epochWentBack',
   'replacedLeaderLeads',
@@ -42,6 +45,8 @@ export const factNames = [
   'onlyReplicaRestarted',
   'onlyCompactedIsWrong',
   'compacted',
+  'recreated',
+  'recordsDeleted',
   'sameTest',
   'leader',
   'controller',
@@ -54,9 +59,6 @@ export type FactName = (typeof factNames)[number];
 export type Facts = Readonly<Partial<Record<FactName, string>>>;
 
 type PossibleFacts = Partial<Record<FactName, string | false | undefined>>;
-
-/** No leader gives up a follower sooner than this after a cut. */
-const shortestLagMs = 1_000;
 
 interface Recorded {
   readonly scopes: Scopes;
@@ -86,7 +88,9 @@ export function factsOf(
 
   if (scope instanceof PartitionScope && !lostTopicIn(scope)) {
     const response = wrong?.event ?? checked;
-    Object.assign(facts, partitionFacts(scope, atMs, recorded));
+    const write = wrong?.earlier ?? checked;
+    Object.assign(facts, partitionFacts(scope, atMs, recorded), deletionFacts(scope, atMs));
+    if (write) Object.assign(facts, retryFacts(scope, write, nodes));
     if (response && response.kind !== 'role') Object.assign(facts, replicaHistory(scope, response, nodes));
     if (checked?.kind === 'read') Object.assign(facts, readFacts(scope, checked, nodes));
     if (!wrong) Object.assign(facts, stallFacts(scope, atMs, nodes));
@@ -237,7 +241,7 @@ function recordFacts(
   wrong: Contradiction,
   nodes: NodeStates,
 ): PossibleFacts {
-  const { earlier, event, offset, value = '', replacement = '', isSkipped } = wrong;
+  const { earlier, event, offset, replacement = '', isSkipped } = wrong;
   const isAlone = ({ node, atMs }: TimelineEvent): boolean =>
     replicas.length > 1 &&
     replicas.every((other) => other === node || nodes.areApart(Number(node), other, atMs));
@@ -251,14 +255,6 @@ function recordFacts(
     (each) => isAlone(each) && isUnconfirmed(each),
   );
 
-  const isEarlyRetry =
-    lone === earlier &&
-    earlier.kind === 'write' &&
-    earlier.atMs - nodes.lastChangeMs(earlier.atMs) < shortestLagMs &&
-    roles
-      .unconfirmedWritesTo(earlier.node)
-      .some(({ values, sentMs }) => sentMs < earlier.atMs && values.includes(value));
-
   const isOwnWrite = roles
     .unconfirmedWritesTo(event.node)
     .some(({ values, sentMs: ms }) => ms < event.atMs && values.includes(replacement));
@@ -266,7 +262,6 @@ function recordFacts(
     acknowledgedAlone:
       lone &&
       `Node ${lone.node} ${lone.kind === 'write' ? 'acknowledged' : 'served'} offset ${offset} while it could reach no other replica.`,
-    acknowledgedRetry: isEarlyRetry && 'It had not acknowledged the first attempt of this batch.',
     servesUnreplicated:
       !isSameNode &&
       event.kind === 'read' &&

@@ -35,6 +35,11 @@ export class NodeStates {
     return this.#calls.findLast(({ atMs }) => atMs <= ms)?.atMs ?? 0;
   }
 
+  /** Returns the time of the first fault or repair after this time. */
+  nextChangeMs(ms: number): number {
+    return this.#calls.find(({ atMs }) => atMs > ms)?.atMs ?? Infinity;
+  }
+
   /** Returns the exit of a process that has ended by itself, and was not started again by this time. */
   lastingExit(ms: number): FaultEvent | undefined {
     return this.#exits.find(({ atMs, untilMs }) => atMs <= ms && ms < untilMs!);

@@ -123,6 +123,12 @@ export const parts = {
     '23-replication.md',
     'partitions/followers/followed-partition.ts',
   ],
+  truncationAtStart: [
+    'replication',
+    "the truncation of a former leader's log where the new leader has deleted records",
+    '23-replication.md',
+    'partitions/followers/followed-partition.ts',
+  ],
   truncatedState: [
     'replication',
     'the indexes, producers and offsets of a log after a truncation',

@@ -44,7 +44,9 @@ export const rules: readonly Rule[] = [
   // How data was lost says more than the requirement under which a case has noticed it.
   { facts: ['lostTopic'], part: 'metadataLog' },
   { facts: ['lostElection'], part: 'controllerState' },
-  { facts: ['acknowledgedRetry'], part: 'retries' },
+  { facts: ['acknowledgedRetry'], unless: ['leaderOutsideIsr'], part: 'retries' },
+  // The leader may treat a retry differently, or may have given up the replica by then.
+  { facts: ['onlyRetry'], unless: ['leaderOutsideIsr'] },
   { facts: ['acknowledgedAlone'], part: 'isr' },
   { facts: ['acknowledgedWhenReplaced'], part: 'commit' },
   { facts: ['epochWentBack'], part: 'controllerState' },
@@ -59,6 +61,11 @@ export const rules: readonly Rule[] = [
   // Stalls.
   { violates: [...ofProgress, 'ISR-008'], facts: ['lostLeaderStays'], part: 'sessions' },
   { violates: ofProgress, facts: ['leaderless'], part: 'election' },
+  {
+    violates: ofProgress,
+    facts: ['notRejoined', 'hadUnreplicated', 'recordsDeleted'],
+    part: 'truncationAtStart',
+  },
   { violates: ofProgress, facts: ['notRejoined', 'hadUnreplicated'], part: 'truncation' },
   { violates: ofProgress, facts: ['notRejoined'], part: 'following' },
 
@@ -119,7 +126,7 @@ export const rules: readonly Rule[] = [
     violates: ['FET-007', 'FET-008', 'FET-021', 'ISR-024', 'ISR-025', 'MARK-023'],
     part: 'waiting',
   },
-  { violates: ['FET-004', 'FET-005', 'FET-006', 'FET-032', 'FET-044'], part: 'fetchLimits' },
+  { violates: ['FET-004', 'FET-005', 'FET-006', 'FET-032', 'FET-044', 'FET-048'], part: 'fetchLimits' },
   { violates: ['FET-025', 'FET-026', 'FET-030', 'FET-031'], part: 'fetchSessions' },
   { violates: ['LOG-011', 'LOG-012'], part: 'recovery' },
   { violates: ['IDM-007', 'MARK-018', 'MARK-019'], part: 'producerState' },
@@ -155,6 +162,9 @@ export const rules: readonly Rule[] = [
   { violates: ['DIR'], part: 'directories' },
   { violates: ['IDX'], part: 'indexes' },
   { violates: ['CMP', 'GOF-013'], part: 'cleaner' },
+
+  // A replica may have kept something of the deleted topic.
+  { facts: ['recreated'], isOfData: true },
 
   // Weaker facts decide where the requirement names no mechanism.
   { facts: ['servesAlone'], isOfData: true, violates: ofFailover, part: 'isr' },

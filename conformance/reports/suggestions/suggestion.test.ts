@@ -89,17 +89,64 @@ test('a loss without telling facts suggests nothing', () => {
 });
 
 test.each([
-  ['right after the cut', 'requests', 0],
-  ['after its followers may have left its ISR', 'replication', 8_000],
-])('a leader that acknowledges a retry %s suggests %s', async (_, mechanism, ms) => {
+  ['right after the cut', 'requests', 0, undefined],
+  ['late, and then no first attempt', 'requests', 8_000, 'receives'],
+  ['late, and then a first attempt too', 'replication', 8_000, 'acknowledges'],
+  ['late, and gets no further write', undefined, 8_000, undefined],
+])('a leader that acknowledges a retry %s suggests %s', async (_, mechanism, ms, next) => {
   const cluster = new ScriptedCluster();
+  cluster.isIdempotent = true;
   cluster.leads(1, 't', 0, [1, 2, 3]);
   await cluster.call('node.isolate', { node: 1, isCut: true });
   cluster.receives(1, 't', 'a');
   await cluster.call('time.advance', { ms });
   cluster.acknowledges(1, 't', 0, 'a');
+  if (next === 'receives') cluster.receives(1, 't', 'next');
+  if (next === 'acknowledges') cluster.acknowledges(1, 't', 1, 'next');
   cluster.acknowledges(2, 't', 0, 'b');
-  expect(entryOf(cluster, loss).mechanism).toBe(mechanism);
+
+  const entry = entryOf(cluster, loss);
+  expect([entry.mechanism, entry.facts.retried]).toEqual([mechanism, expect.stringContaining('a retry')]);
+  const { lines } = timelineOf(cluster, [loss], true).accounts[0]!.account;
+  expect(lines.find(({ mark }) => mark === 'contradicted').text).toContain('sent again');
+});
+
+test('the same value without a producer id is no retry', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.leads(1, 't', 0, [1, 2, 3]);
+  await cluster.call('node.isolate', { node: 1, isCut: true });
+  cluster.receives(1, 't', 'a');
+  cluster.acknowledges(1, 't', 0, 'a');
+  cluster.acknowledges(2, 't', 0, 'b');
+  const { mechanism, facts } = entryOf(cluster, loss);
+  expect([mechanism, facts.retried]).toEqual(['replication', undefined]);
+});
+
+test('a former leader that does not rejoin after DeleteRecords suggests the start of the log', async () => {
+  const cluster = await afterFailover();
+  cluster.send(2, 'DeleteRecords', { topics: [{ name: 't', partitions: [{ offset: 1n }] }] });
+  cluster.leads(2, 't', 1, [2, 3]);
+  expect(entryOf(cluster, stall).check).toContain('has deleted records');
+});
+
+test('a loss in a topic that was created again says so, and suggests nothing', () => {
+  const cluster = new ScriptedCluster();
+  cluster.exchange(1, 'DeleteTopics', { topics: [{ name: 't' }] }, { responses: [{ name: 't' }] });
+  cluster.exchange(
+    1,
+    'CreateTopics',
+    { topics: [{ name: 't', numPartitions: 1 }] },
+    { topics: [{ name: 't' }] },
+  );
+  cluster.leads(1, 't', 0, [1, 2, 3]);
+  cluster.acknowledges(1, 't', 0, 'a');
+  cluster.leads(2, 't', 1, [2, 3]);
+  cluster.acknowledges(2, 't', 0, 'b');
+  const { mechanism, facts } = entryOf(cluster, loss);
+  expect([mechanism, Object.keys(facts)]).toEqual([
+    undefined,
+    expect.arrayContaining(['recreated', 'lostAtSuccessor']),
+  ]);
 });
 
 test.each([

@@ -158,13 +158,15 @@ export default defineCase({
 
     const seen = await whilePaused(context, paused, topic, async () => {
       await sendFetch(client, consuming, { topic, offset: highWatermark, maxWaitMs: longWaitMs });
-      const send = async () =>
-        await client.within(
+      const send = async () => {
+        const { errorCode } = await client.within(
           1_000,
-          async () => (await client.produce(topic, 0, retried, { timeoutMs })).errorCode,
-          (errorCode) => errorCode !== NOT_LEADER_OR_FOLLOWER,
+          async () => await client.produce(topic, 0, retried, { timeoutMs }),
+          (result) => result.errorCode !== NOT_LEADER_OR_FOLLOWER,
         );
-      const attempts = canRetry ? [await send(), await send()] : [await send()];
+        return { errorCode, after: context.recentExchanges() };
+      };
+      const [first, retry] = [await send(), canRetry && (await send())];
       if (canRetry) await sendProduce(client, producing, { topic, records: retried, timeoutMs: longWaitMs });
       await producingToTwo.send(
         'Produce',
@@ -172,7 +174,8 @@ export default defineCase({
         await bodyForAll(context, [alone, second], longWaitMs),
       );
       return {
-        attempts,
+        first,
+        retry,
         mixed: [await produceToAll(context, [alone, second]), await produceToAll(context, [second, alone])],
         reads: await readsOf(context, topic, newest),
         above: canDelete
@@ -188,18 +191,13 @@ export default defineCase({
       };
     });
 
-    const waited = expect(
-      'ISR-020',
-      seen.attempts,
-      'error codes of a batch and its retry while a follower lacks it',
-      {
-        compares: 'error',
-        api: 'Produce',
-      },
-    ).equals(seen.attempts.map(() => REQUEST_TIMED_OUT));
-    // A broker that replicates by majority or on shared storage ends here. A wrong answer to the retry
-    // commits nothing.
-    if (seen.attempts[0] !== REQUEST_TIMED_OUT) waited.orStop();
+    const expectTimeout = ({ errorCode, after }: typeof seen.first, what: string) =>
+      expect('ISR-020', errorCode, `error code of ${what} while a follower lacks it`, { after }).isError(
+        'REQUEST_TIMED_OUT',
+      );
+    // A broker that replicates by majority or on shared storage ends here.
+    expectTimeout(seen.first, 'a batch').orStop();
+    if (seen.retry) expectTimeout(seen.retry, 'the retry of a batch');
     expect('ISR-025', seen.mixed, 'error codes with and without a follower, in both orders', 'error').equals([
       [NONE, REQUEST_TIMED_OUT],
       [REQUEST_TIMED_OUT, NONE],

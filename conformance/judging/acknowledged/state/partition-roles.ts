@@ -4,7 +4,7 @@
  *
  * Shape   bounded: the oldest entries are dropped. It explains failures, and decides none.
  */
-import type { Request } from './scope.ts';
+import type { Reading, Request } from './scope.ts';
 
 /** A partition as one node has described it from this time on. */
 export interface View {
@@ -21,20 +21,35 @@ export interface UnconfirmedWrite {
   readonly node: number;
   readonly sentMs: number;
   readonly values: readonly string[];
+  /** It was sent with acks=-1. */
+  readonly isDurable: boolean;
+  /** Of a retry: the first request with the same batch of an idempotent producer. */
+  readonly firstAttempt: UnconfirmedWrite | undefined;
 }
 
 const mostViews = 2_000;
 const mostWrites = 1_000;
+
+function setBounded<Key>(writes: Map<Key, UnconfirmedWrite>, key: Key, write: UnconfirmedWrite): void {
+  writes.set(key, write);
+  if (writes.size > mostWrites) writes.delete(writes.keys().next().value!);
+}
 
 export class PartitionRoles {
   /** Each change in the description of any node, oldest first. */
   readonly views: View[] = [];
   /** When a node has last described the partition. */
   describedMs = 0;
+  /** When the first DeleteRecords request was sent. */
+  firstDeletionMs = Infinity;
   /** The nodes that have led, and have not refused that role since. */
   readonly #presumedLeaders = new Set<number>();
   /** By the time of the request. */
   readonly #unconfirmed = new Map<number, UnconfirmedWrite>();
+  /** By the sequence and the values of their batch. */
+  readonly #firstAttempts = new Map<string, UnconfirmedWrite>();
+  /** The first attempts of acknowledged retries, by the time of that acknowledgement. */
+  readonly #retried = new Map<number, UnconfirmedWrite>();
 
   described(view: View): void {
     const { askedNode, leader, epoch, isr } = view;
@@ -46,14 +61,30 @@ export class PartitionRoles {
     if (this.views.push(view) > mostViews) this.views.shift();
   }
 
-  sending({ node, sentMs }: Request, values: readonly string[]): void {
-    if (this.#presumedLeaders.has(node)) this.#unconfirmed.set(sentMs, { node, sentMs, values });
-    if (this.#unconfirmed.size > mostWrites) this.#unconfirmed.delete(this.#unconfirmed.keys().next().value!);
+  /** `sequence` is that of the batch of an idempotent producer. */
+  sending({ node, sentMs, request }: Request, values: readonly string[], sequence: string | undefined): void {
+    if (!this.#presumedLeaders.has(node)) return;
+    const key = sequence && `${sequence} ${values.join()}`;
+    const firstAttempt = key ? this.#firstAttempts.get(key) : undefined;
+    const write = { node, sentMs, values, isDurable: request.acks === -1, firstAttempt };
+    setBounded(this.#unconfirmed, sentMs, write);
+    if (key && !firstAttempt) setBounded(this.#firstAttempts, key, write);
   }
 
-  acknowledged({ node, sentMs, request }: Request): void {
+  acknowledged({ node, sentMs, atMs, request }: Reading): void {
     this.#presumedLeaders.add(node);
+    const firstAttempt = this.#unconfirmed.get(sentMs)?.firstAttempt;
+    if (firstAttempt) setBounded(this.#retried, atMs, firstAttempt);
     if (request.acks === -1) this.#unconfirmed.delete(sentMs);
+  }
+
+  /** If the write that was acknowledged at this time was a retry, returns its first attempt. */
+  firstAttemptOf(acknowledgedMs: number): UnconfirmedWrite | undefined {
+    return this.#retried.get(acknowledgedMs);
+  }
+
+  isUnconfirmed({ sentMs }: UnconfirmedWrite): boolean {
+    return this.#unconfirmed.has(sentMs);
   }
 
   refusedRole({ node }: Request): void {

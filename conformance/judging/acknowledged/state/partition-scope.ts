@@ -158,16 +158,18 @@ export class PartitionScope extends Scope {
   /** Records the batches of a Produce request, or the offset of a DeleteRecords request, when it is sent. */
   sending(sent: Request, asked: Tree): void {
     const { api, sentMs } = sent;
-    if (api === 'DeleteRecords')
+    if (api === 'DeleteRecords') {
+      this.roles.firstDeletionMs = Math.min(this.roles.firstDeletionMs, sentMs);
       this.log.deletedBelow = Math.max(
         this.log.deletedBelow,
         asked.offset === -1n ? Infinity : Number(asked.offset),
       );
+    }
     const batches = batchesOf(asked.records);
     this.#sent.set(asked, batches);
     const values = batches.flatMap((batch) => this.log.sent.add(batch, sentMs));
     if (api !== 'Produce') return;
-    this.roles.sending(sent, values);
+    this.roles.sending(sent, values, batches[0] && sequenceOf(batches[0]));
     this.#hasOnlyDurableWrites &&= sent.request.acks === -1;
   }
 

@@ -43,6 +43,8 @@ export class TopicState {
   /** What each node has said last. */
   readonly views = new Map<number, PartitionCount>();
   wasDeleted = false;
+  /** When it was first created again after a deletion. */
+  recreatedMs = Infinity;
   /** It was created with flush.messages=1, and its settings were not changed. */
   isFlushed = false;
   /** Its first settings. */
@@ -93,6 +95,7 @@ export class TopicState {
    * request.
    */
   created(reading: Reading, count: number): void {
+    if (this.wasDeleted) this.recreatedMs = Math.min(this.recreatedMs, reading.atMs);
     if (this.#openDeletions === 0 && reading.sentMs > this.#deletedAtMs) this.#isDeleted = false;
     if (!this.acknowledged) this.requirePartitions(reading, count);
   }

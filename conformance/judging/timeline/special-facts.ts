@@ -1,0 +1,56 @@
+/** States what was special about the write or the partition of a failure, as the journal has recorded it. */
+import type { TimelineEvent } from '../acknowledged/state/events.ts';
+import type { PartitionScope } from '../acknowledged/state/partition-scope.ts';
+import type { NodeStates } from './node-states.ts';
+
+type RetryFacts = Partial<Record<'retried' | 'acknowledgedRetry' | 'onlyRetry', string | false>>;
+
+/** No leader gives up a follower sooner than this after a cut. */
+const shortestLagMs = 1_000;
+
+/**
+ * States whether this acknowledgement was that of a retry. If a replica was out of reach, it also states
+ * whether the node has treated the retry differently from first attempts.
+ */
+export function retryFacts(
+  { roles, events, replicas = [] }: PartitionScope,
+  write: TimelineEvent,
+  nodes: NodeStates,
+): RetryFacts {
+  const { node, atMs } = write;
+  const first = write.kind === 'write' ? roles.firstAttemptOf(atMs) : undefined;
+  if (first === undefined) return {};
+  const retried = `The write was a retry of a batch that node ${first.node} had got ${Math.round(atMs - first.sentMs)} ms earlier.`;
+
+  const isOutOfReach = (other: number): boolean => other !== node && nodes.areApart(node, other, atMs);
+  const isWaitingForReplica = replicas.some(
+    (other) => isOutOfReach(other) && roles.viewAt(atMs)?.isr.includes(other),
+  );
+  if (first.node !== node || !roles.isUnconfirmed(first) || !isWaitingForReplica) return { retried };
+
+  // A leader that has given up its followers acknowledges first attempts too.
+  const untilMs = nodes.nextChangeMs(atMs);
+  const isLater = (ms: number): boolean => atMs < ms && ms < untilMs;
+  const hasAcknowledgedOthers = events.some(
+    (each) => each.node === node && each.offsets && isLater(each.atMs) && !roles.firstAttemptOf(each.atMs),
+  );
+  if (hasAcknowledgedOthers) return { retried };
+
+  const isEarly = atMs - nodes.lastChangeMs(atMs) < shortestLagMs;
+  const hasHeldOthers = roles
+    .unconfirmedWritesTo(node)
+    .some(({ sentMs, isDurable, firstAttempt }) => isDurable && !firstAttempt && isLater(sentMs));
+  const sentence = `Node ${node} acknowledged the retry while an in-sync replica was out of reach, and had not acknowledged the first attempt as replicated.`;
+  return isEarly || hasHeldOthers
+    ? { retried, acknowledgedRetry: sentence }
+    : { retried, onlyRetry: sentence };
+}
+
+/** States what had been deleted in the partition by this time. */
+export const deletionFacts = (
+  { topic, roles }: PartitionScope,
+  atMs: number,
+): Record<'recreated' | 'recordsDeleted', string | false> => ({
+  recreated: topic.recreatedMs < atMs && 'The topic was deleted and created again.',
+  recordsDeleted: roles.firstDeletionMs < atMs && 'DeleteRecords was sent for the partition.',
+});
