@@ -93,6 +93,26 @@ test.each([
   expect(violated.map(({ req }) => req)).toContain(mutant.requirement);
 });
 
+test(
+  'without the dirty ratio, a stuck consumer fails, and a log that is not cleaned skips',
+  limits,
+  async () => {
+    const [definition] = await loadCases(['compaction/gaps-are-passed']);
+    const names = ['refuses:min.cleanable.dirty.ratio'];
+    const resultWith = async (mutant) =>
+      (await runLimited({ names, brokers: 1 }, briefly(definition, names), { mutant }))[0];
+    const mutant = {
+      ...(await loadMutants()).find(({ id }) => id === 'CMP-009-a'),
+      to: 'if (first === undefined || first.baseOffset > from) break;',
+    };
+
+    expect((await resultWith(mutant)).verdict).toBe('fail');
+    expect(lineOf(await resultWith(undefined))).toMatch(
+      /untestable: .*refuses; without it, remaining offsets/,
+    );
+  },
+);
+
 test.each([
   ['forces-factor', 'fail', undefined],
   ['forces-factor,hides:ElectLeaders', 'pass', [expect.stringContaining('the restarted broker')]],

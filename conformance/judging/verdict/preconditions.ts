@@ -46,6 +46,9 @@ function dependsOn(unmet: UnmetPrecondition, failure: Observation | Unexpected):
   const isCondition = requirement !== undefined && unmet.isConditionOf?.(requirement) === true;
   if ('passed' in failure && failure.passed) return isCondition || unmet.leftOut === undefined;
 
+  // What only makes a case stricter does not explain why a consumer is stuck below the high watermark.
+  if (unmet.leftOut !== undefined && diag === 'no-progress') return false;
+
   const { difference } = failure as Partial<Observation>;
   const consequence =
     'passed' in failure ? consequenceOfObservation(failure) : (failure.consequence ?? 'stall');
@@ -54,6 +57,19 @@ function dependsOn(unmet: UnmetPrecondition, failure: Observation | Unexpected):
   return (
     isCondition || (!isWronglyAccepted(seen) && (!isAboutData(consequence) || unmet.changesLog === true))
   );
+}
+
+/**
+ * Returns the ending of the precondition. If that only makes the case stricter, the reason also says what the
+ * case has seen without it.
+ */
+function endingWithout(unmet: UnmetPrecondition, { observations, ending }: Trace): Ending {
+  if (unmet.leftOut === undefined || unmet.ending.kind !== 'untestable') return unmet.ending;
+  const check = observations.find((each) => !each.passed && dependsOn(unmet, each));
+  const ofCheck =
+    check && `${check.at ?? check.requirement}: got ${check.actual}, expected ${check.expected}`;
+  const seen = ofCheck ?? (ending?.kind === 'unexpected' ? ending.message : undefined);
+  return seen ? { ...unmet.ending, reason: `${unmet.ending.reason}; without it, ${seen}` } : unmet.ending;
 }
 
 /**
@@ -77,7 +93,7 @@ export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): T
       gaps: [...(trace.gaps ?? []), { cause: 'not-offered', text: leftOut, requirements: [] }],
     };
 
-  const ended = { ...facts, observations, earlierEndings, ending: unmet.ending };
+  const ended = { ...facts, observations, earlierEndings, ending: endingWithout(unmet, trace) };
   if (ending?.kind === 'gone' || fault?.of === 'harness')
     return unmet.explainsLostNode ? ended : { ...trace, observations };
   if (ending?.kind !== 'unexpected') return ended;
