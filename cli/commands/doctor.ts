@@ -7,7 +7,6 @@
 
 import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
-import type { CaseDefinition } from '../../conformance/case.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
 import { AdapterFault, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
@@ -19,7 +18,7 @@ import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { exampleRequests } from '../../conformance/other-subjects/library-cases/example-requests.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
-import { untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
+import { formFor, untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
 import { asTyped, defaultFolder, quoted } from '../../conformance/runner/command-line.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';
@@ -46,6 +45,7 @@ import { refuseMappingsFor } from '../subjects/connect-to.ts';
 import { faultAdvice, seemsToShareStorage } from '../subjects/storage-advice.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 import { timerAdvice } from '../subjects/timer-advice.ts';
+import { type MissingApi, untestableLines } from '../subjects/untestable-requirements.ts';
 
 const examples = `
 Examples:
@@ -247,7 +247,13 @@ async function describeCases(opened: Subject, session: Session, { claims, isSing
   const capabilities = new Set(opened.capabilities);
   if (isSingle && session.nodes.length < 2) capabilities.delete('nodes');
   const subject = { ...opened, capabilities, hasSharedStorage: seemsToShareStorage(opened) };
-  const isServed = ({ apis = {} }: CaseDefinition): boolean =>
-    Object.entries(apis).every(([api, lowest]) => (session.common(api)?.max ?? -1) >= lowest);
-  for (const line of reachLines((await loadSuite()).filter(isServed), subject, claims)) tell(line);
+  const missingApi: MissingApi = ({ apis = {} }) => {
+    const [api, lowest] =
+      Object.entries(apis).find(([name, from]) => (session.common(name)?.max ?? -1) < from) ?? [];
+    return api && (session.common(api) ? `${api} v${lowest}` : api);
+  };
+  const suite = await loadSuite();
+  const served = suite.filter((definition) => !missingApi(formFor(definition, subject)));
+  for (const line of reachLines(served, subject, claims)) tell(line);
+  for (const line of untestableLines(suite, subject, claims, missingApi)) tell(line);
 }

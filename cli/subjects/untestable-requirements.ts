@@ -1,0 +1,61 @@
+/**
+ * The requirements of the profile `isr` that a broker cannot meet, grouped by what it lacks for their cases.
+ *
+ * Shape   pure functions. Only a deciding case can meet a requirement. A case may still find at run time that
+ *         the broker lacks something, so a run can leave more requirements untested.
+ */
+
+import type { CaseDefinition } from '../../conformance/case.ts';
+import { grouped } from '../../conformance/driver/grouped.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { type Claims, isEnforced } from '../../conformance/judging/claims.ts';
+import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
+import { formFor, lackOf } from '../../conformance/runner/case-needs.ts';
+import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
+
+/** Names the first API of the case that the broker does not serve in the needed version. */
+export type MissingApi = (form: CaseDefinition) => string | undefined;
+
+/** Returns why the case cannot meet the requirement on this subject, or `undefined` if it can. */
+function lackFor(
+  id: RequirementId,
+  definition: CaseDefinition,
+  subject: Subject,
+  missingApi: MissingApi,
+): string | undefined {
+  const form = formFor(definition, subject);
+  const isWeaker =
+    form !== definition && (!form.checks.includes(id) || definition.fallback?.cannotMeet?.includes(id));
+  const needed = isWeaker ? definition : form;
+  const api = missingApi(needed);
+  return api === undefined ? lackOf(needed, subject) : `the broker does not serve ${api}`;
+}
+
+/**
+ * Returns the lines that say what each gap costs; none if the subject does not claim `isr`, or has no gap.
+ */
+export function untestableLines(
+  suite: readonly CaseDefinition[],
+  subject: Subject,
+  claims: Claims,
+  missingApi: MissingApi,
+): string[] {
+  const byId = new Map(suite.map((definition) => [definition.id, definition]));
+  const ids = requirementIds.filter(
+    (id) => requirements[id].profile === 'isr' && isEnforced(requirements[id], claims),
+  );
+  const untestable = ids.flatMap((id) => {
+    const cases = (decidingCases[id] ?? []).flat().flatMap((caseId) => byId.get(caseId) ?? []);
+    const lacks = cases.map((definition) => lackFor(id, definition, subject, missingApi));
+    // The last case of a mutant is the least demanding one.
+    return lacks.length === 0 || lacks.includes(undefined) ? [] : [{ id, lack: lacks.at(-1)! }];
+  });
+  if (untestable.length === 0) return [];
+
+  const groups = [...grouped(untestable, ({ lack }) => lack)].sort(([, a], [, b]) => b.length - a.length);
+  return [
+    '',
+    `At least ${untestable.length} of the ${ids.length} requirements of the profile isr cannot be tested:`,
+    ...groups.map(([lack, rows]) => `  ${rows.map(({ id }) => id).join(', ')}: ${lack}`),
+  ];
+}
