@@ -16,7 +16,7 @@ import type { LogSegment } from './segment.ts';
 /**
  * Returns the region of one segment that begins with the first batch ending at or after `from`, cut to the
  * limits. The caller must release the region.
- * @requirement FET-003 FET-006
+ * @requirement FET-003 FET-006 FET-047
  */
 export function readRegion(
   segments: readonly LogSegment[],
@@ -83,7 +83,7 @@ function limitedRegion(
 ): Omit<ReadResult, 'moreFollows'> {
   const { position, sizeBytes, baseOffset } = first;
   const allowed = limits.minOneBatch ? Math.max(limits.maxBytes, sizeBytes) : limits.maxBytes;
-  const length = Math.min(allowed, endPosition - position);
+  const length = Math.min(allowed, endPosition - position); // FET-048
   const firstBatch = {
     firstBatchOffset: baseOffset as Offset,
     firstBatchIncomplete: length < sizeBytes,

@@ -1,0 +1,57 @@
+/**
+ * A consumer of partition 0 that does what every client library does: it fetches, takes the records from its
+ * position on, and continues after the last complete batch.
+ *
+ * Errors  an error of a Fetch fails FET-047, and ends the example or the case.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Client, FetchResult } from '../../driver/client/client.ts';
+import { type Content, contents } from './batches.ts';
+import { nextOffset } from './fetches.ts';
+
+export type FetchLimits = Pick<NonNullable<Parameters<Client['fetch']>[3]>, 'maxBytes' | 'partitionMaxBytes'>;
+
+const maxWaitMs = 500;
+/** A slow disk can leave a response empty, but not so many in a row. */
+const mostEmptyResponses = 10;
+
+export class PlainConsumer {
+  readonly received: Content[] = [];
+  readonly #context: CaseContext;
+  readonly #topic: string;
+  readonly #limits: FetchLimits;
+  #position = 0n;
+
+  constructor(context: CaseContext, topic: string, limits: FetchLimits = {}) {
+    this.#context = context;
+    this.#topic = topic;
+    this.#limits = limits;
+  }
+
+  /** Fetches once, and adds the new records to `received`. */
+  async poll(): Promise<FetchResult> {
+    const { client, expect } = this.#context;
+    const from = this.#position;
+    const result = await client.fetch(this.#topic, 0, from, { ...this.#limits, maxWaitMs });
+    expect('FET-047', result.errorCode, `error code of a Fetch at offset ${from}`).isError('NONE').orStop();
+
+    this.received.push(...contents(result.batches).filter(({ offset }) => offset >= from));
+    const next = nextOffset(result, from);
+    if (next > from) this.#position = next;
+    return result;
+  }
+
+  /** Fetches until it has reached this offset. It fails FET-047 if the responses stay empty before that. */
+  async readUpTo(endOffset: bigint, afterEach?: (result: FetchResult) => void): Promise<void> {
+    for (let empty = 0; this.#position < endOffset && empty < mostEmptyResponses; ) {
+      const before = this.#position;
+      const result = await this.poll();
+      afterEach?.(result);
+      empty = this.#position > before ? 0 : empty + 1;
+    }
+    this.#context
+      .expect('FET-047', this.#position, 'offset that the consumer reaches', { consequence: 'stall' })
+      .atLeast(endOffset)
+      .orStop();
+  }
+}
