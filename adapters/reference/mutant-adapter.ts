@@ -17,6 +17,7 @@ import { type Bug, type Mutant, origins } from '../../conformance/mutants/source
 import { compiledMutants } from './changed-project.ts';
 import { freshThreads, type MutantThread, type MutantThreads } from './mutant-thread.ts';
 import { capabilitiesOf } from './reference-adapter.ts';
+import { queryOfMode, referenceAddress } from './reference-address.ts';
 
 /** All mutants, in the order of their ids. */
 export async function loadMutants(): Promise<Mutant[]> {
@@ -61,7 +62,8 @@ export async function openMutant(
     name: `mutant ${mutant.id}`,
     version: '0.1.0',
     address,
-    capabilities: new Set(capabilitiesOf({ isZk: mutant.mode === 'zk' })),
+    capabilities: new Set(capabilitiesOf(referenceAddress(queryOfMode(mutant.mode)))),
+    ...(mutant.mode === 'combined' && { linksCarryMetadata: true }),
     clock: 'virtual',
     call,
     virtualMs: () => thread?.nowMs ?? 0,

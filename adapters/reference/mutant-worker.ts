@@ -10,6 +10,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { Adapter, OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Bug } from '../../conformance/mutants/source/format.ts';
 import { changedProject } from './changed-project.ts';
+import { queryOfMode } from './reference-address.ts';
 
 const { seed, release, mode, ...replacement } = workerData as Bug & { readonly seed: number };
 const project = changedProject(replacement);
@@ -22,7 +23,7 @@ const { referenceAdapter } = await project.import<{ referenceAdapter: Adapter }>
   'adapters/reference/reference-adapter.ts',
 );
 const options = { seed, release, allowRemote: [], workDirectory: '', progress: () => undefined };
-const address = mode === 'zk' ? 'builtin:mutant?mode=zk' : 'builtin:mutant';
+const address = `builtin:mutant${queryOfMode(mode)}`;
 const subject: Subject = await referenceAdapter.open(address, options);
 if (!project.isReplaced()) throw new Error(`${replacement.file} is not loaded by the reference`);
 

@@ -7,7 +7,7 @@
 import type { Adapter, Capability, Subject } from '../../conformance/driver/subject/operations.ts';
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
 import { subjectOf } from '../common/subject.ts';
-import { type ReferenceAddress, referenceAddress } from './reference-address.ts';
+import { queryOfMode, type ReferenceAddress, referenceAddress } from './reference-address.ts';
 import { simHandlers } from './sim-handlers.ts';
 
 /** What a simulated node can do in both modes. */
@@ -74,7 +74,7 @@ export const referenceAdapter: Adapter = {
 /** The simulated reference for a release and a mode. */
 export const openSimulated = async (
   { release, mode }: { readonly release: string; readonly mode?: string },
-  query = mode === 'zk' ? '?mode=zk' : '',
+  query = queryOfMode(mode),
   seed = 1,
 ): Promise<Subject> =>
   await referenceAdapter.open(`${referenceAdapter.scheme}${query}`, {

@@ -21,3 +21,9 @@ export function referenceAddress(address: string): ReferenceAddress {
     ...(options.has('combined') && { isCombined: true }),
   };
 }
+
+/** The query of the address for the `mode` of a mutant or of claims. */
+export function queryOfMode(mode: string | undefined): string {
+  if (mode === 'combined') return '?combined';
+  return mode === 'zk' ? '?mode=zk' : '';
+}

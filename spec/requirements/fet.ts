@@ -284,7 +284,8 @@ export const fet = area('FET', {
     title: 'An acknowledged record can be read at once from a partition with one replica',
     text: `On a partition with one replica, a Fetch after an acknowledged Produce on any connection MUST return the
       records without waiting, and its high watermark MUST be above them.`,
-    why: 'With one replica the log end offset is the high watermark.',
+    why: `A producer may tell a consumer where to read, and a partition without followers has nothing to wait for. A broker
+      that serves reads from a cache or from other nodes has to name the node that has the records as the leader.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -338,11 +339,12 @@ export const fet = area('FET', {
     ],
   }),
   'FET-033': must({
-    title: 'Followers serve consumers from version 11 on',
-    text: `A replica that is not the leader MUST answer a Fetch of a consumer from version 11 on with the records below the high
-      watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions. It checks
-      current_leader_epoch as a leader does (FET-010).`,
-    why: 'Consumers can read from a nearby replica. Older ones do not know that a follower may be behind.',
+    title: 'A follower refuses consumers, or from version 11 on serves committed records',
+    text: `A replica that is not the leader MUST answer a Fetch of a consumer below version 11 with NOT_LEADER_OR_FOLLOWER (6).
+      From version 11 on it MUST either do the same, or return the records below the high watermark that it knows and
+      check current_leader_epoch as a leader does (FET-010).`,
+    why: `Older consumers do not know that a follower may be behind. Newer ones read from a follower only if the leader
+      sends them there (FET-034), so a broker that never does so needs no reads from followers.`,
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -531,5 +533,32 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['spec/fixtures/client-requests.json'],
+  }),
+  'FET-047': must({
+    title: 'A consumer gets every record once and in order',
+    text: `A consumer that fetches each time at the offset after its last complete batch MUST get every record from its first
+      offset on, once and in the order of the log. This holds with any limits, in closed segments, and while producers append.
+      Its requests MUST NOT get an error unless the leader changes or records are deleted.`,
+    why: 'A consumer takes a missing offset for a compacted one, so it does not notice that a response has skipped records.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'ordinary',
+    followsFrom: ['FET-004'],
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${localLog}#read`, `${segment}#read`],
+  }),
+  'FET-048': should({
+    title: 'A Fetch of a backlog uses the room of its limits',
+    text: `While further batches can be read and would fit, a response SHOULD fill at least half of the room that max_bytes
+      and partition_max_bytes leave. It may end earlier at the end of a segment.`,
+    why: 'A consumer has one Fetch in flight at each broker. With one batch in each response it falls behind its producers.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    followsFrom: ['FET-004'],
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${segment}#read`],
   }),
 });

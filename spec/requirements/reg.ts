@@ -472,8 +472,8 @@ export const reg = area('REG', {
   }),
   'REG-044': must({
     title: 'A controller failover leaves partitions unchanged',
-    text: `If a cluster has several controller-only nodes and the active controller is lost while all brokers are
-      running, the leader, the leader epoch and the ISR of each partition MUST stay as they are.`,
+    text: `If a cluster has several controllers and the active one is lost, the leader, the leader epoch and the ISR of
+      each partition whose brokers are all running MUST stay as they are.`,
     why: 'A new controller that treats the brokers as failed makes every partition unavailable at once.',
     profile: 'isr',
     harm: 'client',

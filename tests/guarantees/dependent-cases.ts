@@ -16,6 +16,8 @@ export const dependentCases: Readonly<Record<string, string>> = {
   'directories/longest-name': 'a later label names a directory, which depends on the first move',
   'election/eligible-replicas': 'it polls for a state that the next step starts from',
   'election/minimum-without-leader': 'it polls for the leaders after one restart',
+  'fetch/backlog': 'each Fetch begins where the preceding one has ended',
+  'fetch/busy-producers': 'each Fetch begins where the preceding one has ended',
   'groups/silent-member': 'it polls until the member is removed, which the next step relies on',
   'groups/slow-members':
     'it polls for the removals, and its members would expire while a response is missing',

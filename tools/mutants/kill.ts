@@ -68,7 +68,10 @@ async function killBySecondCase(
   return await killOf({ ...mutant, killedBy }, cases, options);
 }
 
-/** A fallback meets the requirements of its case too, unless it names them in `cannotMeet`. */
+/**
+ * A fallback meets the requirements of its case too, unless it names them in `cannotMeet`. One that is
+ * written for equal nodes may fail only on those.
+ */
 async function killByFallback(
   mutant: Mutant,
   cases: readonly CaseDefinition[],
@@ -78,7 +81,9 @@ async function killByFallback(
   if (own?.fallback === undefined) return undefined;
   const form = { id: own.id, why: own.why, checks: own.checks, run: own.run, ...own.fallback };
   const meets = form.checks.some((id) => id === mutant.requirement && !form.cannotMeet?.includes(id));
-  return meets ? await killOf(mutant, [form], options) : undefined;
+  if (!meets) return undefined;
+  const kill = await killOf(mutant, [form], options);
+  return kill.killed || mutant.mode ? kill : await killOf({ ...mutant, mode: 'combined' }, [form], options);
 }
 
 async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options: Options): Promise<Kill> {

@@ -28,7 +28,7 @@ const mutant = fields(
     mechanism: text,
     fix: text,
     release: matching('^[0-9]+(\\.[0-9]+)+$'),
-    mode: oneOf('zk'),
+    mode: oneOf('zk', 'combined'),
     requirement: requirementId,
     clause: whole(1),
     killedBy: text,

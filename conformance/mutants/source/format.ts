@@ -40,8 +40,8 @@ export interface Bug extends SourceChange {
   readonly fix?: string;
   /** The release that runs the changed code, such as `3.9`; by default the newest. */
   readonly release?: string;
-  /** `zk`: the changed code runs only in ZooKeeper mode. */
-  readonly mode?: 'zk';
+  /** `zk`: the changed code runs only in ZooKeeper mode. `combined`: every broker is a controller too. */
+  readonly mode?: 'zk' | 'combined';
   /** The requirement that it violates. */
   readonly requirement?: string;
   /** The clause of that requirement, from 1: one of its sentences that have its level, such as MUST. */

@@ -62,8 +62,8 @@ export const rules: readonly Rule[] = [
   { violates: [...ofProgress, 'ISR-008'], facts: ['lostLeaderStays'], part: 'sessions' },
   { violates: ofProgress, facts: ['leaderless'], part: 'election' },
   {
-    violates: ofProgress,
     facts: ['notRejoined', 'hadUnreplicated', 'recordsDeleted'],
+    violates: [...ofProgress, 'REP'],
     part: 'truncationAtStart',
   },
   { violates: ofProgress, facts: ['notRejoined', 'hadUnreplicated'], part: 'truncation' },

@@ -3,7 +3,7 @@ import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, deleteTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { Traffic } from '../../testkit/records/traffic.ts';
+import { recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
 
 const partitionCount = 3;
 /** More than the new topic gets before its leader is killed. */
@@ -32,24 +32,25 @@ export default defineCase({
     await waitForDeletion(client, topic);
 
     await createDurableTopic(brokers, topic, { partitions: partitionCount });
+    const expectNoOldRecords = (log: readonly StoredRecord[], { index }: Partition, when: string): void => {
+      const old = log.filter(({ value }) => value === oldValue).map(({ offset }) => offset);
+      const what = `offsets of partition ${index} with records of the deleted topic ${when}`;
+      expect('TOP-023.1', old, what, { consequence: 'records' }).equals([]).orStop();
+    };
+    for (const partition of partitions) {
+      const row = await partition.atLeader(async (leader) => await partition.fetch(leader, 0n));
+      expectNoOldRecords(recordsOf(row), partition, 'before the first write');
+    }
+
     const traffics = partitions.map((partition) => new Traffic(partition));
-    const expectNoOldRecords = async (when: string): Promise<void> => {
+    const writeAndRead = async (when: string): Promise<void> => {
       for (const [at, traffic] of traffics.entries()) {
-        const old = [...(await traffic.finalLog())].filter(([, value]) => value === oldValue);
-        const what = `offsets of partition ${at} with records of the deleted topic ${when}`;
-        expect(
-          'TOP-023.1',
-          old.map(([offset]) => offset),
-          what,
-          { consequence: 'records' },
-        )
-          .equals([])
-          .orStop();
+        const log = [...(await traffic.finalLog())].map(([offset, value]) => ({ offset, value }));
+        expectNoOldRecords(log, partitions[at]!, when);
       }
     };
-    await expectNoOldRecords('before a fault');
-
+    await writeAndRead('before a fault');
     await brokers.kill((await partitions[0]!.untilLed()).leader);
-    await expectNoOldRecords('after a leader was killed');
+    await writeAndRead('after a leader was killed');
   },
 });

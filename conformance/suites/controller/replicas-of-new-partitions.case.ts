@@ -10,7 +10,7 @@ export default defineCase({
   why: 'A partition that is added later must survive the loss of a broker like the first ones.',
   checks: ['TOP-031', 'TOP-053', 'TOP-054'],
   nodes: 3,
-  apis: { CreateTopics: 5, CreatePartitions: 0 },
+  apis: { CreateTopics: 0, CreatePartitions: 0 },
 
   async run(context) {
     const { client, cluster, expect, untestable } = context;
@@ -33,11 +33,12 @@ export default defineCase({
       );
       const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
       expect('TOP-053.1', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
-      expect(
-        'TOP-053.2',
-        [result?.numPartitions, result?.replicationFactor],
-        'partitions and replicas in the response',
-      ).equals([3, 2]);
+      if (context.canCheck({ CreateTopics: 5 }))
+        expect(
+          'TOP-053.2',
+          [result?.numPartitions, result?.replicationFactor],
+          'partitions and replicas in the response',
+        ).equals([3, 2]);
       const placed = await replicasOf(name, 3);
       expect('TOP-053.1', placed, 'replicas').equals(given);
       if (placed.map(({ length }) => length).join() !== '2,2,2')

@@ -2,11 +2,13 @@ import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
+import { type RolesAroundController, rolesAroundController } from '../../testkit/cluster/controller-links.ts';
+import { cutAndProve } from '../../testkit/cluster/held-followers.ts';
 import {
-  eventualIsr,
   hasIsr,
+  type PartitionState,
   partitionState,
   readUpTo,
   untilInSync,
@@ -24,10 +26,10 @@ const writeTimeoutMs = 3_000;
 /** A broker repeats an unanswered request for metadata within this time. */
 const metadataRetryMs = 5_000;
 
-interface Roles {
+interface Roles extends RolesAroundController {
   readonly topic: string;
-  readonly leader: number;
-  readonly follower: number;
+  /** The partition in the Metadata of the observer. */
+  state(): Promise<PartitionState>;
 }
 
 export default defineCase({
@@ -35,37 +37,39 @@ export default defineCase({
   why: 'A leader with the old minimum commits alone, while the controller keeps its follower eligible under the new one.',
   checks: ['ELE-035'],
   nodes: 3,
-  needs: ['links', 'kill', 'pause'],
+  needs: ['isolate', 'kill', 'pause', 'lifecycle'],
   apis: { IncrementalAlterConfigs: 0 },
   axes: { removedBy: ['leader', 'controller'] },
-  config: { 'replica.lag.time.max.ms': '2000' },
+  optionalConfig: { 'replica.lag.time.max.ms': '2000' },
   destructive: true,
   mayDamage: true,
 
   async run(context) {
     const { client, cluster, axis, expect, topicName, untestable } = context;
-    if (cluster.controller === undefined) return untestable('no node of the cluster is only a controller');
-    const [, leader, follower] = cluster.nodes as [number, number, number];
-    await requireEffectiveCuts(context);
     const { settings } = await client.createTopic(topicName('probe'), { configs: { [minimum]: '2' } });
     if (!settings.includes(minimum)) untestable(`the subject does not apply ${minimum} of a topic`);
 
+    const around = await rolesAroundController(context);
+    const { controllers, observer, leader, follower } = around;
+    await cutAndProve(context, leader, [follower]);
+    await cluster.mend(leader, follower);
     const topic = topicName();
     const configs = { [minimum]: '1', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [leader, follower], configs });
     await untilInSync(client, topic, [leader, follower]);
     await client.store(topic, 0, await recordOf(context, 'before'));
 
-    for (const controller of cluster.controllers)
-      await cluster.holdResponses(controller, leader, apiKeys.Fetch);
-    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '2']]]]);
+    const connection = await client.connect(observer);
+    const state = async () => await partitionState(client, topic, { connection });
+    for (const controller of controllers) await cluster.holdResponses(controller, leader, apiKeys.Fetch);
+    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '2']]]], { node: observer });
     if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
     const write = axis.removedBy === 'leader' ? writeAfterLag : writeAfterFencing;
-    const isAcknowledged = await write(context, { topic, leader, follower });
+    const isAcknowledged = await write(context, { ...around, topic, state });
 
     // The follower is active before the leader returns, so the controller elects it if it is eligible.
     await untilListed(client, follower);
-    await untilPartition(client, topic, (state) => state.leader !== leader);
+    await untilPartition(client, topic, (now) => now.leader !== leader);
     await cluster.start(leader);
     await untilInSync(client, topic, [leader, follower]);
 
@@ -85,12 +89,12 @@ const recordOf = async ({ client }: CaseContext, value: string): Promise<Uint8Ar
 /** Lets the leader remove its follower, writes and kills the leader. Returns whether the write succeeded. */
 async function writeAfterLag(context: CaseContext, roles: Roles): Promise<boolean> {
   const { client, cluster } = context;
-  const { topic, leader, follower } = roles;
+  const { topic, controllers, leader, follower, state } = roles;
   await cluster.cut(leader, follower);
   const connection = await client.connect(leader);
   await client.store(topic, 0, await recordOf(context, 'lag'), { acks: 1 });
   // A controller may also protect the records by refusing the proposal, so the ISR need not shrink.
-  await eventualIsr(client, topic, [leader]);
+  await client.eventually(state, hasIsr([leader]));
   await requireLateMetadata(context, roles);
 
   const { errorCode } = await client.produce(topic, 0, await recordOf(context, 'alone'), {
@@ -98,7 +102,7 @@ async function writeAfterLag(context: CaseContext, roles: Roles): Promise<boolea
     timeoutMs: writeTimeoutMs,
   });
   await cluster.stop(leader, 'kill');
-  for (const controller of cluster.controllers) await cluster.mend(controller, leader);
+  for (const controller of controllers) await cluster.mend(controller, leader);
   await cluster.mend(leader, follower);
   return errorCode === NONE;
 }
@@ -106,9 +110,17 @@ async function writeAfterLag(context: CaseContext, roles: Roles): Promise<boolea
 /** The same if the controller removes the follower. The leader gets both changes while the write waits. */
 async function writeAfterFencing(context: CaseContext, roles: Roles): Promise<boolean> {
   const { client, cluster } = context;
-  const { topic, leader, follower } = roles;
-  await cluster.pause(follower);
-  await untilInSync(client, topic, [leader]);
+  const { topic, controllers, leader, follower, state } = roles;
+  // Among equal nodes the controller needs the follower for a majority, so only a clean stop can remove it.
+  const isStopped = cluster.linksCarryMetadata;
+  await (isStopped ? cluster.stop(follower, 'clean') : cluster.pause(follower));
+  await client.waitFor(
+    isStopped
+      ? preparation('an ISR without the stopped follower')
+      : promised('ISR-008', 'an ISR without the paused follower'),
+    state,
+    hasIsr([leader]),
+  );
   // The next response that is held has both changes. No request shows that it has been sent.
   await client.sleep(metadataRetryMs);
   await requireLateMetadata(context, roles);
@@ -118,19 +130,19 @@ async function writeAfterFencing(context: CaseContext, roles: Roles): Promise<bo
   await sendProduce(client, connection, { topic, records, timeoutMs: writeTimeoutMs });
   // No response shows that the Produce request has begun to wait.
   await client.sleep(writeTimeoutMs / 10);
-  for (const controller of cluster.controllers) await cluster.mend(controller, leader);
+  for (const controller of controllers) await cluster.mend(controller, leader);
   const reply = await connection.receive();
 
   await cluster.stop(leader, 'kill');
-  await cluster.resume(follower);
+  await (isStopped ? cluster.start(follower) : cluster.resume(follower));
   return reply.kind === 'answer' && readProduce(reply.body).errorCode === NONE;
 }
 
 /** Ends the case unless the leader still leads, and still has the metadata from before the faults. */
 async function requireLateMetadata({ client, untestable }: CaseContext, roles: Roles): Promise<void> {
-  const { topic, leader, follower } = roles;
+  const { topic, leader, follower, state } = roles;
   const own = await partitionState(client, topic, { connection: await client.connect(leader) });
-  const current = await partitionState(client, topic);
+  const current = await state();
   if (current.leader !== leader || !hasIsr([leader, follower])(own))
     untestable('links: the metadata of the leader cannot be held back while its heartbeats pass');
 }

@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
-import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { startStaleReplica } from './last-replica.ts';
+
+const interval = 'unclean.leader.election.interval.ms';
+/** Two intervals fit into the wait for a state. */
+const longestIntervalMs = 40_000;
 
 export default defineCase({
   id: 'election/unclean-allowed-later',
@@ -11,11 +16,14 @@ export default defineCase({
   nodes: 3,
   apis: { IncrementalAlterConfigs: 0 },
   needs: ['crash'],
-  config: { 'unclean.leader.election.interval.ms': '1000' },
+  optionalConfig: { [interval]: '1000' },
   destructive: true,
 
   async run(context) {
-    const { client, cluster, expect, topicName } = context;
+    const { client, cluster, expect, topicName, untestable } = context;
+    const intervalMs = await brokerSetting(context, interval);
+    if (Number(intervalMs) > longestIntervalMs)
+      untestable(`${interval} is ${intervalMs}, and the case needs at most ${longestIntervalMs}`);
     const [, behind, last] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [last, behind], configs: { 'min.insync.replicas': '1' } });
@@ -31,7 +39,13 @@ export default defineCase({
       .orStop();
 
     await setTopicConfigs(context, topic, { 'unclean.leader.election.enable': 'true' });
-    const elected = await eventualPartition(client, topic, ({ leader }) => leader !== -1);
+    const elected = await client.within(
+      2 * longestIntervalMs,
+      async () => await partitionState(client, topic),
+      ({ leader }) => leader !== -1,
+    );
+    if (elected.leader === -1 && intervalMs === undefined)
+      untestable(`no leader was elected yet, and the subject does not describe ${interval}`);
     expect('ELE-023', elected.leader, 'leader afterwards', 'cluster-state').equals(behind);
   },
 });

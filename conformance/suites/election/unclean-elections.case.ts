@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
 import { eventualPartition, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import { startStaleReplica } from './last-replica.ts';
@@ -10,7 +11,7 @@ export default defineCase({
   checks: ['ELE-032', 'REP-001'],
   nodes: 3,
   needs: ['lifecycle'],
-  apis: { ElectLeaders: 1, Fetch: 11 },
+  apis: { ElectLeaders: 1 },
   destructive: true,
 
   async run(context) {
@@ -53,10 +54,12 @@ export default defineCase({
     });
 
     await cluster.start(last);
-    const connection = await client.connect(last);
     await context.eachRequiredExample(topics, async (topic) => {
       await untilInSync(client, topic, [last, behind], 'REP-001');
       await store(topic, 'last');
+    });
+    await context.eachRequiredExample(topics, async (topic) => {
+      const connection = await servingReplica(context, topic, last);
       const read = valuesOf(await readUpTo(client, topic, 3n, { connection }));
       expect('REP-001', read, `records of ${topic} at the former leader`, 'records').equals([
         'both',

@@ -55,6 +55,7 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
 
   const newest = stored.find(({ timestamp }) => stored.every((other) => other.timestamp <= timestamp));
   await independently(context, async () => {
+    if (!context.canCheck({ ListOffsets: 7 }, 'LOF-005')) return;
     const { errorCode, offset, timestamp } = await lookUp(client, one, special.largest);
     expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
       'error',
@@ -99,7 +100,6 @@ export default defineCase({
   why: 'A broker that starts has to find the largest timestamp of each segment again, and to continue its indexes.',
   checks: ['LOF-003', 'LOF-004', 'LOF-005', 'FET-016'],
   needs: ['lifecycle', 'crash'],
-  apis: { ListOffsets: 7 },
   destructive: true,
   sharesFaults: true,
   minEvidence: { times: 200 },

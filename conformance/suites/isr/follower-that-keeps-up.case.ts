@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
 import { lagTimeOf, requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { hasIsr, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
-const lagTimeMaxMs = 4_000;
 const delayMs = 100;
 
 export default defineCase({
@@ -12,13 +12,14 @@ export default defineCase({
   why: 'A distant follower of a busy partition never has all records, and an idle one gets none. Neither is behind.',
   checks: ['ISR-001', 'ISR-002'],
   nodes: 3,
-  needs: ['links'],
-  config: { 'replica.lag.time.max.ms': String(lagTimeMaxMs), 'broker.session.timeout.ms': '120000' },
+  needs: ['isolate'],
+  optionalConfig: { 'replica.lag.time.max.ms': '4000', ...steadyBrokers },
   destructive: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     await requireEffectiveCuts(context);
+    const lagTimeMaxMs = await lagTimeOf(context);
     const [leader, distant, silent] = cluster.nodes as [number, number, number];
     const [busy, idle] = [topicName('busy'), topicName('idle')];
     for (const [topic, follower] of [
@@ -31,7 +32,8 @@ export default defineCase({
     }
 
     await cluster.slow(leader, distant, delayMs);
-    await cluster.cut(leader, silent);
+    // A broker that is cut off from the metadata would leave the ISR for that reason.
+    if (!cluster.linksCarryMetadata) await cluster.cut(leader, silent);
     const isrOf = async (topic: string) => (await partitionState(client, topic)).isr;
     const endMs = (await client.now()).monotonicMs + 2 * lagTimeMaxMs;
     while ((await client.now()).monotonicMs < endMs) {

@@ -7,7 +7,8 @@ import { promised } from '../../driver/waits.ts';
 import { electingApis, moveLeader, steadyReplicas } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { type Roles, rolesOf, whilePaused } from '../../testkit/cluster/held-followers.ts';
+import { followerFetchMs, type Roles, rolesOf, whilePaused } from '../../testkit/cluster/held-followers.ts';
+import { servesAsFollower } from '../../testkit/cluster/replica-reads.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { logStartOf } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -146,11 +147,14 @@ export default defineCase({
     const seen = await whilePaused(context, paused, elected, async () => {
       const first = await leaveWaiting(context, replicas, elected, leaderEpoch);
       const second = await leaveWaiting(context, replicas, reassigned, -1);
-      await client.waitFor(
-        promised('FET-033', 'the second record at the next leader'),
-        async () => await client.fetch(elected, 0, 2n, { maxWaitMs: 0, connection: atOther }),
-        ({ errorCode }) => errorCode === NONE,
-      );
+      // No response shows that a follower which serves no consumers has the record.
+      if (!(await servesAsFollower(client, atOther, elected))) await client.sleep(followerFetchMs);
+      else
+        await client.waitFor(
+          promised('FET-033', 'the second record at the next leader'),
+          async () => await client.fetch(elected, 0, 2n, { maxWaitMs: 0, connection: atOther }),
+          ({ errorCode }) => errorCode === NONE,
+        );
       await moveLeader(context, elected, other);
       await errorOfReassignment(client, reassigned, [other, paused]);
       return {

@@ -8,9 +8,8 @@ export default defineCase({
   why: 'After a reassignment clients still contact the former replicas.',
   checks: ['ISR-023'],
   nodes: 2,
-  apis: { DescribeProducers: 0 },
 
-  async run({ client, cluster, expect, topicName }) {
+  async run({ client, cluster, expect, topicName, canCheck }) {
     const [leader, other] = cluster.nodes as [number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [leader] });
@@ -26,15 +25,17 @@ export default defineCase({
       isolationLevel: 0,
       topics: [{ name: topic, partitions: [partition] }],
     });
-    const described = await connection.call('DescribeProducers', 0, {
-      topics: [{ name: topic, partitionIndexes: [0] }],
-    });
+    const described =
+      canCheck({ DescribeProducers: 0 }) &&
+      (await connection.call('DescribeProducers', 0, {
+        topics: [{ name: topic, partitionIndexes: [0] }],
+      }));
 
     const answers = {
       Produce: produced.errorCode,
       Fetch: fetched.errorCode,
       ListOffsets: listed.topics[0]?.partitions[0]?.errorCode,
-      DescribeProducers: described.topics[0]?.partitions[0]?.errorCode,
+      ...(described && { DescribeProducers: described.topics[0]?.partitions[0]?.errorCode }),
     };
     for (const [api, errorCode] of Object.entries(answers))
       expect('ISR-023', errorCode, `error code of ${api}`).isError('NOT_LEADER_OR_FOLLOWER');

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { deleteTopic, tryCreateTopic } from '../../testkit/cluster/durable-topics.ts';
-import { partitionState } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, partitionState, untilInSync, untilListed } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 const sessionTimeoutMs = 6_000;
@@ -45,5 +46,42 @@ export default defineCase({
       expect('GUA-061', errorCode, 'error code of CreateTopics while one controller is down').isError('NONE');
       if (node !== inTurn.at(-1)) await brokers.start(node);
     }
+  },
+
+  // The brokers are the controllers. The partition has no replica on the node that is lost.
+  fallback: {
+    checks: ['REG-044'],
+    nodes: 3,
+    needs: ['crash'],
+    destructive: true,
+
+    async run(context) {
+      const { client, cluster, expect, topicName, untestable } = context;
+      if (!cluster.linksCarryMetadata)
+        untestable('the case needs 3 controllers, or brokers that keep the metadata');
+      // In KRaft mode Metadata names any broker as the controller.
+      const inTurn = client.versions('DescribeQuorum') ? [await controllerOf(client)] : cluster.nodes;
+
+      for (const node of inTurn) {
+        const topic = topicName(`without-${node}`);
+        const replicas = cluster.nodes.filter((id) => id !== node);
+        await client.createTopic(topic, { replicas });
+        const before = await untilInSync(client, topic, replicas);
+        await cluster.stop(node, 'kill');
+        // By then a new controller has been active, and has ended the sessions that it takes for expired.
+        await client.waitFor(
+          promised('REG-043', `Metadata without broker ${node}`),
+          async () => await listedBrokers(client),
+          (ids) => !ids.includes(node),
+        );
+        const after = await partitionState(client, topic);
+        expect('REG-044', after, `the partition without node ${node}`, 'cluster-state')
+          .equals(before)
+          .orStop();
+        if (node === inTurn.at(-1)) return;
+        await cluster.start(node);
+        await untilListed(client, node);
+      }
+    },
   },
 });

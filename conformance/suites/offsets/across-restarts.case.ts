@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
+import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
@@ -26,7 +27,7 @@ export default defineCase({
   why: 'After several leader changes a follower finds the offset at which the logs diverge.',
   checks: ['OLE-001', 'OLE-002', 'OLE-003', 'LOF-005', 'LOF-009', 'LOF-011', 'OLE-006', 'FET-010', 'OLE-008'],
   needs: ['lifecycle'],
-  apis: { OffsetForLeaderEpoch: 2, Metadata: 7, ListOffsets: 7, Fetch: 9 },
+  apis: { OffsetForLeaderEpoch: 2, Metadata: 7, ListOffsets: 4, Fetch: 9 },
   destructive: true,
   sharesFaults: true,
   minEvidence: { asked: 2, fenced: 1 },
@@ -47,6 +48,14 @@ export default defineCase({
       expect('LOF-009', latest.leaderEpoch, `leader epoch of latest after restart ${round}`, 'detail').equals(
         epoch,
       );
+      await independently(context, async () => {
+        expect(
+          'OLE-003',
+          await endOfEpoch(client, version, { topic, leaderEpoch: epoch }),
+          `the end of the current epoch, which has no records, after restart ${round}`,
+        ).equals({ errorCode: NONE, epoch, endOffset: 3n });
+      });
+      if (!context.canCheck({ ListOffsets: 7 }, 'LOF-005')) continue;
       const largest = await client.listOffset(topic, 0, special.largest);
       expect(
         'LOF-005.1',

@@ -1,18 +1,16 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { promised } from '../../driver/waits.ts';
 import { electingApis, moveLeader } from '../../testkit/admin/move-leader.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
-import { followerFetchMs, tryCuts } from '../../testkit/cluster/held-followers.ts';
+import { tryCuts } from '../../testkit/cluster/held-followers.ts';
 import {
   partitionState,
   readUpTo,
   untilInSync,
   untilLeader,
-  untilLeaderKnown,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { openFailoverProducer } from '../../testkit/producers/failover-producer.ts';
@@ -31,10 +29,13 @@ const recordOf = (value: string, timestamp: bigint) => [{ key: 'k'.repeat(250), 
 
 /**
  * Begins a transaction at this coordinator, and returns a function that stores its first batch without
- * waiting for a follower.
+ * waiting for a follower. On a subject without transactions that is an ordinary batch.
  */
 async function transactionAt(context: CaseContext, node: number, topic: string, timestamp: bigint) {
-  const { client, topicName, untestable } = context;
+  const { client, topicName, canCheck, untestable } = context;
+  if (!canCheck(transactionApis))
+    return async () => await client.store(topic, 0, batch(recordOf('lost', timestamp)), { acks: 1 });
+
   const coordinator = await Coordinator.on(node, new Brokers(context), 'transaction', topicName, 'lost');
   if ((await coordinator.node()) !== node) untestable(`broker ${node} coordinates no transactions`);
   const producer = await openFailoverProducer(coordinator);
@@ -56,8 +57,8 @@ interface Separation {
 }
 
 /**
- * Keeps the leader `first` and its follower apart. Without links only one runs at a time, and is elected
- * uncleanly.
+ * Keeps the leader `first` and its follower apart. Where leaders cannot be moved across a cut link, only
+ * one runs at a time, and is elected uncleanly.
  */
 async function separate(
   context: CaseContext,
@@ -66,7 +67,8 @@ async function separate(
   second: number,
 ): Promise<Separation> {
   const { client, cluster } = context;
-  if (await tryCuts(context, first, [second])) {
+  const canMove = Object.keys(electingApis).every((api) => client.versions(api));
+  if (canMove && (await tryCuts(context, first, [second]))) {
     await cluster.cut(second, first);
     return {
       lead: async (node) => await moveLeader(context, topic, node),
@@ -76,25 +78,19 @@ async function separate(
       },
     };
   }
-  await cluster.pause(second);
-  await client.sleep(followerFetchMs);
+
+  await cluster.stop(second, 'clean');
+  await untilInSync(client, topic, [first]);
+  let isApart = true;
   return {
     async lead(node) {
-      const { leaderEpoch } = await partitionState(client, topic);
-      await cluster.pause(node === first ? second : first);
-      await cluster.resume(node);
-      // A broker that was paused may still act in its former epoch.
-      const connection = await client.connect(node);
-      await client.waitFor(
-        promised('ELE-032', `the leader ${node}`),
-        async () => await partitionState(client, topic, { connection }),
-        (state) => state.leader === node && state.leaderEpoch > leaderEpoch,
-      );
-      await untilLeader(context, topic, [node]);
+      await cluster.stop(node === first ? second : first, 'clean');
+      if (isApart) await cluster.start(node);
+      await untilLeader(context, topic, [node], isApart ? 'ELE-032' : 'ELE-033');
     },
     async end() {
-      await cluster.resume(first);
-      await untilLeaderKnown(client, await client.connect(first), topic, second);
+      isApart = false;
+      await cluster.start(first);
       await untilInSync(client, topic, [first, second], 'REP-001');
     },
   };
@@ -112,14 +108,7 @@ export default defineCase({
   why: 'Two replicas that alternated as leader while disconnected each have epochs that the other lacks, and their logs must still converge.',
   checks: ['REP-001', 'REP-027'],
   nodes: 3,
-  needs: ['pause'],
-  apis: {
-    ...electingApis,
-    ...transactionApis,
-    Fetch: 11,
-    ListOffsets: 4,
-    OffsetForLeaderEpoch: 2,
-  },
+  needs: ['lifecycle'],
   optionalConfig: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
 
@@ -130,12 +119,11 @@ export default defineCase({
     const third = cluster.nodes.includes(controller) ? controller : cluster.nodes[0]!;
     const [first, second] = cluster.nodes.filter((node) => node !== third) as [number, number];
     const topic = topicName();
-    const configs = {
-      'min.insync.replicas': '1',
-      'index.interval.bytes': '1',
-      'unclean.leader.election.enable': 'true',
-    };
-    await createInSeveralSegments(context, topic, segmentBytes, { replicas: [first, second], configs });
+    await createInSeveralSegments(context, topic, segmentBytes, {
+      replicas: [first, second],
+      configs: { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' },
+      optionalConfigs: { 'index.interval.bytes': '1' },
+    });
     const now = await wallClock(client);
     const producer = await IdempotentProducer.open(client, topic);
     await client.store(topic, 0, producer.nextBatch(recordOf('both', now)));
@@ -152,7 +140,8 @@ export default defineCase({
       await requireLeader(context, topic, node === first ? second : first);
       await separation.lead(node);
     };
-    await store(producer.nextBatch(recordOf('lost', now + 8_000n)));
+    const removed = producer.nextBatch(recordOf('lost', now + 8_000n));
+    await store(removed);
     await storeTransactional();
     await handOverTo(second);
     for (const at of [1n, 2n, 3n]) await store(batch(recordOf(`kept${at}`, now + at)));
@@ -170,16 +159,19 @@ export default defineCase({
       .equals([NONE, 5n])
       .orStop();
     const log = await readUpTo(client, topic, 6n);
+    await handOverTo(first);
+    await untilServed(client, topic);
     const connection = await client.connect(first);
     const read = valuesOf(await readUpTo(client, topic, 6n, { connection }));
-    expect('REP-001', read, 'records of the follower', 'records')
+    expect('REP-001', read, 'records of the former follower', 'records')
       .equals(['both', 'kept1', 'kept2', 'kept3', 'kept4', 'last'])
       .orStop();
 
     // The truncation is to blame only for lookups that were right before it.
     findsTimes.orStop();
-    await moveLeader(context, topic, first);
-    await untilServed(client, topic);
     await expectLeader(context, 'REP-027', { topic, log, connection, what: 'after the truncation' });
+    const retry = await client.produce(topic, 0, removed, { acks: 1 });
+    const what = 'error code and offset of the retry of a removed batch';
+    expect('REP-027', [retry.errorCode, retry.baseOffset], what, ['error']).equals([NONE, 6n]);
   },
 });

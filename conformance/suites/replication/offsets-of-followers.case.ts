@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { requireFollowerReads } from '../../testkit/cluster/replica-reads.ts';
 import { deleteAtLeader, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -22,6 +23,7 @@ export default defineCase({
       cluster.nodes.filter((id) => id !== leader),
       async (node) => {
         const connection = await client.connect(node);
+        await requireFollowerReads(client, connection, topic);
         const known = await client.eventually(
           async () => await client.fetch(topic, 0, 2n, { connection, maxWaitMs: 0 }),
           ({ highWatermark, logStartOffset }) => highWatermark === 3n && logStartOffset === 1n,

@@ -7,7 +7,7 @@ import {
   whilePaused,
   withPausedFollower,
 } from '../../testkit/cluster/held-followers.ts';
-import { servesAsFollower } from '../../testkit/cluster/replica-reads.ts';
+import { requireFollowerReads } from '../../testkit/cluster/replica-reads.ts';
 import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -26,7 +26,7 @@ const [consumerId, debuggerId] = [-1, -2];
 export default defineCase({
   id: 'replication/requests-to-a-follower',
   why: 'A follower serves committed records to consumers, and decides nothing else for the partition.',
-  checks: ['FET-033', 'ISR-026', 'LOF-020', 'PURG-004'],
+  checks: ['FET-033', 'ISR-026', 'LOF-020', 'FET-043'],
   since: '3.9',
   controllers: 1,
   needs: ['listen'],
@@ -40,15 +40,16 @@ export default defineCase({
     leader.epochs = [0, 0, 0];
     await leader.untilCopied();
     const connection = await client.connect(cluster.nodes[0]!);
+    await requireFollowerReads(client, connection, topic);
     await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs });
     await requireWaitingFetch(context, connection, topic, cluster.nodes[0]);
     await leader.answerWith({ highWatermark: 2n });
     const reply = await connection.receive(patienceMs);
-    expect('PURG-004', reply, 'reply to a consumer when the high watermark rises').isAnswer().orStop();
+    expect('FET-043', reply, 'reply to a consumer when the high watermark rises').isAnswer().orStop();
     if (reply.kind === 'answer') {
       const { errorCode, batches } = readFetch(reply.body);
       if (errorCode === NONE)
-        expect('PURG-004', batches.length, 'batches that end the wait', 'records').atLeast(1);
+        expect('FET-043', batches.length, 'batches that end the wait', 'records').atLeast(1);
       expect('FET-033', batches.length, 'batches for the consumer', 'records').equals(2);
     }
 
@@ -96,7 +97,7 @@ export default defineCase({
   // isr/not-the-leader has the requests that a follower refuses.
   fallback: {
     ...withPausedFollower,
-    checks: ['FET-033'],
+    checks: ['FET-033', 'FET-043'],
     apis: { Fetch: 11 },
 
     async run(context) {
@@ -104,8 +105,8 @@ export default defineCase({
       const [, follower, paused] = await rolesOf(context);
       const { topic } = await replicatedTopic(context, { count: 1 });
       const connection = await client.connect(follower);
-      if (await servesAsFollower(client, connection, topic))
-        await readUpTo(client, topic, 1n, { connection });
+      await requireFollowerReads(client, connection, topic);
+      await readUpTo(client, topic, 1n, { connection });
       const early = await whilePaused(context, paused, topic, async () => {
         await storeAtLeader(client, topic, 1, 'b');
         const answer = await client.fetch(topic, 0, 1n, { connection, maxWaitMs: followerFetchMs });
@@ -117,7 +118,7 @@ export default defineCase({
       );
       const reply = await connection.receive(patienceMs);
       const { errorCode, batches } = readFetch(
-        expectResponse(expect, 'FET-033', reply, 'reply to a consumer when the high watermark rises'),
+        expectResponse(expect, 'FET-043', reply, 'reply to a consumer when the high watermark rises'),
       );
       expect('FET-033', [errorCode, valuesOf(batches)], 'error code and committed records', ['error']).equals(
         [NONE, ['b0']],

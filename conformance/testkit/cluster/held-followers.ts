@@ -131,7 +131,7 @@ export async function whilePaused<Seen>(
 }
 
 /** Makes the case untestable unless these followers are in the ISR. */
-async function requireInSync(
+export async function requireInSync(
   { client }: CaseContext,
   topic: string,
   followers: readonly number[],

@@ -2,6 +2,7 @@
 import { NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
+import { untestable } from '../../driver/endings.ts';
 import { partitionState, untilLeader } from './replicas.ts';
 
 /** Whether the in-sync replica behind the connection answers the Fetch of a consumer. */
@@ -13,12 +14,25 @@ export const servesAsFollower = async (
   client.version('Fetch') >= 11 &&
   (await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 })).errorCode !== NOT_LEADER_OR_FOLLOWER;
 
+/** Ends the case unless the follower behind the connection serves consumers, which is optional (FET-033). */
+export async function requireFollowerReads(
+  client: Client,
+  connection: Connection,
+  topic: string,
+): Promise<void> {
+  if (!(await servesAsFollower(client, connection, topic)))
+    untestable(
+      'declined',
+      'the case reads from a follower, and followers of this subject serve no consumers',
+    );
+}
+
 /**
  * Returns a connection on which this in-sync replica serves its records. If it must lead for that, it kills
  * the leader.
  */
 export async function servingReplica(context: CaseContext, topic: string, node: number): Promise<Connection> {
-  const { client, cluster, untestable } = context;
+  const { client, cluster } = context;
   const connection = await client.connect(node);
   const { leader, isr } = await partitionState(client, topic);
   if (leader === node || (await servesAsFollower(client, connection, topic))) return connection;
@@ -31,5 +45,5 @@ export async function servingReplica(context: CaseContext, topic: string, node: 
   );
   return elected.leader === node
     ? connection
-    : untestable('the replica serves no consumers as a follower, and another one was elected');
+    : untestable('declined', 'the replica serves no consumers as a follower, and another one was elected');
 }

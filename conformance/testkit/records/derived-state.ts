@@ -135,6 +135,7 @@ export async function expectLeader(context: CaseContext, id: RequirementId, repl
       leaderEpoch: one.partitionLeaderEpoch,
     })),
   );
+  const listsEpochs = context.canCheck({ ListOffsets: 4 });
   const kept = records.filter(({ offset }) => offset >= logStartOffset);
   await context.eachExample(
     new Set(log.filter((one) => one.baseOffset >= logStartOffset).map((one) => one.maxTimestamp)),
@@ -143,12 +144,13 @@ export async function expectLeader(context: CaseContext, id: RequirementId, repl
       const wanted = kept.find((record) => record.timestamp >= target);
       expect(
         id,
-        { offset, timestamp, leaderEpoch },
+        { offset, timestamp, leaderEpoch: listsEpochs ? leaderEpoch : wanted?.leaderEpoch },
         `record for the time ${target} ${what}`,
         'offset',
       ).equals(wanted);
     },
   );
+  if (!context.canCheck({ OffsetForLeaderEpoch: 2 })) return;
   await context.eachExample(new Set(kept.map((record) => record.leaderEpoch)), async (leaderEpoch) => {
     const { endOffset } = await endOfEpoch(client, client.version('OffsetForLeaderEpoch', 4), {
       topic,

@@ -45,7 +45,7 @@ export class BugTrials extends Trials {
   }
 
   async tryCase({ id, mode }: Bug, caseId: string): Promise<void> {
-    const target: Target = { caseId, mode: mode ?? 'kraft', release: releases[mode ?? 'kraft'] };
+    const target: Target = { caseId, mode: modeOf(mode), release: releases[modeOf(mode)] };
     await this.run({ ...target, cpuMs: plannedMs(caseId), reached: new Set() }, [id]);
   }
 
@@ -93,12 +93,14 @@ function partsOf(definition: CaseDefinition): CaseDefinition[] {
   return situations.map((name) => ({ ...definition, id: `${definition.id}[situation=${name}]` }));
 }
 
+const modeOf = (mode: Bug['mode']): Target['mode'] => (mode === 'zk' ? 'zk' : 'kraft');
+
 function candidateOf({ id, file, mode }: Bug): Candidate {
   const named: readonly string[] = sourceText(file).match(/\b[A-Z]+-\d{3}\b/g) ?? [];
   const chapter = chapterOf(file, named);
   return {
     id,
-    mode: mode ?? 'kraft',
+    mode: modeOf(mode),
     relevance: ({ checks }) => {
       if (checks.some((checked) => named.includes(checked))) return 100;
       return chapter && checks.some((checked) => isOfChapter(chapter, checked)) ? 10 : 1;
