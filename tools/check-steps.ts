@@ -57,6 +57,14 @@ function ownSteps(root: string, changed: Changed): Step[] {
       },
     },
     {
+      name: 'form of citations',
+      async faults() {
+        const { malformedCitations } = await import('./citations/citation.ts');
+        return malformedCitations(Object.fromEntries((await ledger).requirements));
+      },
+      next: 'Cite the release that the requirement describes, and run npm run test:external -- --only citations.',
+    },
+    {
       name: 'lists of bugs',
       faults: async () => (await import('./mutants/score/bug-lists.ts')).faultsOfBugs(),
     },

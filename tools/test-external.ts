@@ -61,6 +61,8 @@ It tests Apache Kafka ${measured}, also in ZooKeeper mode and with changed defau
 of 2.8.2. The scripts test the ZooKeeper server of the reference with Apache Kafka, secured clusters, S3 and HDFS as
 remote tiers, real clients, the examples of adapters, the site and the guides. For example:
 
+  --only citations          looks up the code that the requirements cite in the source jars of Apache Kafka.
+  --only bug-programs       runs the Java program of each known bug, and its control.
   --only cluster-services   runs the guide's subject file with services: etcd, the AWS CLI and the S3 server of rclone.
                             The reference finds its peers in etcd, and has its remote tier in the bucket.
   --only cluster-compose    checks the Compose file and its flags with the real Docker Compose. The commands run against

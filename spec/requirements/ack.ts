@@ -5,7 +5,7 @@
  */
 import { area, must } from './define.ts';
 
-const design = 'kafka@1eb7644:docs/design.html#replication';
+const design = 'Apache Kafka documentation, Design, "Replication"';
 const common = {
   profile: 'protocol',
   harm: 'data',

@@ -6,12 +6,12 @@
 import { area, must, should } from './define.ts';
 
 const DECISION =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizerData.java#authorize';
-const APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala';
-const HELPER = 'kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#authorizedOperations';
-const ACL_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/AclApis.scala';
-const ZOOKEEPER = 'kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala#ZkAclStore';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizerData.java#authorize';
+const APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
+const CONTROLLER = 'kafka@4.3.1:core/src/main/scala/kafka/server/ControllerApis.scala';
+const HELPER = 'kafka@4.3.1:core/src/main/scala/kafka/server/AuthHelper.scala#authorizedOperations';
+const ACL_APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/AclApis.scala';
+const ZOOKEEPER = 'kafka@3.9.2:core/src/main/scala/kafka/zk/ZkData.scala#ZkAclStore';
 const everywhere = { applies: { modes: ['zk', 'kraft'], since: '2.8' }, seenBy: ['wire'] } as const;
 
 /** Append only: a number is never given twice. */
@@ -400,7 +400,7 @@ export const acl = area('ACL', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.3' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics'],
+    source: [`${CONTROLLER}#deleteTopics`],
   }),
   'ACL-034': must({
     title: 'An unknown code or a principal without a type gets INVALID_REQUEST',
@@ -413,7 +413,7 @@ export const acl = area('ACL', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java'],
+    source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java'],
   }),
   'ACL-035': should({
     title: 'The error for an invalid ACL is INVALID_REQUEST',

@@ -5,7 +5,7 @@
  */
 import { area, must } from './define.ts';
 
-const consumer = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/consumer';
+const consumer = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer';
 const always = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 
 /** Append only: a number is never given twice. */
@@ -22,7 +22,10 @@ export const asg = area('ASG', {
     trigger: 'fault',
     applies: always,
     seenBy: ['mechanism'],
-    source: [`${consumer}/RangeAssignor.java`, `${consumer}/ConsumerPartitionAssignor.java#MemberInfo`],
+    source: [
+      `${consumer}/RangeAssignor.java`,
+      `${consumer}/internals/AbstractPartitionAssignor.java#MemberInfo`,
+    ],
   }),
   'ASG-002': must({
     title: 'The round-robin assignor gives each partition to the next member',
@@ -35,7 +38,7 @@ export const asg = area('ASG', {
     trigger: 'fault',
     applies: always,
     seenBy: ['mechanism'],
-    source: [`${consumer}/RoundRobinAssignor.java#assignPartitions`],
+    source: [`${consumer}/RoundRobinAssignor.java#assign`],
   }),
   'ASG-003': must({
     title: 'The sticky assignor balances the partitions and minimises movement',
@@ -76,7 +79,7 @@ export const asg = area('ASG', {
     seenBy: ['mechanism', 'wire'],
     source: [
       'KIP-848',
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/assignor/UniformAssignor.java',
+      'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/assignor/UniformAssignor.java',
     ],
   }),
 });

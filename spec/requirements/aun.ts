@@ -6,20 +6,27 @@
 import { area, must } from './define.ts';
 import { redpandaDocs } from './other-brokers.ts';
 
-const SECURITY = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security';
-const SERVER = `${SECURITY}/authenticator/SaslServerAuthenticator.java`;
-const PLAIN = `${SECURITY}/plain/internals/PlainSaslServer.java`;
-const SCRAM = `${SECURITY}/scram/internals/ScramSaslServer.java`;
-const OAUTH = `${SECURITY}/oauthbearer/internals/OAuthBearerSaslServer.java`;
-const ENGINE = `${SECURITY}/ssl/DefaultSslEngineFactory.java`;
-const APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
-const SOCKETS = 'kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala';
-const METADATA = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka';
-const CHANGES = `${METADATA}/controller/ScramControlManager.java`;
-const DESCRIBE = `${METADATA}/image/ScramImage.java#describe`;
-const TOKENS = `${METADATA}/controller/DelegationTokenControlManager.java`;
-const UNSIGNED = `${SECURITY}/oauthbearer/internals/unsecured/OAuthBearerUnsecuredValidatorCallbackHandler.java`;
-const JAAS = `${SECURITY}/JaasConfig.java`;
+const SECURITY = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security';
+const SERVER =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java';
+const PLAIN =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/plain/internals/PlainSaslServer.java';
+const SCRAM =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/scram/internals/ScramSaslServer.java';
+const OAUTH =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/OAuthBearerSaslServer.java';
+const ENGINE =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/ssl/DefaultSslEngineFactory.java';
+const APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
+const SOCKETS = 'kafka@4.3.1:core/src/main/scala/kafka/network/SocketServer.scala';
+const CHANGES = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ScramControlManager.java';
+const DESCRIBE = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ScramImage.java#describe';
+const TOKENS =
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/DelegationTokenControlManager.java';
+const UNSIGNED =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/unsecured/OAuthBearerUnsecuredValidatorCallbackHandler.java';
+const JAAS = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/security/JaasConfig.java';
+const NETWORK_PACKAGE = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/network';
 const since39 = { modes: ['zk', 'kraft'], since: '3.9' } as const;
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const since3 = { modes: ['zk', 'kraft'], since: '3.3' } as const;
@@ -324,7 +331,7 @@ export const aun = area('AUN', {
     trigger: 'fault',
     applies: since3,
     seenBy: ['wire'],
-    source: [`${SECURITY}/oauthbearer/internals/secured/ValidatorAccessTokenValidator.java`, 'KIP-768'],
+    source: [`${SECURITY}/oauthbearer/BrokerJwtValidator.java#validate`, 'KIP-768'],
   }),
   'AUN-025': must({
     title: 'The last response of a login states the lifetime of the session',
@@ -511,9 +518,7 @@ export const aun = area('AUN', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#clientChannelBuilder',
-    ],
+    source: [`${NETWORK_PACKAGE}/ChannelBuilders.java#clientChannelBuilder`],
   }),
   'AUN-040': must({
     title: 'A token for another owner needs the permission CreateTokens',
@@ -551,7 +556,7 @@ export const aun = area('AUN', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.7' },
     seenBy: ['wire', 'lifecycle'],
-    source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),
   'AUN-043': must({
     title: 'ApiVersions is answered once before the login',
@@ -563,9 +568,7 @@ export const aun = area('AUN', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java#handleApiVersionsRequest',
-    ],
+    source: [`${SERVER}#handleApiVersionsRequest`],
   }),
   'AUN-044': must({
     title: 'The nonce of a SCRAM client may have any printable character but the comma',
@@ -677,10 +680,7 @@ export const aun = area('AUN', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#maybeBeginServerReauthentication',
-      'KIP-368',
-    ],
+    source: [`${NETWORK_PACKAGE}/KafkaChannel.java#maybeBeginServerReauthentication`, 'KIP-368'],
   }),
   'AUN-053': must({
     title: 'ExpireDelegationToken with a period of 0 or more moves the expiry',
@@ -821,10 +821,7 @@ export const aun = area('AUN', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      JAAS,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/SaslChannelBuilder.java#configure',
-    ],
+    source: [JAAS, `${NETWORK_PACKAGE}/SaslChannelBuilder.java#configure`],
   }),
   'AUN-064': must({
     title: 'A token for another owner names its requester',

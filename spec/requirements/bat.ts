@@ -2,13 +2,14 @@
  * Records and record batches: the bytes that a producer sends, a broker stores and a consumer reads.
  *
  * Shape   spliced by id into `spec/text/04-records.md`; positions are byte offsets from the start of a batch.
- * Source  `kafka@1eb7644`, the record package of the clients; KIP-32, KIP-98, KIP-110.
+ * Source  the record package of Kafka's clients; KIP-32, KIP-98, KIP-110.
  */
 import { area, must, should } from './define.ts';
 import { redpandaValidation } from './other-brokers.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '0.11' } as const;
-const record = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record';
+const record = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal';
+const compressPackage = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/compress';
 
 /** Append only: a number is never given twice. */
 export const bat = area('BAT', {
@@ -131,7 +132,7 @@ export const bat = area('BAT', {
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire', 'mechanism'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/Compression.java#of',
+      `${compressPackage}/Compression.java#of`,
       `${record}/CompressionType.java#CompressionType`,
       'KIP-110',
     ],
@@ -205,7 +206,7 @@ export const bat = area('BAT', {
     source: [
       `${record}/ControlRecordType.java#parse`,
       `${record}/EndTransactionMarker.java#deserialize`,
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/serialization/AbstractApiMessageSerde.java#read',
+      'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/common/serialization/AbstractApiMessageSerde.java#read',
       'KIP-98',
       'KIP-631',
     ],
@@ -227,8 +228,8 @@ export const bat = area('BAT', {
     applies: { modes: ['kraft'], since: '2.8' },
     seenBy: ['disk'],
     source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotWriter.java#freeze',
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchAccumulator.java#append',
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotWriter.java#freeze',
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/BatchAccumulator.java#append',
       'KIP-630',
     ],
     observed: ['3.9.2, 4.3.1: snapshots of running nodes and of seven ways to format a directory'],
@@ -246,9 +247,9 @@ export const bat = area('BAT', {
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/GzipCompression.java#wrapForInput',
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/SnappyCompression.java#wrapForInput',
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/ZstdCompression.java#wrapForInput',
+      `${compressPackage}/GzipCompression.java#wrapForInput`,
+      `${compressPackage}/SnappyCompression.java#wrapForInput`,
+      `${compressPackage}/ZstdCompression.java#wrapForInput`,
     ],
     observed: ['3.9.2, 4.3.1: no error, and Fetch returns all records; two LZ4 frames get INVALID_RECORD'],
     ambiguity: 'AMB-BAT-2',
@@ -263,6 +264,6 @@ export const bat = area('BAT', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/ByteUtils.java#readVarint'],
+    source: ['kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/utils/ByteUtils.java#readVarint'],
   }),
 });

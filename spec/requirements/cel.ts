@@ -6,8 +6,9 @@
  */
 import { area, must } from './define.ts';
 
-const CLIENT = 'kafka@1eb7644:core/src/main/scala/kafka/zk/KafkaZkClient.scala';
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
+const CLIENT = 'kafka@3.9.2:core/src/main/scala/kafka/zk/KafkaZkClient.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
+const ZK_DATA = 'kafka@3.9.2:core/src/main/scala/kafka/zk/ZkData.scala';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -22,10 +23,7 @@ export const cel = area('CEL', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala#ControllerZNode',
-      `${CONTROLLER}#elect`,
-    ],
+    source: [`${ZK_DATA}#ControllerZNode`, `${CONTROLLER}#elect`],
     observed: ['3.9.2: {"version":2,"brokerid":1,"timestamp":"…","kraftControllerEpoch":-1}'],
   }),
   'CEL-002': must({
@@ -103,7 +101,7 @@ export const cel = area('CEL', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala#ControllerZNode.decode'],
+    source: [`${ZK_DATA}#ControllerZNode.decode`],
   }),
   'CEL-008': must({
     title: 'Other brokers reject requests that are meant for the controller',
@@ -115,7 +113,7 @@ export const cel = area('CEL', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest'],
   }),
   'CEL-009': must({
     title: 'No controller is elected while the controller epoch is malformed',

@@ -8,11 +8,16 @@ import { area, must, should } from './define.ts';
 import { warpstream } from './other-brokers.ts';
 
 const MANAGER =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java';
-const VALIDATOR = 'kafka@1eb7644:core/src/main/scala/kafka/server/ControllerConfigurationValidator.scala';
-const ADMIN = 'kafka@1eb7644:core/src/main/scala/kafka/server/ConfigAdminManager.scala';
-const HELPER = 'kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHelper.scala';
-const DYNAMIC = 'kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java';
+const VALIDATOR = 'kafka@4.3.1:core/src/main/scala/kafka/server/ControllerConfigurationValidator.scala';
+const ADMIN = 'kafka@4.3.1:core/src/main/scala/kafka/server/ConfigAdminManager.scala';
+const HELPER = 'kafka@4.3.1:core/src/main/scala/kafka/server/ConfigHelper.scala';
+const DYNAMIC = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/config/DynamicBrokerConfig.java';
+const KAFKA_CONFIG = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaConfig.scala';
+const DYNAMIC_BROKER_CONFIG = 'kafka@4.3.1:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala';
+const SERVER_PACKAGE = 'kafka@4.3.1:core/src/main/scala/kafka/server';
+const LOG_PACKAGE = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const CONFIG_PACKAGE = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/config';
 const both = { modes: ['zk', 'kraft'], since: '2.3' } as const;
 const kraft = { modes: ['kraft'], since: '3.3' } as const;
 const asStated = ['4.3.1, 3.9.2: as stated'];
@@ -111,7 +116,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java'],
+    source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java'],
     observed: asStated,
   }),
   'CFG-011': must({
@@ -165,7 +170,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHandler.scala#updateLogConfig'],
+    source: [`${SERVER_PACKAGE}/ConfigHandler.scala#updateLogConfig`],
     observed: asStated,
   }),
   'CFG-015': must({
@@ -258,7 +263,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#maybeSensitive', 'KIP-226'],
+    source: [`${KAFKA_CONFIG}#maybeSensitive`, 'KIP-226'],
     observed: asStated,
   }),
   'CFG-022': must({
@@ -272,7 +277,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: [`${DYNAMIC}#updateDefaultConfig`, 'KIP-226', 'KIP-966'],
+    source: [`${DYNAMIC_BROKER_CONFIG}#updateDefaultConfig`, 'KIP-226', 'KIP-966'],
     observed: [...asStated, '4.3.1: a new cluster has min.insync.replicas=1 there'],
   }),
   'CFG-023': must({
@@ -304,8 +309,8 @@ export const cfg = area('CFG', {
   'CFG-025': must({
     title: 'One change can at most double or halve a thread count',
     text: `An Apache broker MUST answer a change of num.io.threads or log.cleaner.threads with INVALID_REQUEST (42)
-      when it is 0, more than double or less than half the number in effect, and MUST accept any other change of
-      num.io.threads.`,
+      when it is 0, more than double the number in effect, or less than half of it, rounded down, and MUST accept any
+      other change of num.io.threads.`,
     why: 'A typo must not bring down a running broker.',
     profile: 'apache',
     harm: 'other',
@@ -313,8 +318,8 @@ export const cfg = area('CFG', {
     applies: { ...both, since: '3.2' },
     seenBy: ['wire'],
     source: [
-      `${DYNAMIC}#DynamicThreadPool`,
-      'kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#validateReconfiguration',
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/DynamicThreadPool.java#validateReconfiguration',
+      `${LOG_PACKAGE}/LogCleaner.java#validateReconfiguration`,
     ],
     observed: [...asStated, '2.8.2: 0 cleaner threads get UNKNOWN_SERVER_ERROR (-1)'],
   }),
@@ -356,7 +361,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#logRetentionTimeMillis'],
+    source: [`${KAFKA_CONFIG}#logRetentionTimeMillis`],
     observed: asStated,
   }),
   'CFG-029': must({
@@ -370,7 +375,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues'],
+    source: [`${KAFKA_CONFIG}#validateValues`],
     observed: asStated,
   }),
   'CFG-030': must({
@@ -383,7 +388,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigDef.java#parseType'],
+    source: [`${CONFIG_PACKAGE}/ConfigDef.java#parseType`],
     observed: asStated,
   }),
   'CFG-031': must({
@@ -396,9 +401,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/AbstractConfig.java#logUnused',
-    ],
+    source: [`${CONFIG_PACKAGE}/AbstractConfig.java#logUnused`],
     observed: asStated,
   }),
   'CFG-032': must({
@@ -411,7 +414,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${DYNAMIC}#updateDefaultConfig`],
+    source: [`${DYNAMIC_BROKER_CONFIG}#updateDefaultConfig`],
     observed: asStated,
   }),
   'CFG-033': must({
@@ -449,10 +452,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['lifecycle'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#createReplicaSelector',
-      'KIP-392',
-    ],
+    source: [`${SERVER_PACKAGE}/ReplicaManager.scala#createReplicaSelector`, 'KIP-392'],
     observed: asStated,
   }),
   'CFG-036': must({
@@ -492,7 +492,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ConfigurationsDelta.java#replay'],
+    source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ConfigurationsDelta.java#replay'],
     observed: [
       '4.3.1: as stated until the restart; after it the new topic has the configuration of the deleted one',
     ],
@@ -510,7 +510,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java'],
+    source: [`${LOG_PACKAGE}/LogConfig.java`],
   }),
   'CFG-040': must({
     title: 'A dynamic broker configuration outside its limits is rejected',
@@ -527,7 +527,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala'],
+    source: [DYNAMIC_BROKER_CONFIG],
   }),
   'CFG-041': must({
     title: 'A default in minutes or hours applies unless a finer unit is set',
@@ -540,7 +540,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#brokerConfigSynonyms'],
+    source: [`${DYNAMIC}#brokerConfigSynonyms`],
   }),
   'CFG-042': must({
     title: 'The settings of a group lie within the limits of the broker',
@@ -569,7 +569,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues'],
+    source: [`${KAFKA_CONFIG}#validateValues`],
   }),
   'CFG-044': must({
     title: 'A group is listed while it has a configuration',
@@ -608,7 +608,7 @@ export const cfg = area('CFG', {
     applies: { modes: ['zk'], since: '3.3' },
     seenBy: ['wire'],
     source: [
-      'kafka@3.9:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#toPersistentProps',
+      'kafka@3.9.2:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#toPersistentProps',
       'KIP-226',
     ],
     observed: ['3.9.2: as stated', '2.8.2: INVALID_REQUEST (42), as for every invalid value (AMB-CFG-5)'],
@@ -647,7 +647,7 @@ export const cfg = area('CFG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/AbstractFetcherManager.scala#resizeThreadPool'],
+    source: [`${SERVER_PACKAGE}/AbstractFetcherManager.scala#resizeThreadPool`],
   }),
   'CFG-050': should({
     title: 'The error code says why a topic name cannot be configured',

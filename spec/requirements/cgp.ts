@@ -8,8 +8,10 @@
 import { area, must, should } from './define.ts';
 
 const GROUP = 'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group';
-const MANAGER = `${GROUP}/GroupMetadataManager.java`;
-const STEP = `${GROUP}/modern/consumer/CurrentAssignmentBuilder.java`;
+const MANAGER =
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
+const STEP =
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/modern/consumer/CurrentAssignmentBuilder.java';
 const applies = { modes: ['kraft'], since: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -49,7 +51,7 @@ export const cgp = area('CGP', {
     applies,
     seenBy: ['wire'],
     followsFrom: ['CGP-001'],
-    source: [`${MANAGER}#updateTargetAssignment`],
+    source: [`${MANAGER}#maybeUpdateTargetAssignment`],
   }),
   'CGP-004': must({
     title: 'A heartbeat with an unknown group, member or member epoch is rejected',
@@ -124,7 +126,7 @@ export const cgp = area('CGP', {
     trigger: 'invalid',
     applies,
     seenBy: ['wire'],
-    source: [`${MANAGER}#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
+    source: [`${GROUP}/GroupCoordinatorService.java#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
   }),
   'CGP-010': must({
     title: 'Offsets of a member with an old epoch are refused',
@@ -238,7 +240,7 @@ export const cgp = area('CGP', {
     trigger: 'fault',
     applies,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleConsumerGroupHeartbeat'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala#handleConsumerGroupHeartbeat'],
   }),
   'CGP-019': must({
     title: 'A group consists of its records in __consumer_offsets',
@@ -390,9 +392,7 @@ export const cgp = area('CGP', {
     settings: ['max.message.bytes'],
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#consumerGroupHeartbeat',
-    ],
+    source: [`${MANAGER}#consumerGroupHeartbeat`],
     observed: ['4.3.1: as stated, but ConsumerGroupDescribe then lists the member twice'],
   }),
   'CGP-031': must({
@@ -406,9 +406,7 @@ export const cgp = area('CGP', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/modern/consumer/ConsumerGroup.java#validateOffsetCommit',
-    ],
+    source: [`${GROUP}/modern/consumer/ConsumerGroup.java#validateOffsetCommit`],
   }),
   'CGP-032': must({
     title: 'A full heartbeat returns the current assignment',
@@ -445,7 +443,7 @@ export const cgp = area('CGP', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: [`${MANAGER}#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
+    source: [`${GROUP}/GroupCoordinatorService.java#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
   }),
   'CGP-035': must({
     title: 'A static member can leave permanently',
@@ -708,7 +706,7 @@ export const cgp = area('CGP', {
     trigger: 'invalid',
     applies,
     seenBy: ['wire'],
-    source: [`${MANAGER}#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
+    source: [`${GROUP}/GroupCoordinatorService.java#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
     splitFrom: ['CGP-009'],
   }),
 });

@@ -2,15 +2,15 @@
  * Checkpoint files: small text files that record the offsets and epochs of the logs.
  *
  * Shape   spliced by id into `spec/text/12-log.md`.
- * Source  `kafka@1eb7644`, CheckpointFile, OffsetCheckpointFile, LeaderEpochCheckpointFile.
+ * Source  CheckpointFile, OffsetCheckpointFile, LeaderEpochCheckpointFile.
  */
 import { area, must } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
 const checkpointFile =
-  'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/CheckpointFile.java#write';
-
-const quorumStore = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java';
+  'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/common/CheckpointFile.java#write';
+const quorumStore = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java';
+const logPackage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 
 /** Append only: a number is never given twice. */
 export const ckp = area('CKP', {
@@ -49,9 +49,7 @@ export const ckp = area('CKP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#recover',
-    ],
+    source: [`${logPackage}/LogSegment.java#recover`],
   }),
   'CKP-004': must({
     title: 'Recovery point and high watermark are within the log',
@@ -63,7 +61,7 @@ export const ckp = area('CKP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
-    source: [`${checkpointFile}`],
+    source: [checkpointFile],
   }),
   'CKP-005': must({
     title: 'A high watermark above the log end offset is reduced to it',
@@ -76,7 +74,7 @@ export const ckp = area('CKP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#updateHighWatermark'],
+    source: [`${logPackage}/UnifiedLog.java#updateHighWatermark`],
   }),
   'CKP-006': must({
     title: 'Leader epochs are on disk and increase',
@@ -93,7 +91,7 @@ export const ckp = area('CKP', {
     applies: { modes: ['zk', 'kraft'], since: '1.0' },
     seenBy: ['disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/epoch/LeaderEpochFileCache.java#assign',
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/epoch/LeaderEpochFileCache.java#assign',
       'KIP-101',
     ],
     observed: [
@@ -113,11 +111,7 @@ export const ckp = area('CKP', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '2.8' },
     seenBy: ['disk'],
-    source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java#readStateFromFile',
-      'KIP-595',
-      'KIP-853',
-    ],
+    source: [`${quorumStore}#readStateFromFile`, 'KIP-595', 'KIP-853'],
     observed: ['3.9.2, 4.3.1: version 0 with a static quorum, in clean, killed and compacted directories'],
   }),
   'CKP-011': must({
@@ -145,7 +139,7 @@ export const ckp = area('CKP', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize',
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize',
       `${quorumStore}#readElectionState`,
     ],
     observed: [
@@ -163,7 +157,7 @@ export const ckp = area('CKP', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/bootstrap/BootstrapMetadata.java#fromRecords',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/bootstrap/BootstrapMetadata.java#fromRecords',
     ],
   }),
   'CKP-020': must({
@@ -179,7 +173,7 @@ export const ckp = area('CKP', {
     applies: both,
     seenBy: ['disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/CheckpointFileWithFailureHandler.java#read',
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/CheckpointFileWithFailureHandler.java#read',
     ],
   }),
   'CKP-021': must({
@@ -192,6 +186,6 @@ export const ckp = area('CKP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#asyncDelete'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#asyncDelete'],
   }),
 });

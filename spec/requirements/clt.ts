@@ -9,18 +9,23 @@
  */
 import { area, must, should } from './define.ts';
 
-const java = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients';
-const network = `${java}/NetworkClient.java`;
-const metadata = `${java}/Metadata.java`;
-const sender = `${java}/producer/internals/Sender.java`;
-const txn = `${java}/producer/internals/TransactionManager.java`;
-const consumer = `${java}/consumer/internals/Fetcher.java`;
-const collector = `${java}/consumer/internals/FetchCollector.java`;
-const offsets = `${java}/consumer/internals/OffsetFetcher.java`;
-const batches = `${java}/consumer/internals/CompletedFetch.java`;
-const session = `${java}/FetchSessionHandler.java`;
-const group = `${java}/consumer/internals/AbstractCoordinator.java`;
-const coordinator = `${java}/consumer/internals/ConsumerCoordinator.java`;
+const network = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java';
+const metadata = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/Metadata.java';
+const sender = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/producer/internals/Sender.java';
+const txn =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/producer/internals/TransactionManager.java';
+const consumer = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer/internals/Fetcher.java';
+const collector =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer/internals/FetchCollector.java';
+const offsets =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer/internals/OffsetFetcher.java';
+const batches =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer/internals/CompletedFetch.java';
+const session = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java';
+const group =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer/internals/AbstractCoordinator.java';
+const coordinator =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/consumer/internals/ConsumerCoordinator.java';
 const ofClients = {
   profile: 'client',
   applies: { modes: ['zk', 'kraft'], since: '2.7' },

@@ -3,7 +3,7 @@
  *
  * Shape   spliced by id into `spec/text/17-compaction.md`.
  * Units   offsets count records; times are milliseconds; sizes are bytes.
- * Source  `kafka@1eb7644`, LogCleaner, LogCleanerManager, SkimpyOffsetMap, MemoryRecords#filterTo; KIP-58,
+ * Source  LogCleaner, LogCleanerManager, SkimpyOffsetMap, MemoryRecords#filterTo; KIP-58,
  *         KIP-354, KIP-534.
  */
 
@@ -14,9 +14,13 @@ const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
 const oldKept = { modes: ['zk', 'kraft'], since: '1.0', until: '4.0' } as const;
 const oldRenewed = { modes: ['kraft'], since: '4.0' } as const;
 const sinceHorizons = { modes: ['zk', 'kraft'], since: '3.1' } as const;
-const cleaner = 'kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala';
-const manager = 'kafka@1eb7644:core/src/main/scala/kafka/log/LogCleanerManager.scala';
-const records = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record';
+const manager =
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogCleanerManager.java';
+const records = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal';
+const cleaner = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/Cleaner.java';
+const logCleaner = 'kafka@3.9.2:core/src/main/scala/kafka/log/LogCleaner.scala';
+const logManager = 'kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala';
+const logPackage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 
 /** Append only: a number is never given twice. */
 export const cmp = area('CMP', {
@@ -108,7 +112,7 @@ export const cmp = area('CMP', {
     followsFrom: ['TXN-005'],
     applies: both,
     seenBy: ['wire'],
-    source: [`${cleaner}#CleanedTransactionMetadata`, 'KAFKA-6854', 'KAFKA-8351', 'KAFKA-13727'],
+    source: [`${logPackage}/CleanedTransactionMetadata.java`, 'KAFKA-6854', 'KAFKA-8351', 'KAFKA-13727'],
   }),
   'CMP-007': must({
     title: 'A producer can continue after all of its records were compacted away',
@@ -159,10 +163,7 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#replaceSegments',
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#load',
-    ],
+    source: [`${logPackage}/LocalLog.java#replaceSegments`, `${logPackage}/LogLoader.java#load`],
   }),
   'CMP-011': must({
     title: 'A log below min.cleanable.dirty.ratio is not cleaned',
@@ -201,10 +202,7 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/SkimpyOffsetMap.java#put',
-      `${cleaner}#buildOffsetMapForSegment`,
-    ],
+    source: [`${logPackage}/SkimpyOffsetMap.java#put`, `${cleaner}#buildOffsetMapForSegment`],
   }),
   'CMP-014': must({
     title: "A batch larger than the cleaner's buffer is cleaned",
@@ -367,7 +365,10 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: oldKept,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${records}/MemoryRecords.java#buildRetainedRecordsInto`, 'KAFKA-4298'],
+    source: [
+      'kafka@3.9.2:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#buildRetainedRecordsInto',
+      'KAFKA-4298',
+    ],
   }),
   'CMP-026': must({
     title: 'Until 3.9, a tombstone of format 0 or 1 expires by the age of its segment',
@@ -381,7 +382,7 @@ export const cmp = area('CMP', {
     settings: ['delete.retention.ms'],
     applies: oldKept,
     seenBy: ['wire', 'disk', 'lifecycle', 'time'],
-    source: [`${cleaner}#doClean`, `${cleaner}#shouldRetainRecord`],
+    source: [`${logCleaner}#doClean`, `${logCleaner}#shouldRetainRecord`],
   }),
   'CMP-027': must({
     title: 'The cleaner checkpoint moves with a replica to another log directory',
@@ -405,10 +406,7 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#asyncDelete',
-      `${manager}#updateCheckpoints`,
-    ],
+    source: [`${logManager}#asyncDelete`, `${manager}#updateCheckpoints`],
   }),
   'CMP-029': must({
     title: 'Since 4.0, compaction converts records of formats 0 and 1 to format 2',
@@ -467,7 +465,7 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto', 'KIP-534'],
+    source: [`${cleaner}#cleanInto`, 'KIP-534'],
   }),
   'CMP-033': must({
     title: 'A tombstone does not stay forever',
@@ -498,9 +496,7 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogCleanerManager.java#abortAndPauseCleaning',
-    ],
+    source: [`${manager}#abortAndPauseCleaning`],
   }),
   'CMP-035': must({
     title: 'A truncation aborts a running cleaning',
@@ -513,7 +509,7 @@ export const cmp = area('CMP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#truncateTo'],
+    source: [`${logManager}#truncateTo`],
   }),
   'CMP-036': must({
     title: 'Records that replace truncated ones are compacted',
@@ -527,8 +523,6 @@ export const cmp = area('CMP', {
     followsFrom: ['CMP-019'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogCleanerManager.java#maybeTruncateCheckpoint',
-    ],
+    source: [`${manager}#maybeTruncateCheckpoint`],
   }),
 });

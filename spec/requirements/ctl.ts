@@ -7,11 +7,10 @@
  */
 import { area, must } from './define.ts';
 
-const CHANNEL = 'kafka@1eb7644:core/src/main/scala/kafka/controller/ControllerChannelManager.scala';
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
-const REPLICAS = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
-const APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
-const CACHE = 'kafka@1eb7644:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala';
+const CHANNEL = 'kafka@3.9.2:core/src/main/scala/kafka/controller/ControllerChannelManager.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
+const REPLICAS = 'kafka@3.9.2:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const CACHE = 'kafka@3.9.2:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -78,7 +77,11 @@ export const ctl = area('CTL', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: [`${APIS}#isBrokerEpochStale`, 'KIP-380', 'KAFKA-9839'],
+    source: [
+      'kafka@3.9.2:core/src/main/scala/kafka/server/ZkBrokerEpochManager.scala#isBrokerEpochStale',
+      'KIP-380',
+      'KAFKA-9839',
+    ],
     observed: ['3.9.2: as stated; a higher epoch is accepted, because the controller may know it first'],
   }),
   'CTL-011': must({

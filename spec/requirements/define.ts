@@ -61,7 +61,7 @@ export interface RequirementText {
   readonly settings?: readonly string[];
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };
   readonly seenBy: readonly Door[];
-  /** `kafka@<commit>:path#symbol`, `KIP-nnn`, `KAFKA-nnnnn`. */
+  /** `kafka@<release>:path#symbol` for a specified release, `KIP-nnn`, `KAFKA-nnnnn`. */
   readonly source: readonly string[];
   /** What real releases answered; it beats the source. */
   readonly observed?: readonly string[];

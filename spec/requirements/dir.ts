@@ -3,18 +3,18 @@
  *
  * Shape   spliced by id into `spec/text/18-directories.md`.
  * Units   sizes are bytes; offsets count records.
- * Source  `kafka@1eb7644`, LogManager, ReplicaManager, MetaPropertiesEnsemble; KIP-112, KIP-113, KIP-858.
+ * Source  LogManager, ReplicaManager, MetaPropertiesEnsemble; KIP-112, KIP-113, KIP-858.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.1' } as const;
 const kraft = { modes: ['kraft'], since: '3.9' } as const;
-const manager = 'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala';
-const replicas = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const manager = 'kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala';
+const replicas = 'kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala';
 const controller =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
 const ensemble =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java#verify';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java#verify';
 
 /** Append only: a number is never given twice. */
 export const dir = area('DIR', {
@@ -102,7 +102,7 @@ export const dir = area('DIR', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRaftServer.scala#initializeLogDirs'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/KafkaRaftServer.scala#initializeLogDirs'],
   }),
   'DIR-011': must({
     title: 'DescribeLogDirs lists every log directory with its partitions',
@@ -281,7 +281,7 @@ export const dir = area('DIR', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
+    source: [`${replicas}#alterReplicaLogDirs`],
   }),
   'DIR-025': must({
     title: 'A replica is not moved if the name of its future directory would be too long',
@@ -294,7 +294,7 @@ export const dir = area('DIR', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'disk'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
+    source: [`${replicas}#alterReplicaLogDirs`],
   }),
   'DIR-026': must({
     title: 'Replica moves and old consumers get an error for an offline log directory',
@@ -307,10 +307,7 @@ export const dir = area('DIR', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'disk'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs',
-      'KIP-112',
-    ],
+    source: [`${replicas}#alterReplicaLogDirs`, 'KIP-112'],
   }),
   'DIR-027': must({
     title: 'The partitions of a failed log directory fail over to their other replicas',
@@ -341,7 +338,7 @@ export const dir = area('DIR', {
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
       `${controller}#LeaderAcceptor`,
-      'kafka@1eb7644:core/src/main/scala/kafka/server/metadata/KRaftMetadataCache.scala#getOfflineReplicas',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/KRaftMetadataCache.java#getOfflineReplicas',
     ],
   }),
   'DIR-029': must({
@@ -395,6 +392,6 @@ export const dir = area('DIR', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala#getOrCreatePartition'],
+    source: [`${replicas}#getOrCreatePartition`],
   }),
 });

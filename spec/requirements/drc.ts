@@ -3,13 +3,16 @@
  *
  * Shape   spliced by id into `spec/text/15-retention.md`.
  * Units   offsets count records; −1 stands for the high watermark.
- * Source  `kafka@1eb7644`, ReplicaManager#deleteRecords, Partition#deleteRecordsOnLeader; KIP-107.
+ * Source  ReplicaManager#deleteRecords, Partition#deleteRecordsOnLeader; KIP-107.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#deleteRecordsOnLeader';
-const replicaManager = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala#deleteRecordsOnLeader';
+const replicaManager = 'kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const delayedDeleteRecords =
+  'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/purgatory/DelayedDeleteRecords.java';
+const logPackage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 
 /** Append only: a number is never given twice. */
 export const drc = area('DRC', {
@@ -37,7 +40,7 @@ export const drc = area('DRC', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsets'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsets'],
   }),
   'DRC-003': must({
     title: 'Repeating DeleteRecords succeeds',
@@ -49,10 +52,7 @@ export const drc = area('DRC', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: [
-      `${partition}`,
-      'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#maybeIncrementLogStartOffset',
-    ],
+    source: [partition, `${logPackage}/UnifiedLog.java#maybeIncrementLogStartOffset`],
   }),
   'DRC-004': must({
     title: 'DeleteRecords accepts offsets from 0 to the high watermark, and −1',
@@ -89,10 +89,7 @@ export const drc = area('DRC', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#onLogStartOffsetIncremented',
-      'KAFKA-7190',
-    ],
+    source: [`${logPackage}/ProducerStateManager.java#onLogStartOffsetIncremented`, 'KAFKA-7190'],
   }),
   'DRC-007': must({
     title: 'DeleteRecords waits for the replicas',
@@ -105,7 +102,7 @@ export const drc = area('DRC', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala#tryComplete'],
+    source: [`${delayedDeleteRecords}#tryComplete`],
     observed: ['4.3.1: the response arrived when a paused follower had caught up'],
   }),
   'DRC-008': must({
@@ -131,7 +128,7 @@ export const drc = area('DRC', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#deleteRecordsOnLocalLog'],
+    source: [`${replicaManager}#deleteRecordsOnLocalLog`],
   }),
   'DRC-010': must({
     title: 'A pending deletion of records fails when the broker loses leadership',
@@ -143,7 +140,7 @@ export const drc = area('DRC', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala#tryComplete'],
+    source: [`${delayedDeleteRecords}#tryComplete`],
   }),
   'DRC-011': should({
     title: 'The error code says why DeleteRecords refuses a topic',

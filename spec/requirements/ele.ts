@@ -7,10 +7,9 @@
  */
 import { area, must } from './define.ts';
 
-const BUILDER =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java';
+const BUILDER = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java';
 const REPLICATION =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
 const kraft = { modes: ['kraft'], since: '3.3' } as const;
 /** New clusters keep eligible leader replicas since this release. */
 const eligible = { modes: ['kraft'], since: '4.1' } as const;
@@ -65,10 +64,7 @@ export const ele = area('ELE', {
     trigger: 'node-loss',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#handleBrokerFenced',
-      'KIP-966',
-    ],
+    source: [`${REPLICATION}#handleBrokerFenced`, 'KIP-966'],
   }),
   'ELE-034': must({
     title: 'A lost broker keeps its replicas',
@@ -80,9 +76,7 @@ export const ele = area('ELE', {
     trigger: 'node-loss',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#handleBrokerFenced',
-    ],
+    source: [`${REPLICATION}#handleBrokerFenced`],
   }),
   'ELE-003': must({
     title: 'The first in-sync replica in assignment order becomes leader',
@@ -123,7 +117,7 @@ export const ele = area('ELE', {
     seenBy: ['wire', 'lifecycle'],
     source: [
       `${BUILDER}#tryElection`,
-      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#triggerLeaderEpochBumpForIsrShrinkIfNeeded',
+      `${BUILDER}#triggerLeaderEpochBumpForIsrShrinkIfNeeded`,
       'KIP-101',
       'KIP-320',
     ],
@@ -217,7 +211,7 @@ export const ele = area('ELE', {
     trigger: 'fault',
     applies: eligible,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${REPLICATION}#handleBrokerUncleanShutdown`, 'KIP-966', 'KAFKA-18106'],
+    source: [`${REPLICATION}#handleBrokerShutdown`, 'KIP-966', 'KAFKA-18106'],
     observed: ['4.3.1: as stated'],
   }),
   'ELE-016': must({
@@ -330,7 +324,7 @@ export const ele = area('ELE', {
     settings: ['unclean.leader.election.enable'],
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigDef.java#parseType'],
+    source: ['kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/config/ConfigDef.java#parseType'],
   }),
   'ELE-025': must({
     title: 'AlterPartition returns the new state of each partition',
@@ -483,10 +477,7 @@ export const ele = area('ELE', {
     settings: ['unclean.leader.election.enable'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'KIP-460',
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#electLeader',
-    ],
+    source: ['KIP-460', `${REPLICATION}#electLeader`],
   }),
   'ELE-037': must({
     title: 'An eligible replica that will commit alone is the only eligible one',
@@ -502,10 +493,7 @@ export const ele = area('ELE', {
     settings: ['min.insync.replicas'],
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'KIP-966',
-      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#removeTopicElrs',
-    ],
+    source: ['KIP-966', `${REPLICATION}#removeTopicElrs`],
     observed: ['4.3.1: the controller elects none of the replicas (FAULT-27)'],
   }),
   'ELE-038': must({
@@ -519,10 +507,7 @@ export const ele = area('ELE', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'KIP-966',
-      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#maybePopulateTargetElr',
-    ],
+    source: ['KIP-966', `${BUILDER}#maybePopulateTargetElr`],
     observed: ['4.3.1: the replica stays eligible, and is elected (FAULT-33)'],
   }),
   'ELE-039': must({

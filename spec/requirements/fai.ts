@@ -6,8 +6,8 @@
  */
 import { area, must } from './define.ts';
 
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
-const REPLICAS = 'kafka@1eb7644:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
+const REPLICAS = 'kafka@3.9.2:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -25,7 +25,7 @@ export const fai = area('FAI', {
     seenBy: ['wire', 'lifecycle'],
     source: [
       `${CONTROLLER}#onBrokerFailure`,
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/Election.scala#leaderForOffline',
+      'kafka@3.9.2:core/src/main/scala/kafka/controller/Election.scala#leaderForOffline',
     ],
     observed: ['3.9.2: as stated; if the lost broker was the controller, the epoch rises by two'],
   }),
@@ -106,7 +106,7 @@ export const fai = area('FAI', {
     applies: zk,
     seenBy: ['wire', 'disk'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala#LogDirEventNotificationSequenceZNode',
+      'kafka@3.9.2:core/src/main/scala/kafka/zk/ZkData.scala#LogDirEventNotificationSequenceZNode',
       'KIP-112',
     ],
     observed: ['3.9.2: as stated'],
@@ -135,10 +135,6 @@ export const fai = area('FAI', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processReplicaLeaderElection',
-      'KIP-460',
-      'KIP-704',
-    ],
+    source: [`${CONTROLLER}#processReplicaLeaderElection`, 'KIP-460', 'KIP-704'],
   }),
 });

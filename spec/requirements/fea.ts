@@ -5,8 +5,9 @@
  */
 import { area, must } from './define.ts';
 
-const FEATURES =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java';
+const FEATURES = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java';
+const METADATA_VERSION =
+  'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java';
 const kraft = { modes: ['kraft'], since: '3.9' } as const;
 
 /** Append only: a number is never given twice. */
@@ -57,10 +58,7 @@ export const fea = area('FEA', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [
-      `${FEATURES}#updateMetadataVersion`,
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java#checkIfMetadataChanged',
-    ],
+    source: [`${FEATURES}#updateMetadataVersion`, `${METADATA_VERSION}#checkIfMetadataChanged`],
   }),
   'FEA-005': must({
     title: 'A node does not start with a level that it does not support',
@@ -85,10 +83,7 @@ export const fea = area('FEA', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java',
-      'KIP-778',
-    ],
+    source: [METADATA_VERSION, 'KIP-778'],
   }),
   'FEA-007': must({
     title: 'A new cluster starts with the metadata.version in bootstrap.checkpoint',
@@ -101,7 +96,7 @@ export const fea = area('FEA', {
     applies: kraft,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java#recordsForEmptyLog',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java#recordsForEmptyLog',
       'KIP-778',
     ],
   }),

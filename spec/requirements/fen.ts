@@ -2,7 +2,7 @@
  * Fencing: which epochs in requests between brokers and controller are refused.
  *
  * Shape   spliced by id into `spec/text/40-fencing.md`.
- * Source  `kafka@1eb7644`, Replica, ReplicationControlManager, ClusterControlManager; KIP-380, KIP-497,
+ * Source  Replica, ReplicationControlManager, ClusterControlManager; KIP-380, KIP-497,
  *         KIP-903.
  */
 import { area, must } from './define.ts';
@@ -10,7 +10,7 @@ import { area, must } from './define.ts';
 const kraft = { modes: ['kraft'], since: '3.7' } as const;
 const bothModes = { modes: ['zk', 'kraft'], since: '3.7' } as const;
 const replicationControl =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
 
 /** Append only: a number is never given twice. */
 export const fen = area('FEN', {
@@ -26,7 +26,7 @@ export const fen = area('FEN', {
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Replica.scala#updateFetchStateOrThrow',
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/replica/Replica.java#updateFetchStateOrThrow',
       'KIP-903',
     ],
   }),
@@ -42,7 +42,7 @@ export const fen = area('FEN', {
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#checkBrokerEpoch',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#checkBrokerEpoch',
       'KIP-380',
     ],
   }),
@@ -87,10 +87,7 @@ export const fen = area('FEN', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#validateAlterPartitionData',
-      'KIP-841',
-    ],
+    source: [`${replicationControl}#validateAlterPartitionData`, 'KIP-841'],
     observed: ['4.3.1: the controller accepts the late copy (FAULT-34)'],
   }),
 });

@@ -3,7 +3,7 @@
  *
  * Shape   spliced by id into `spec/text/10-fetch.md`.
  * Units   offsets count records, every end is exclusive; limits are bytes; waits are milliseconds.
- * Source  `kafka@1eb7644`, ReplicaManager, Partition, LocalLog, DelayedFetch, KafkaApis; KIP-74, KIP-98,
+ * Source  ReplicaManager, Partition, LocalLog, DelayedFetch, KafkaApis; KIP-74, KIP-98,
  *         KIP-227, KIP-320, KIP-516.
  */
 
@@ -11,10 +11,11 @@ import { area, must, should } from './define.ts';
 import { inkless, redpanda, warpstreamCompression } from './other-brokers.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const server = 'kafka@1eb7644:core/src/main/scala/kafka/server';
-const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
-const localLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala';
-const segment = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java';
+const server = 'kafka@4.3.1:core/src/main/scala/kafka/server';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala';
+const localLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java';
+const segment = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java';
+const fetchManager = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/FetchManager.java';
 
 /** Append only: a number is never given twice. */
 export const fet = area('FET', {
@@ -189,7 +190,7 @@ export const fet = area('FET', {
     trigger: 'invalid',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/IsolationLevel.java#forId'],
+    source: ['kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/IsolationLevel.java#forId'],
     observed: ['3.9.2, 4.3.1: isolation 7 gets UNKNOWN_SERVER_ERROR for the whole request'],
   }),
   'FET-021': must({
@@ -239,7 +240,7 @@ export const fet = area('FET', {
     trigger: 'ordinary',
     applies: { modes: ['zk', 'kraft'], since: '1.1' },
     seenBy: ['wire'],
-    source: [`${server}/FetchSession.scala#newContext`, 'KIP-227'],
+    source: [`${fetchManager}#newContext`, 'KIP-227'],
   }),
   'FET-026': must({
     title: 'An unknown fetch session gets FETCH_SESSION_ID_NOT_FOUND',
@@ -251,7 +252,7 @@ export const fet = area('FET', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '1.1' },
     seenBy: ['wire'],
-    source: [`${server}/FetchSession.scala#newContext`, 'KIP-227'],
+    source: [`${fetchManager}#newContext`, 'KIP-227'],
     observed: ['3.9.2, 4.3.1: session 77 with epoch 3 gets FETCH_SESSION_ID_NOT_FOUND'],
   }),
   'FET-027': should({
@@ -351,7 +352,7 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire', 'lifecycle'],
     source: [
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/storage/log/FetchParams.java',
+      'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/storage/log/FetchParams.java',
       'KIP-392',
     ],
   }),
@@ -462,10 +463,7 @@ export const fet = area('FET', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#findPreferredReadReplica',
-      'KIP-392',
-    ],
+    source: [`${server}/ReplicaManager.scala#findPreferredReadReplica`, 'KIP-392'],
   }),
   'FET-041': must({
     title: 'Each partition of a Fetch has its own result',
@@ -477,7 +475,7 @@ export const fet = area('FET', {
     trigger: 'ordinary',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest'],
+    source: [`${server}/KafkaApis.scala#handleFetchRequest`],
   }),
   'FET-042': must({
     title: 'A partition with nothing to return has an empty records field, not null',
@@ -490,7 +488,7 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchResponse.java#recordsOrFail',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/requests/FetchResponse.java#recordsOrFail',
       redpanda('kafka/server/handlers/fetch.cc'),
       inkless('consume/FetchCompleter.java'),
     ],

@@ -5,7 +5,7 @@
  */
 import { area, must } from './define.ts';
 
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -34,7 +34,7 @@ export const fov = area('FOV', {
     seenBy: ['wire'],
     source: [
       `${CONTROLLER}#onControllerFailover`,
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala#startup',
+      'kafka@3.9.2:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala#startup',
     ],
     observed: [
       '3.9.2: as stated; a broker answers STALE_CONTROLLER_EPOCH for each partition that it knows already',

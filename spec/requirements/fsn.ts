@@ -3,12 +3,16 @@
  *
  * Shape   spliced by id into `spec/text/27-fetch-sessions.md`.
  * Units   partitions; milliseconds.
- * Source  `kafka@1eb7644`, FetchSession, ReplicaManager; KIP-227, KIP-516.
+ * Source  FetchSession, ReplicaManager; KIP-227, KIP-516.
  */
 import { area, must, should } from './define.ts';
 
 const since11 = { modes: ['zk', 'kraft'], since: '1.1' } as const;
-const session = 'kafka@1eb7644:core/src/main/scala/kafka/server/FetchSession.scala';
+const fetchManager = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/FetchManager.java';
+const fetchSession = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/FetchSession.java';
+const fetchContext = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/FetchContext.java';
+const fetchSessionCacheShard =
+  'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/FetchSessionCacheShard.java';
 
 /** Append only: a number is never given twice. */
 export const fsn = area('FSN', {
@@ -23,7 +27,7 @@ export const fsn = area('FSN', {
     trigger: 'ordinary',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`, 'KIP-227'],
+    source: [`${fetchManager}#newContext`, 'KIP-227'],
   }),
   'FSN-002': must({
     title: 'A wrong session epoch gets INVALID_FETCH_SESSION_EPOCH',
@@ -35,7 +39,7 @@ export const fsn = area('FSN', {
     trigger: 'invalid',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`, 'KIP-227'],
+    source: [`${fetchManager}#newContext`, 'KIP-227'],
     observed: ['3.9.2, 4.3.1: INVALID_FETCH_SESSION_EPOCH (71), session id 0'],
   }),
   'FSN-003': must({
@@ -48,20 +52,21 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`],
+    source: [`${fetchManager}#newContext`],
     observed: ['3.9.2, 4.3.1: the session continues'],
   }),
   'FSN-004': must({
     title: 'The response of a session omits unchanged partitions',
     text: `A Fetch with an epoch above 0 MUST be answered by an Apache broker without the partitions that have
-      no records, no error, and the high watermark and log start offset that were last sent to the client.`,
+      no records, no error, no preferred read replica, no diverging epoch, and the high watermark and log start offset
+      that were last sent to the client.`,
     why: 'Most partitions of a large consumer or follower are idle. Their entries would be most of the traffic.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#maybeUpdateResponseData`, 'KIP-227'],
+    source: [`${fetchSession}#maybeUpdateResponseData`, 'KIP-227'],
   }),
   'FSN-005': must({
     title: 'The response of a session contains every changed partition',
@@ -74,7 +79,7 @@ export const fsn = area('FSN', {
     trigger: 'ordinary',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#maybeUpdateResponseData`, 'KIP-227'],
+    source: [`${fetchSession}#maybeUpdateResponseData`, 'KIP-227'],
     observed: ['4.3.1: after DeleteRecords the partition is returned once, with its new log start offset'],
   }),
   'FSN-006': must({
@@ -88,7 +93,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#maybeUpdateResponseData`],
+    source: [`${fetchSession}#maybeUpdateResponseData`],
     observed: ['4.3.1: OFFSET_OUT_OF_RANGE and UNKNOWN_TOPIC_OR_PARTITION come in each response'],
   }),
   'FSN-007': must({
@@ -102,7 +107,7 @@ export const fsn = area('FSN', {
     followsFrom: ['FET-004'],
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#updateRequestParams`, 'KAFKA-9338'],
+    source: [`${fetchSession}#updateRequestParams`, 'KAFKA-9338'],
   }),
   'FSN-008': must({
     title: 'A forgotten partition is not returned',
@@ -114,7 +119,7 @@ export const fsn = area('FSN', {
     trigger: 'ordinary',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#update`, 'KIP-227'],
+    source: [`${fetchSession}#update`, 'KIP-227'],
   }),
   'FSN-009': must({
     title: 'A session can be continued on another connection',
@@ -126,7 +131,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`],
+    source: [`${fetchManager}#newContext`],
     observed: ['4.3.1: another client continues the session'],
   }),
   'FSN-010': must({
@@ -139,7 +144,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`, 'KIP-227'],
+    source: [`${fetchManager}#newContext`, 'KIP-227'],
     observed: ['4.3.1: the old id then gets FETCH_SESSION_ID_NOT_FOUND (70)'],
   }),
   'FSN-011': must({
@@ -152,7 +157,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`],
+    source: [`${fetchManager}#newContext`],
     observed: ['4.3.1: session id 0; the old id then gets FETCH_SESSION_ID_NOT_FOUND (70)'],
   }),
   'FSN-012': must({
@@ -166,7 +171,7 @@ export const fsn = area('FSN', {
     trigger: 'invalid',
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
-    source: [`${session}#newContext`, 'KIP-516'],
+    source: [`${fetchManager}#newContext`, 'KIP-516'],
     observed: ['4.3.1: FETCH_SESSION_TOPIC_ID_ERROR (106), session id 0'],
   }),
   'FSN-013': must({
@@ -179,7 +184,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#maybeResolveUnknownName`, 'KAFKA-13111'],
+    source: [`${fetchSession}#maybeResolveUnknownName`, 'KAFKA-13111'],
   }),
   'FSN-014': must({
     title: 'A waiting Fetch fails when the next Fetch of its session arrives',
@@ -191,7 +196,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire', 'time'],
-    source: [`${session}#updateAndGenerateResponseData`],
+    source: [`${fetchContext}#updateAndGenerateResponseData`],
   }),
   'FSN-015': must({
     title: 'max.incremental.fetch.session.cache.slots limits the sessions',
@@ -204,7 +209,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#maybeCreateSession`],
+    source: [`${fetchSessionCacheShard}#maybeCreateSession`],
     observed: [
       '4.3.1 with 16 slots: 16 of 40 requests get a session; with 2 slots none, because they are divided by 8',
     ],
@@ -219,7 +224,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire', 'time'],
-    source: [`${session}#tryEvict`],
+    source: [`${fetchSessionCacheShard}#tryEvict`],
     observed: ['4.3.1: 15 idle sessions were replaced after 121 s, the one in use was not'],
   }),
   'FSN-017': must({
@@ -232,7 +237,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire', 'time'],
-    source: [`${session}#tryEvict`],
+    source: [`${fetchSessionCacheShard}#tryEvict`],
     observed: ['4.3.1: a session with two partitions replaced one with one partition'],
   }),
   'FSN-018': must({
@@ -245,7 +250,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#tryEvict`],
+    source: [`${fetchSessionCacheShard}#tryEvict`],
   }),
   'FSN-019': must({
     title: 'A partition that has returned records is read last in the next Fetch',
@@ -257,7 +262,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#PartitionIterator`],
+    source: [`${fetchContext}#PartitionIterator`],
   }),
   'FSN-026': must({
     title: 'No partition of a session is starved',
@@ -282,7 +287,7 @@ export const fsn = area('FSN', {
     applies: since11,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchMetadata.java#nextEpoch',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/requests/FetchMetadata.java#nextEpoch',
     ],
   }),
   'FSN-021': should({
@@ -294,7 +299,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newSessionId`],
+    source: [`${fetchSessionCacheShard}#newSessionId`],
   }),
   'FSN-022': must({
     title: 'A fetch session does not read from a recreated topic',
@@ -307,7 +312,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
-    source: [`${session}#maybeResolveUnknownName`, 'KIP-516'],
+    source: [`${fetchSession}#maybeResolveUnknownName`, 'KIP-516'],
     observed: ['4.3.1: as stated'],
   }),
   'FSN-023': must({
@@ -321,7 +326,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
-    source: [`${session}#maybeResolveUnknownName`, 'KIP-516'],
+    source: [`${fetchSession}#maybeResolveUnknownName`, 'KIP-516'],
     observed: ['4.3.1: as stated'],
   }),
   'FSN-024': must({
@@ -334,7 +339,7 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#newContext`],
+    source: [`${fetchManager}#newContext`],
   }),
   'FSN-025': must({
     title: 'A fetch session is created if the session cache has a free slot',
@@ -346,6 +351,6 @@ export const fsn = area('FSN', {
     trigger: 'fault',
     applies: since11,
     seenBy: ['wire'],
-    source: [`${session}#maybeCreateSession`],
+    source: [`${fetchSessionCacheShard}#maybeCreateSession`],
   }),
 });

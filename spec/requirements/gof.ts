@@ -7,10 +7,12 @@
 import { area, must } from './define.ts';
 
 const OFFSETS =
-  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java';
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java';
 const RECORDS =
-  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorRecordHelpers.java';
-const KAFKA_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorRecordHelpers.java';
+const KAFKA_APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
+const CLASSIC_GROUP =
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java';
 const always = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const observed = ['4.3.1, 3.9.2: as stated'];
 
@@ -85,9 +87,7 @@ export const gof = area('GOF', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#validateOffsetCommit',
-    ],
+    source: [`${CLASSIC_GROUP}#validateOffsetCommit`],
     observed,
   }),
   'GOF-006': must({
@@ -143,7 +143,7 @@ export const gof = area('GOF', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire'],
-    source: [`${OFFSETS}#onPartitionsDeleted`],
+    source: [`${OFFSETS}#onTopicsDeleted`],
     observed,
   }),
   'GOF-010': must({
@@ -285,9 +285,7 @@ export const gof = area('GOF', {
     settings: ['max.message.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java#commitOffset',
-    ],
+    source: [`${OFFSETS}#commitOffset`],
   }),
   'GOF-021': must({
     title: 'A former member cannot commit to an empty group',
@@ -349,9 +347,6 @@ export const gof = area('GOF', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire', 'time'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#offsetExpirationCondition',
-      'KIP-211',
-    ],
+    source: [`${CLASSIC_GROUP}#offsetExpirationCondition`, 'KIP-211'],
   }),
 });

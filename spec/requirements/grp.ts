@@ -7,11 +7,11 @@
 import { area, must, should } from './define.ts';
 
 const MANAGER =
-  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
 const SERVICE =
-  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java';
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java';
 const GROUP =
-  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java';
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java';
 const always = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const observed = ['4.3.1, 3.9.2: as stated'];
 
@@ -42,7 +42,9 @@ export const grp = area('GRP', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${SERVICE}#handleOperationException`],
+    source: [
+      'kafka@4.3.1:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorOperationExceptionHelper.java#handleOperationException',
+    ],
     observed: [
       '4.3.1: NOT_COORDINATOR (16), then COORDINATOR_LOAD_IN_PROGRESS (14); Heartbeat gets NONE while loading',
     ],
@@ -314,7 +316,10 @@ export const grp = area('GRP', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire'],
-    source: [`${MANAGER}#describeGroups`, `${GROUP}#describe`],
+    source: [
+      `${MANAGER}#describeGroups`,
+      'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroupMember.java#describe',
+    ],
     observed,
   }),
   'GRP-023': must({
@@ -498,9 +503,7 @@ export const grp = area('GRP', {
     settings: ['max.message.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupSync',
-    ],
+    source: [`${MANAGER}#classicGroupSync`],
   }),
   'GRP-037': must({
     title: 'A removed member gets a response to its waiting JoinGroup',
@@ -513,9 +516,7 @@ export const grp = area('GRP', {
     followsFrom: ['GRP-007'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#removeCurrentMemberFromClassicGroup',
-    ],
+    source: [`${MANAGER}#removeCurrentMemberFromClassicGroup`],
   }),
   'GRP-038': must({
     title: 'A rebalance does not wait for a member that has left',

@@ -11,13 +11,13 @@
 import { area, must, should } from './define.ts';
 import { inkless, inklessFeatures, redpanda, redpandaDocs } from './other-brokers.ts';
 
-const design = 'kafka@1eb7644:docs/design.html#replication';
-const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
-const metadata = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/Metadata.java';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala';
+const metadata = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/Metadata.java';
 const runtime =
-  'kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java';
+  'kafka@4.3.1:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java';
 const transactions =
-  'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#loadTransactionsForTxnTopicPartition';
+  'kafka@4.3.1:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#loadTransactionsForTxnTopicPartition';
+const design = 'Apache Kafka documentation, Design, "Replication"';
 const raft = redpandaDocs('get-started/pages/architecture.adoc');
 const disklessLeaders = inkless('metadata/InklessTopicMetadataTransformer.java');
 const both = { modes: ['zk', 'kraft'], since: '2.4' } as const;
@@ -543,7 +543,7 @@ export const gua = area('GUA', {
     applies: both,
     seenBy: withFault,
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#activate',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#activate',
       raft,
       disklessLeaders,
     ],
@@ -732,7 +732,7 @@ export const gua = area('GUA', {
     trigger: 'ordinary',
     applies: both,
     seenBy: withoutFault,
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas', 'KIP-98'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas', 'KIP-98'],
   }),
   'GUA-100': should({
     title: 'A broker gives up a silent connection to a service',
@@ -745,7 +745,7 @@ export const gua = area('GUA', {
     applies: both,
     seenBy: withFault,
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java#handleTimedOutRequests',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java#handleTimedOutRequests',
     ],
   }),
 });

@@ -3,13 +3,13 @@
  *
  * Shape   spliced by id into `spec/text/09-idempotence.md`.
  * Units   sequences count records from 0 to 2,147,483,647 and wrap to 0.
- * Source  `kafka@1eb7644`, ProducerAppendInfo, ProducerStateEntry, ProducerStateManager; KIP-98, KIP-360.
+ * Source  ProducerAppendInfo, ProducerStateEntry, ProducerStateManager; KIP-98, KIP-360.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const storage = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log';
-const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
+const storage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const unifiedLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
 
 /** Append only: a number is never given twice. */
 export const idm = area('IDM', {
@@ -104,7 +104,7 @@ export const idm = area('IDM', {
     seenBy: ['wire'],
     source: [
       `${storage}/ProducerAppendInfo.java#inSequence`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/DefaultRecordBatch.java#incrementSequence',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/DefaultRecordBatch.java#incrementSequence',
     ],
   }),
   'IDM-007': must({
@@ -173,9 +173,7 @@ export const idm = area('IDM', {
     trigger: 'invalid',
     applies: { modes: ['zk', 'kraft'], since: '2.5' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerAppendInfo.java#maybeValidateDataBatch',
-    ],
+    source: [`${storage}/ProducerAppendInfo.java#maybeValidateDataBatch`],
   }),
   'IDM-014': must({
     title: 'A batch that repeats old sequence numbers but is not an exact retry is rejected',

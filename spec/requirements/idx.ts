@@ -3,12 +3,12 @@
  *
  * Shape   spliced by id into `spec/text/13-index.md`.
  * Units   positions are bytes; an offset entry is 8 bytes, a time entry 12.
- * Source  `kafka@1eb7644`, OffsetIndex, TimeIndex, AbstractIndex, LogSegment.
+ * Source  OffsetIndex, TimeIndex, AbstractIndex, LogSegment.
  */
 import { area, must } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const internals = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const internals = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 
 /** Append only: a number is never given twice. */
 export const idx = area('IDX', {
@@ -66,9 +66,7 @@ export const idx = area('IDX', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      `kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#loadSegmentFiles`,
-    ],
+    source: [`${internals}/LogLoader.java#loadSegmentFiles`],
   }),
   'IDX-005': must({
     title: 'After an unclean stop indexes are rebuilt',
@@ -81,9 +79,7 @@ export const idx = area('IDX', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      `kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#recoverLog`,
-    ],
+    source: [`${internals}/LogLoader.java#recoverLog`],
   }),
   'IDX-006': must({
     title: 'An index lookup returns the last entry at or below the target',
@@ -111,9 +107,7 @@ export const idx = area('IDX', {
     settings: ['index.interval.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#append',
-    ],
+    source: [`${internals}/LogSegment.java#append`],
   }),
   'IDX-008': must({
     title: 'A lookup by time does not find deleted records',

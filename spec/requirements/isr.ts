@@ -2,12 +2,14 @@
  * In-sync replicas: when a follower leaves and joins the ISR, and what the high watermark is.
  *
  * Shape   spliced by id into `spec/text/24-isr.md`.
- * Source  `kafka@1eb7644`, Partition, Replica; KIP-497, KIP-841, KIP-903, KIP-966.
+ * Source  Partition, Replica; KIP-497, KIP-841, KIP-903, KIP-966.
  */
 import { area, must } from './define.ts';
 
-const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
-const replica = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Replica.scala';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala';
+const replica = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/replica/Replica.java';
+const replicationControlManager =
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
 const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
 
 /** Append only: a number is never given twice. */
@@ -167,7 +169,7 @@ export const isr = area('ISR', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#getPartitionOrError'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala#getPartitionOrError'],
   }),
   'ISR-024': must({
     title: 'A waiting Produce fails when its records can no longer be replicated',
@@ -195,7 +197,9 @@ export const isr = area('ISR', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedProduce.scala#tryComplete'],
+    source: [
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/purgatory/DelayedProduce.java#tryComplete',
+    ],
   }),
   'ISR-026': must({
     title: 'A follower rejects offset lookups and DeleteRecords',
@@ -208,10 +212,7 @@ export const isr = area('ISR', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#getLocalLog',
-      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#deleteRecordsOnLeader',
-    ],
+    source: [`${partition}#getLocalLog`, `${partition}#deleteRecordsOnLeader`],
   }),
   'ISR-008': must({
     title: 'A broker that is lost or stopped leaves the ISR',
@@ -225,9 +226,7 @@ export const isr = area('ISR', {
     trigger: 'node-loss',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#handleBrokerFenced',
-    ],
+    source: [`${replicationControlManager}#handleBrokerFenced`],
   }),
   'ISR-010': must({
     title: 'An absent broker is not put into the ISR',
@@ -241,10 +240,7 @@ export const isr = area('ISR', {
     trigger: 'node-loss',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#handleBrokerFenced',
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopic',
-    ],
+    source: [`${replicationControlManager}#handleBrokerFenced`, `${replicationControlManager}#createTopic`],
   }),
   'ISR-009': must({
     title: 'A follower that stops while it joins the ISR does not block the partition',

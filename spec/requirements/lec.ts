@@ -2,12 +2,12 @@
  * Leader epochs in the log: what each replica records about the leaders whose records it has.
  *
  * Shape   spliced by id into `spec/text/23-replication.md`.
- * Source  `kafka@1eb7644`, LeaderEpochFileCache, UnifiedLog; KIP-101, KIP-279.
+ * Source  LeaderEpochFileCache, UnifiedLog; KIP-101, KIP-279.
  */
 import { area, must } from './define.ts';
 
 const cache =
-  'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/epoch/LeaderEpochFileCache.java';
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/epoch/LeaderEpochFileCache.java';
 const kraft = { modes: ['kraft'], since: '3.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -23,7 +23,7 @@ export const lec = area('LEC', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#makeLeader', 'KAFKA-7415'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala#makeLeader', 'KAFKA-7415'],
     observed: ['4.3.1: leaders write the entry at once, followers with the first record of the epoch'],
   }),
   'LEC-002': must({

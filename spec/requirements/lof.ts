@@ -3,15 +3,16 @@
  *
  * Shape   spliced by id into `spec/text/11-offsets.md`.
  * Units   timestamps are milliseconds since 1970; negative ones are special values.
- * Source  `kafka@1eb7644`, Partition#fetchOffsetForTimestamp, UnifiedLog#fetchOffsetByTimestamp; KIP-734,
+ * Source  Partition#fetchOffsetForTimestamp, UnifiedLog#fetchOffsetByTimestamp; KIP-734,
  *         KIP-405, KIP-1005.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
-const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
-const replicaManager = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const unifiedLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala';
+const replicaManager = 'kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const kafkaApis = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
 
 /** Append only: a number is never given twice. */
 export const lof = area('LOF', {
@@ -186,7 +187,7 @@ export const lof = area('LOF', {
     source: [
       `${replicaManager}#fetchOffset`,
       `${replicaManager}#lastOffsetForLeaderEpoch`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchRequest.java#optionalEpoch',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/requests/FetchRequest.java#optionalEpoch',
     ],
     observed: ['3.9.2, 4.3.1: −2, −5 and −2,147,483,648 as stated'],
     ambiguity: 'AMB-LOF-4',
@@ -201,7 +202,7 @@ export const lof = area('LOF', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '1.0', until: '4.0' },
     seenBy: ['wire'],
-    source: [`${unifiedLog}#legacyFetchOffsetsBefore`],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/log/UnifiedLog.scala#legacyFetchOffsetsBefore'],
     observed: ['3.9.2: UNKNOWN_SERVER_ERROR for −1 and −5; 0 gets an empty list and no error'],
   }),
   'LOF-016': must({
@@ -245,7 +246,7 @@ export const lof = area('LOF', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#fetchOffsetForTimestamp'],
+    source: [`${partition}#fetchOffsetForTimestamp`],
   }),
   'LOF-019': must({
     title: 'Each partition of a ListOffsets has its own result',
@@ -258,7 +259,7 @@ export const lof = area('LOF', {
     followsFrom: ['LOF-001'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest'],
+    source: [`${kafkaApis}#handleListOffsetRequest`],
   }),
   'LOF-020': must({
     title: 'Replica id −2 reads the offsets of any replica',
@@ -270,7 +271,7 @@ export const lof = area('LOF', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest'],
+    source: [`${kafkaApis}#handleListOffsetRequest`],
   }),
   'LOF-021': should({
     title: 'The earliest and the latest offset have no timestamp',

@@ -3,14 +3,16 @@
  *
  * Shape   spliced by id into `spec/text/12-log.md`.
  * Units   sizes and positions are bytes; base offsets are the 20 digits of a file's name.
- * Source  `kafka@1eb7644`, UnifiedLog, LocalLog, LogSegment, LogManager; KIP-32, KIP-516.
+ * Source  UnifiedLog, LocalLog, LogSegment, LogManager; KIP-32, KIP-516.
  */
 import { area, must } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
-const localLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala';
-const segment = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java';
+const unifiedLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const localLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java';
+const segment = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java';
+const logManager = 'kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala';
+const logPackage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 
 /** Append only: a number is never given twice. */
 export const log = area('LOG', {
@@ -24,9 +26,7 @@ export const log = area('LOG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['disk'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogFileUtils.java#filenamePrefixFromOffset',
-    ],
+    source: [`${logPackage}/LogFileUtils.java#filenamePrefixFromOffset`],
   }),
   'LOG-002': must({
     title: 'The batches of a log are complete and in order',
@@ -115,7 +115,7 @@ export const log = area('LOG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#lockLogDirs'],
+    source: [`${logManager}#lockLogDirs`],
   }),
   'LOG-009': must({
     title: 'A deleted topic is renamed at once, so that its name can be used again',
@@ -128,7 +128,7 @@ export const log = area('LOG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'disk'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#asyncDelete', 'KIP-516'],
+    source: [`${logManager}#asyncDelete`, 'KIP-516'],
   }),
   'LOG-010': must({
     title: 'A segment is renamed first and deleted after file.delete.delay.ms',
@@ -180,10 +180,7 @@ export const log = area('LOG', {
     settings: ['segment.index.bytes'],
     applies: both,
     seenBy: ['disk'],
-    source: [
-      `${segment}#shouldRoll`,
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/TimeIndex.java#isFull',
-    ],
+    source: [`${segment}#shouldRoll`, `${logPackage}/TimeIndex.java#isFull`],
   }),
   'LOG-014': must({
     title: 'Preallocated space contains no records',
@@ -198,7 +195,7 @@ export const log = area('LOG', {
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/FileRecords.java#open',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/FileRecords.java#open',
       `${segment}#onBecomeInactiveSegment`,
     ],
   }),
@@ -214,10 +211,7 @@ export const log = area('LOG', {
     settings: ['flush.messages', 'flush.ms'],
     applies: both,
     seenBy: ['disk'],
-    source: [
-      `${unifiedLog}#append`,
-      'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#flushDirtyLogs',
-    ],
+    source: [`${unifiedLog}#append`, `${logManager}#flushDirtyLogs`],
   }),
   'LOG-016': must({
     title: 'segment.jitter.ms makes segments roll earlier, never later',
@@ -230,10 +224,7 @@ export const log = area('LOG', {
     settings: ['segment.jitter.ms', 'segment.ms'],
     applies: both,
     seenBy: ['disk'],
-    source: [
-      `${segment}#shouldRoll`,
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java#randomSegmentJitter',
-    ],
+    source: [`${segment}#shouldRoll`, `${logPackage}/LogConfig.java#randomSegmentJitter`],
   }),
   'LOG-017': must({
     title: 'A node without free file handles continues to serve its existing partitions',
@@ -246,7 +237,7 @@ export const log = area('LOG', {
     trigger: 'fault',
     applies: both,
     seenBy: ['mechanism'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#getOrCreateLog'],
+    source: [`${logManager}#getOrCreateLog`],
     observed: [
       '4.3.1, 3.9.2: CreateTopics succeeds and Metadata names a leader; all new partitions of the topic return NOT_LEADER_OR_FOLLOWER until the next start, others are served',
     ],
@@ -263,9 +254,7 @@ export const log = area('LOG', {
     settings: ['segment.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#shouldRoll',
-    ],
+    source: [`${segment}#shouldRoll`],
   }),
   'LOG-019': must({
     title: 'The directory of a deleted partition is removed after a delay',
@@ -278,7 +267,7 @@ export const log = area('LOG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'time'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#deleteLogs'],
+    source: [`${logManager}#deleteLogs`],
   }),
   'LOG-020': must({
     title: 'A segment without a first timestamp rolls by the clock',
@@ -292,8 +281,6 @@ export const log = area('LOG', {
     settings: ['segment.ms'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'time'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#timeWaitedForRoll',
-    ],
+    source: [`${segment}#timeWaitedForRoll`],
   }),
 });

@@ -4,16 +4,15 @@
  *
  * Shape   spliced by id into `spec/text/16-markers.md`.
  * Units   offsets count records; an entry of the transaction index is 34 bytes.
- * Source  `kafka@1eb7644`, ProducerStateManager, ProducerAppendInfo, TransactionIndex, KafkaApis; KIP-98,
+ * Source  ProducerStateManager, ProducerAppendInfo, TransactionIndex, KafkaApis; KIP-98,
  *         KIP-890, KIP-664.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '2.0' } as const;
-const storage = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log';
-const server = 'kafka@1eb7644:core/src/main/scala/kafka/server';
-const log = 'kafka@1eb7644:core/src/main/scala/kafka/log';
-const record = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record';
+const storage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const server = 'kafka@4.3.1:core/src/main/scala/kafka/server';
+const record = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal';
 
 /** Append only: a number is never given twice. */
 export const mark = area('MARK', {
@@ -65,7 +64,7 @@ export const mark = area('MARK', {
     seenBy: ['wire'],
     source: [
       `${storage}/ProducerStateManager.java#firstUnstableOffset`,
-      `${log}/UnifiedLog.scala#lastStableOffset`,
+      `${storage}/UnifiedLog.java#lastStableOffset`,
       'KIP-98',
     ],
   }),
@@ -79,7 +78,7 @@ export const mark = area('MARK', {
     trigger: 'ordinary',
     applies: both,
     seenBy: ['wire'],
-    source: [`${log}/UnifiedLog.scala#read`],
+    source: [`${storage}/UnifiedLog.java#read`],
   }),
   'MARK-005': must({
     title: 'With isolation level 1, lookups by time end at the last stable offset',
@@ -94,7 +93,7 @@ export const mark = area('MARK', {
     applies: both,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#fetchOffsetForTimestamp',
+      'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala#fetchOffsetForTimestamp',
       'KAFKA-9807',
     ],
     observed: ['3.9.2, 4.3.1: −1 if the record with the largest timestamp is not stable, even if others are'],
@@ -127,7 +126,7 @@ export const mark = area('MARK', {
     applies: both,
     seenBy: ['wire'],
     source: [
-      `${log}/LocalLog.scala#addAbortedTransactions`,
+      `${storage}/LocalLog.java#addAbortedTransactions`,
       `${storage}/TransactionIndex.java#collectAbortedTxns`,
     ],
   }),
@@ -265,7 +264,7 @@ export const mark = area('MARK', {
       `${storage}/AbortedTxn.java`,
       `${storage}/LogSegment.java#updateTxnIndex`,
       `${storage}/ProducerStateManager.java#lastStableOffset`,
-      'kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#CleanedTransactionMetadata',
+      `${storage}/CleanedTransactionMetadata.java`,
     ],
     observed: ['4.3.1: the second cleaning writes no entry for a marker that waits for delete.retention.ms'],
   }),
@@ -308,7 +307,7 @@ export const mark = area('MARK', {
     seenBy: ['wire', 'lifecycle'],
     source: [
       `${storage}/ProducerStateManager.java#loadProducerEntry`,
-      `${log}/UnifiedLog.scala#rebuildProducerState`,
+      `${storage}/UnifiedLog.java#rebuildProducerState`,
     ],
   }),
   'MARK-020': must({
@@ -335,7 +334,7 @@ export const mark = area('MARK', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [`${log}/UnifiedLog.scala#activeProducers`, 'KIP-664'],
+    source: [`${storage}/UnifiedLog.java#activeProducers`, 'KIP-664'],
   }),
   'MARK-022': must({
     title: 'DescribeProducers treats each partition independently',
@@ -374,7 +373,7 @@ export const mark = area('MARK', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
     seenBy: ['wire'],
-    source: [`${log}/UnifiedLog.scala#maybeStartTransactionVerification`, 'KIP-890'],
+    source: [`${storage}/UnifiedLog.java#maybeStartTransactionVerification`, 'KIP-890'],
     observed: [
       '4.3.1: Produce 12 and 13 still ask the coordinator to add the partition, and get NOT_ENOUGH_REPLICAS (19) if there is none',
     ],
@@ -401,10 +400,7 @@ export const mark = area('MARK', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: [
-      `${record}/MemoryRecords.java#withEndTransactionMarker`,
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java',
-    ],
+    source: [`${record}/MemoryRecords.java#withEndTransactionMarker`, `${storage}/LogValidator.java`],
   }),
   'MARK-027': must({
     title: 'A marker with the highest producer epoch ends its transaction',
@@ -454,9 +450,7 @@ export const mark = area('MARK', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'disk'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#fetchUpperBoundOffset',
-    ],
+    source: [`${storage}/LogSegment.java#fetchUpperBoundOffset`],
   }),
   'MARK-031': must({
     title: 'The last stable offset is not below a log start offset inside a batch',
@@ -470,7 +464,7 @@ export const mark = area('MARK', {
     seenBy: ['wire'],
     source: [
       `${storage}/ProducerStateManager.java#firstUnstableOffset`,
-      `${log}/UnifiedLog.scala#lastStableOffset`,
+      `${storage}/UnifiedLog.java#lastStableOffset`,
       'KIP-98',
     ],
     splitFrom: ['MARK-003'],

@@ -7,10 +7,10 @@
  */
 import { area, must } from './define.ts';
 
-const CLIENT = 'kafka@1eb7644:core/src/main/scala/kafka/zk/KafkaZkClient.scala';
-const DATA = 'kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala';
-const SERVER = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaServer.scala';
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
+const CLIENT = 'kafka@3.9.2:core/src/main/scala/kafka/zk/KafkaZkClient.scala';
+const DATA = 'kafka@3.9.2:core/src/main/scala/kafka/zk/ZkData.scala';
+const SERVER = 'kafka@3.9.2:core/src/main/scala/kafka/server/KafkaServer.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -38,7 +38,7 @@ export const mem = area('MEM', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['lifecycle', 'disk'],
-    source: [`${CLIENT}#generateBrokerId`, `${SERVER}#generateBrokerId`],
+    source: [`${CLIENT}#generateBrokerSequenceId`, `${SERVER}#generateBrokerId`],
   }),
   'MEM-003': must({
     title: 'A running broker has an ephemeral znode',
@@ -174,9 +174,7 @@ export const mem = area('MEM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerModification',
-    ],
+    source: [`${CONTROLLER}#processBrokerModification`],
   }),
   'MEM-014': must({
     title: 'A broker applies configuration changes that it missed without a session',
@@ -188,6 +186,6 @@ export const mem = area('MEM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/common/ZkNodeChangeNotificationListener.scala'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/common/ZkNodeChangeNotificationListener.scala'],
   }),
 });

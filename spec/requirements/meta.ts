@@ -9,10 +9,11 @@
 import { area, must, should } from './define.ts';
 import { automqCreation, inklessFeatures, redpanda, warpstream } from './other-brokers.ts';
 
-const KAFKA_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
-const REQUESTS = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests';
-const CACHE = 'kafka@1eb7644:core/src/main/scala/kafka/server/metadata/KRaftMetadataCache.scala';
-const AUTO_CREATION = 'kafka@1eb7644:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala';
+const KAFKA_APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
+const REQUESTS = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/requests';
+const CACHE = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/KRaftMetadataCache.java';
+const AUTO_CREATION = 'kafka@4.3.1:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala';
+const AUTH_HELPER = 'kafka@4.3.1:core/src/main/scala/kafka/server/AuthHelper.scala';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 
 /** Append only: a number is never given twice. */
@@ -51,7 +52,7 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ApiVersionManager.scala#apiVersionResponse',
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/ApiVersionManager.java#apiVersionResponse',
       'KIP-35',
       'KIP-896',
     ],
@@ -134,7 +135,7 @@ export const meta = area('META', {
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${CACHE}#getPartitionMetadata`, 'KIP-320'],
+    source: [`${CACHE}#partitionMetadata`, 'KIP-320'],
     observed: ['4.3.1, 3.9.2: the next higher epoch gets UNKNOWN_LEADER_EPOCH (75)'],
   }),
   'META-011': must({
@@ -148,10 +149,7 @@ export const meta = area('META', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.3' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#authorizedOperations',
-      'KIP-430',
-    ],
+    source: [`${AUTH_HELPER}#authorizedOperations`, 'KIP-430'],
   }),
   'META-012': must({
     title: 'Metadata returns INVALID_TOPIC_EXCEPTION for an invalid topic name',
@@ -217,7 +215,7 @@ export const meta = area('META', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#authorizedOperations'],
+    source: [`${AUTH_HELPER}#authorizedOperations`],
     observed: ['4.3.1, 3.9.2: 3576 and 8096'],
   }),
   'META-017': must({
@@ -319,7 +317,7 @@ export const meta = area('META', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.8' },
     seenBy: ['wire'],
-    source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
+    source: [`${CACHE}#describeTopicResponse`, 'KIP-966'],
     observed: ['4.3.1: as stated'],
   }),
   'META-024': must({
@@ -333,7 +331,7 @@ export const meta = area('META', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.8' },
     seenBy: ['wire'],
-    source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
+    source: [`${CACHE}#describeTopicResponse`, 'KIP-966'],
     observed: ['4.3.1: as stated'],
   }),
   'META-025': must({
@@ -346,7 +344,10 @@ export const meta = area('META', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.8' },
     seenBy: ['wire'],
-    source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
+    source: [
+      'kafka@4.3.1:core/src/main/java/kafka/server/handlers/DescribeTopicPartitionsRequestHandler.java#handleDescribeTopicPartitionsRequest',
+      'KIP-966',
+    ],
     observed: ['4.3.1: as stated'],
   }),
   'META-026': must({

@@ -7,13 +7,15 @@
 import { area, must } from './define.ts';
 
 const DRIVER =
-  'kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java';
-const CLIENT = 'kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala';
-const COPY = 'kafka@3.9:core/src/main/scala/kafka/zk/ZkMigrationClient.scala';
+  'kafka@3.9.2:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java';
+const CLIENT = 'kafka@3.9.2:core/src/main/scala/kafka/zk/KafkaZkClient.scala';
+const COPY = 'kafka@3.9.2:core/src/main/scala/kafka/zk/ZkMigrationClient.scala';
 const ACTIVATION =
-  'kafka@3.9:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java';
+  'kafka@3.9.2:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java';
 const REGISTRATION =
-  'kafka@3.9:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker';
+  'kafka@3.9.2:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker';
+const MIGRATION_PACKAGE = 'kafka@3.9.2:core/src/main/scala/kafka/zk/migration';
+const SERVER_PACKAGE = 'kafka@3.9.2:core/src/main/scala/kafka/server';
 const migrating = {
   profile: 'apache',
   applies: { modes: ['zk', 'kraft'], since: '3.4', until: '4.0' },
@@ -100,10 +102,7 @@ export const mig = area('MIG', {
     ...migrating,
     harm: 'data',
     trigger: 'fault',
-    source: [
-      'kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala#iterateTopics',
-      'KAFKA-16120',
-    ],
+    source: [`${MIGRATION_PACKAGE}/ZkTopicMigrationClient.scala#iterateTopics`, 'KAFKA-16120'],
   }),
   'MIG-009': must({
     title: 'No producer id is given out again after the migration',
@@ -158,7 +157,7 @@ export const mig = area('MIG', {
     harm: 'data',
     trigger: 'fault',
     source: [
-      'kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java',
+      'kafka@3.9.2:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java',
     ],
   }),
   'MIG-014': must({
@@ -171,7 +170,7 @@ export const mig = area('MIG', {
     harm: 'client',
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
-    source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkBrokerEpochManager.scala', 'KIP-866'],
+    source: [`${SERVER_PACKAGE}/ZkBrokerEpochManager.scala`, 'KIP-866'],
   }),
   'MIG-015': must({
     title: 'The KRaft controller sends each change to the brokers in ZooKeeper mode',
@@ -182,7 +181,7 @@ export const mig = area('MIG', {
     ...migrating,
     harm: 'client',
     trigger: 'fault',
-    source: ['kafka@3.9:core/src/main/scala/kafka/migration/MigrationPropagator.scala', 'KIP-866'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/migration/MigrationPropagator.scala', 'KIP-866'],
   }),
   'MIG-016': must({
     title: 'Replicas that are missing from the first LeaderAndIsr become strays',
@@ -194,11 +193,7 @@ export const mig = area('MIG', {
     harm: 'data',
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.7', until: '4.0' },
-    source: [
-      'kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower',
-      'KAFKA-16120',
-      'KAFKA-16121',
-    ],
+    source: [`${SERVER_PACKAGE}/ReplicaManager.scala#becomeLeaderOrFollower`, 'KAFKA-16120', 'KAFKA-16121'],
   }),
   'MIG-017': must({
     title: 'A controller with migration disabled rejects brokers in ZooKeeper mode',
@@ -244,8 +239,8 @@ export const mig = area('MIG', {
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
     seenBy: ['wire'],
     source: [
-      'kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#elect',
-      'kafka@3.9:docs/ops.html',
+      'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala#elect',
+      'Apache Kafka 3.9 documentation, "ZooKeeper to KRaft Migration"',
     ],
   }),
   'MIG-021': must({
@@ -258,7 +253,7 @@ export const mig = area('MIG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.7', until: '4.0' },
     source: [
-      'kafka@3.9:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala#transformKRaftControllerFullMetadataRequest',
+      `${SERVER_PACKAGE}/metadata/ZkMetadataCache.scala#transformKRaftControllerFullMetadataRequest`,
       'KAFKA-16180',
     ],
   }),
@@ -270,7 +265,7 @@ export const mig = area('MIG', {
     ...migrating,
     harm: 'client',
     trigger: 'fault',
-    source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
+    source: [`${MIGRATION_PACKAGE}/ZkConfigMigrationClient.scala`, 'KIP-866'],
   }),
   'MIG-023': must({
     title: 'The migration begins when all nodes are ready',

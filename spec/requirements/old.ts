@@ -3,7 +3,7 @@
  *
  * Shape   spliced by id into `spec/text/19-legacy.md`.
  * Units   sizes are bytes, timestamps are milliseconds since 1970.
- * Source  `kafka@1eb7644`, LogValidator, RecordsUtil, LazyDownConversionRecords, AbstractLegacyRecordBatch;
+ * Source  LogValidator, RecordsUtil, LazyDownConversionRecords, AbstractLegacyRecordBatch;
  *         KIP-31, KIP-32, KIP-283, KIP-724, KIP-896.
  */
 import { area, must, should } from './define.ts';
@@ -12,10 +12,15 @@ import { redpandaProperty } from './other-brokers.ts';
 /** Release 4.0 gave up the versions that carry old messages, and with them conversion (KIP-724, KIP-896). */
 const converting = { modes: ['zk', 'kraft'], since: '1.0', until: '4.0' } as const;
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const internals = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log';
-const record = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record';
-const server = 'kafka@1eb7644:core/src/main/scala/kafka/server';
-const validator = `${internals}/LogValidator.java`;
+const internals = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const record = 'kafka@3.9.2:clients/src/main/java/org/apache/kafka/common/record';
+const server = 'kafka@3.9.2:core/src/main/scala/kafka/server';
+const validator =
+  'kafka@3.9.2:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java';
+const lz4BlockInputStream =
+  'kafka@3.9.2:clients/src/main/java/org/apache/kafka/common/compress/Lz4BlockInputStream.java';
+const unifiedLog = 'kafka@3.9.2:core/src/main/scala/kafka/log/UnifiedLog.scala';
+const internalPackage = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal';
 
 /** Append only: a number is never given twice. */
 export const old = area('OLD', {
@@ -57,7 +62,7 @@ export const old = area('OLD', {
     seenBy: ['wire'],
     source: [
       `${validator}#validateMessagesAndAssignOffsetsCompressed`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/Lz4BlockInputStream.java#readHeader',
+      `${lz4BlockInputStream}#readHeader`,
       'KAFKA-3160',
     ],
   }),
@@ -84,10 +89,7 @@ export const old = area('OLD', {
     trigger: 'invalid',
     applies: converting,
     seenBy: ['wire'],
-    source: [
-      `${validator}#validateRecord`,
-      'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords',
-    ],
+    source: [`${validator}#validateRecord`, `${unifiedLog}#analyzeAndValidateRecords`],
   }),
   'OLD-006': must({
     title: 'A compressed wrapper is the only message of its set and contains no other wrapper',
@@ -139,7 +141,7 @@ export const old = area('OLD', {
     settings: ['max.message.bytes'],
     applies: converting,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append'],
+    source: [`${unifiedLog}#append`],
   }),
   'OLD-010': should({
     title: 'An empty set of messages succeeds without an offset',
@@ -151,7 +153,7 @@ export const old = area('OLD', {
     trigger: 'fault',
     applies: converting,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#trimInvalidBytes'],
+    source: [`${unifiedLog}#trimInvalidBytes`],
   }),
   'OLD-011': should({
     title: 'Produce below v3 accepts batches of format 2',
@@ -163,7 +165,7 @@ export const old = area('OLD', {
     applies: { ...converting, since: '1.0' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/ProduceRequest.java#validateRecords',
+      'kafka@3.9.2:clients/src/main/java/org/apache/kafka/common/requests/ProduceRequest.java#validateRecords',
     ],
   }),
   'OLD-012': must({
@@ -327,7 +329,7 @@ export const old = area('OLD', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append'],
+    source: [`${internals}/UnifiedLog.java#append`],
   }),
   'OLD-024': must({
     title: 'Recovery verifies the CRC-32 of formats 0 and 1',
@@ -339,7 +341,7 @@ export const old = area('OLD', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${internals}/LogSegment.java#recover`, `${record}/LegacyRecord.java#isValid`],
+    source: [`${internals}/LogSegment.java#recover`, `${internalPackage}/LegacyRecord.java#isValid`],
   }),
   'OLD-025': must({
     title: 'ListOffsets by time finds format 1 and skips format 0',
@@ -351,7 +353,7 @@ export const old = area('OLD', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${record}/FileRecords.java#searchForTimestamp`, 'KIP-33'],
+    source: [`${internalPackage}/FileRecords.java#searchForTimestamp`, 'KIP-33'],
   }),
   'OLD-026': must({
     title: 'Fetch below v4 converts only messages that it must convert',
@@ -376,7 +378,7 @@ export const old = area('OLD', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${record}/FileLogInputStream.java#nextBatch`],
+    source: [`${internalPackage}/FileLogInputStream.java#nextBatch`],
     observed: [
       '3.9.2: the batch stays in the log and is served, because its checksum does not cover its format',
     ],
@@ -393,10 +395,7 @@ export const old = area('OLD', {
     trigger: 'fault',
     applies: converting,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#legacyFetchOffsetsBefore',
-      'KIP-79',
-    ],
+    source: [`${unifiedLog}#legacyFetchOffsetsBefore`, 'KIP-79'],
   }),
   'OLD-029': should({
     title: 'Release 4.0 removes the API versions that only old clients use',
@@ -423,7 +422,7 @@ export const old = area('OLD', {
     trigger: 'invalid',
     applies: { ...converting, since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/LegacyRecord.java'],
+    source: [`${record}/LegacyRecord.java`],
   }),
   'OLD-031': must({
     title: 'A wrapper is stored as one compressed batch',
@@ -438,7 +437,7 @@ export const old = area('OLD', {
     seenBy: ['wire'],
     source: [
       `${validator}#validateMessagesAndAssignOffsetsCompressed`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/Lz4BlockInputStream.java#readHeader',
+      `${lz4BlockInputStream}#readHeader`,
       'KAFKA-3160',
     ],
     splitFrom: ['OLD-003'],

@@ -3,13 +3,14 @@
  *
  * Shape   spliced by id into `spec/text/11-offsets.md`.
  * Units   end offsets are exclusive.
- * Source  `kafka@1eb7644`, LeaderEpochFileCache#endOffsetFor; KIP-101, KIP-279, KIP-320.
+ * Source  LeaderEpochFileCache#endOffsetFor; KIP-101, KIP-279, KIP-320.
  */
 import { area, must } from './define.ts';
 
 const kraft = { modes: ['kraft', 'zk'], since: '2.1' } as const;
 const cache =
-  'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/epoch/LeaderEpochFileCache.java#endOffsetFor';
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/epoch/LeaderEpochFileCache.java#endOffsetFor';
+const replicaManager = 'kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala';
 
 /** Append only: a number is never given twice. */
 export const ole = area('OLE', {
@@ -87,7 +88,7 @@ export const ole = area('OLE', {
     followsFrom: ['FET-010', 'LOF-011'],
     applies: kraft,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#lastOffsetForLeaderEpoch'],
+    source: [`${replicaManager}#lastOffsetForLeaderEpoch`],
   }),
   'OLE-007': must({
     title: 'Each partition of an OffsetForLeaderEpoch has its own result',
@@ -99,7 +100,7 @@ export const ole = area('OLE', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#lastOffsetForLeaderEpoch'],
+    source: [`${replicaManager}#lastOffsetForLeaderEpoch`],
   }),
   'OLE-008': must({
     title: 'OffsetForLeaderEpoch names the epoch whose end it returns',

@@ -8,9 +8,10 @@
  */
 import { area, must } from './define.ts';
 
-const SOCKET_SERVER = 'kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala';
-const REQUEST_CHANNEL = 'kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala';
-const SELECTOR = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/Selector.java';
+const SOCKET_SERVER = 'kafka@4.3.1:core/src/main/scala/kafka/network/SocketServer.scala';
+const REQUEST_CHANNEL = 'kafka@4.3.1:core/src/main/scala/kafka/network/RequestChannel.scala';
+const SELECTOR = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/network/Selector.java';
+const KAFKA_CHANNEL = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 
 /** Append only: a number is never given twice. */
@@ -29,10 +30,7 @@ export const pipe = area('PIPE', {
     followsFrom: ['PRD-007', 'PRD-001'],
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      `${SOCKET_SERVER}#processCompletedReceives`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#mute',
-    ],
+    source: [`${SOCKET_SERVER}#processCompletedReceives`, `${KAFKA_CHANNEL}#mute`],
   }),
   'PIPE-002': must({
     title: 'A waiting request does not occupy a request handler thread',
@@ -46,7 +44,9 @@ export const pipe = area('PIPE', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedOperation.scala#tryCompleteElseWatch'],
+    source: [
+      'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/purgatory/DelayedOperationPurgatory.java#tryCompleteElseWatch',
+    ],
   }),
   'PIPE-003': must({
     title: 'With a full request queue the broker stops reading from connections',
@@ -100,10 +100,7 @@ export const pipe = area('PIPE', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      `${SOCKET_SERVER}#processNewResponses`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#write',
-    ],
+    source: [`${SOCKET_SERVER}#processNewResponses`, `${KAFKA_CHANNEL}#write`],
   }),
   'PIPE-009': must({
     title: 'The connections of one IP address are limited',

@@ -3,16 +3,19 @@
  *
  * Shape   spliced by id into `spec/text/07-produce.md`.
  * Units   sizes are bytes of the whole batch, header included; timeouts are milliseconds.
- * Source  `kafka@1eb7644`, KafkaApis, ReplicaManager, UnifiedLog, DelayedProduce; KIP-98, KIP-110, KIP-467,
+ * Source  KafkaApis, ReplicaManager, UnifiedLog, DelayedProduce; KIP-98, KIP-110, KIP-467,
  *         KIP-516.
  */
 import { area, must, should } from './define.ts';
 import { redpandaProperty } from './other-brokers.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const server = 'kafka@1eb7644:core/src/main/scala/kafka/server';
-const requests = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests';
-const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
+const server = 'kafka@4.3.1:core/src/main/scala/kafka/server';
+const requests = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/requests';
+const unifiedLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala';
+const delayedProduce =
+  'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/purgatory/DelayedProduce.java';
 
 /** Append only: a number is never given twice. */
 export const prd = area('PRD', {
@@ -55,10 +58,7 @@ export const prd = area('PRD', {
     settings: ['min.insync.replicas'],
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#effectiveMinIsr',
-      'KAFKA-15583',
-    ],
+    source: [`${partition}#effectiveMinIsr`, 'KAFKA-15583'],
   }),
   'PRD-007': must({
     title: 'Appended records get consecutive offsets without gaps',
@@ -100,7 +100,7 @@ export const prd = area('PRD', {
     followsFrom: ['PRD-007', 'VAL-013'],
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToLeader'],
+    source: [`${partition}#appendRecordsToLeader`],
   }),
   'PRD-010': must({
     title: 'A batch with a wrong checksum gets CORRUPT_MESSAGE',
@@ -214,7 +214,7 @@ export const prd = area('PRD', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: [`${server}/DelayedProduce.scala#tryComplete`],
+    source: [`${delayedProduce}#tryComplete`],
   }),
   'PRD-020': must({
     title: 'The Produce response contains the log append time',
@@ -313,7 +313,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/ByteBufferLogInputStream.java#nextBatchSize',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/ByteBufferLogInputStream.java#nextBatchSize',
     ],
     observed: ['2.8.2, 3.9.2, 4.3.1: a truncated batch gets INVALID_RECORD'],
   }),
@@ -386,7 +386,7 @@ export const prd = area('PRD', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'time'],
-    source: [`${server}/DelayedProduce.scala#tryComplete`, `${server}/ReplicaManager.scala#appendRecords`],
+    source: [`${delayedProduce}#tryComplete`, `${server}/ReplicaManager.scala#appendRecords`],
   }),
   'PRD-032': must({
     title: 'The default partitioner uses the murmur2 hash of the key',
@@ -400,8 +400,8 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['mechanism'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/producer/internals/BuiltInPartitioner.java#partitionForKey',
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/Utils.java#murmur2',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/producer/internals/BuiltInPartitioner.java#partitionForKey',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/utils/Utils.java#murmur2',
     ],
   }),
   'PRD-033': should({
@@ -444,7 +444,7 @@ export const prd = area('PRD', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#handleProduceAppend'],
+    source: [`${server}/ReplicaManager.scala#handleProduceAppend`],
   }),
   'PRD-036': must({
     title: 'The producers of known clients work',

@@ -6,10 +6,11 @@
  */
 import { area, must, should } from './define.ts';
 
-const DELAYED = 'kafka@1eb7644:core/src/main/scala/kafka/server/DelayedOperation.scala';
-const DELAYED_FETCH = 'kafka@1eb7644:core/src/main/scala/kafka/server/DelayedFetch.scala';
-const REPLICA_MANAGER = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
-const TIMER = 'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/util/timer/SystemTimer.java';
+const DELAYED_FETCH = 'kafka@4.3.1:core/src/main/scala/kafka/server/DelayedFetch.scala';
+const REPLICA_MANAGER = 'kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const TIMER = 'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/util/timer/SystemTimer.java';
+const DELAYED_OPERATION_PURGATORY =
+  'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/purgatory/DelayedOperationPurgatory.java';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 
 /** Append only: a number is never given twice. */
@@ -26,7 +27,9 @@ export const purg = area('PURG', {
     followsFrom: ['FET-007'],
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${DELAYED}#forceComplete`],
+    source: [
+      'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/purgatory/DelayedOperation.java#forceComplete',
+    ],
   }),
   'PURG-002': must({
     title: 'A waiting request does not time out early',
@@ -67,7 +70,7 @@ export const purg = area('PURG', {
     followsFrom: ['FET-021', 'FET-007'],
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${DELAYED}#tryCompleteElseWatch`],
+    source: [`${DELAYED_OPERATION_PURGATORY}#tryCompleteElseWatch`],
   }),
   'PURG-005': must({
     title: 'A request whose condition is already true does not wait',
@@ -79,7 +82,7 @@ export const purg = area('PURG', {
     followsFrom: ['FET-007'],
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${DELAYED}#tryCompleteElseWatch`],
+    source: [`${DELAYED_OPERATION_PURGATORY}#tryCompleteElseWatch`],
   }),
   'PURG-006': must({
     title: 'A request for several partitions is answered by an event in any of them',
@@ -91,7 +94,7 @@ export const purg = area('PURG', {
     followsFrom: ['FET-007'],
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${DELAYED}#tryCompleteElseWatch`],
+    source: [`${DELAYED_OPERATION_PURGATORY}#tryCompleteElseWatch`],
   }),
   'PURG-007': must({
     title: 'A waiting Fetch is answered only when min_bytes are available',
@@ -132,6 +135,6 @@ export const purg = area('PURG', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'time'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedFetch.scala#tryComplete'],
+    source: [`${DELAYED_FETCH}#tryComplete`],
   }),
 });

@@ -6,15 +6,23 @@
  */
 import { area, must } from './define.ts';
 
-const SERVER = 'kafka@1eb7644:core/src/main/scala/kafka/server';
-const MANAGER = `${SERVER}/ClientQuotaManager.scala`;
-const PRODUCE = `${SERVER}/KafkaApis.scala#handleProduceRequest`;
-const FETCH = `${SERVER}/KafkaApis.scala#handleFetchRequest`;
-const MUTATIONS = `${SERVER}/ControllerMutationQuotaManager.scala`;
-const CONNECTIONS = 'kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas';
-const METADATA = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka';
-const ALTER = `${METADATA}/controller/ClientQuotaControlManager.java`;
-const DESCRIBE = `${METADATA}/image/ClientQuotasImage.java#describe`;
+const SERVER = 'kafka@4.3.1:core/src/main/scala/kafka/server';
+const MANAGER = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/quota/ClientQuotaManager.java';
+const PRODUCE = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala#handleProduceRequest';
+const FETCH = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest';
+const CONNECTIONS =
+  'kafka@4.3.1:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas.recordIpConnectionMaybeThrottle';
+const ALTER = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ClientQuotaControlManager.java';
+const DESCRIBE = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ClientQuotasImage.java#describe';
+const THROTTLED_CHANNEL =
+  'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/quota/ThrottledChannel.java';
+const FETCH_CONTEXT = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/FetchContext.java';
+const CLIENT_REQUEST_QUOTA_MANAGER =
+  'kafka@4.3.1:core/src/main/java/kafka/server/ClientRequestQuotaManager.java';
+const STRICT_CONTROLLER_MUTATION_QUOTA =
+  'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/quota/StrictControllerMutationQuota.java';
+const STATS_PACKAGE = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/metrics/stats';
+const ZK_PACKAGE = 'kafka@3.9.2:core/src/main/scala/kafka/zk';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 /** Earlier releases lack these quotas in KRaft mode. */
 const since3 = { modes: ['zk', 'kraft'], since: '3.5' } as const;
@@ -56,7 +64,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${SERVER}/ThrottledChannel.scala`, 'KIP-219'],
+    source: [THROTTLED_CHANNEL, 'KIP-219'],
   }),
   'QTA-004': must({
     title: 'A Produce with acks=0 above the quota mutes its connection',
@@ -81,9 +89,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/metrics/stats/Rate.java#windowSize',
-    ],
+    source: [`${STATS_PACKAGE}/Rate.java#windowSize`],
     observed: ['4.3.1: 100,106 bytes at 9,000 a second give 1,123 ms.'],
   }),
   'QTA-006': must({
@@ -109,7 +115,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${SERVER}/ThrottledChannel.scala`, 'KIP-219'],
+    source: [THROTTLED_CHANNEL, 'KIP-219'],
   }),
   'QTA-008': must({
     title: 'A Fetch above consumer_byte_rate gets a throttle time',
@@ -133,7 +139,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${SERVER}/FetchSession.scala#getThrottledResponse`, 'KIP-219'],
+    source: [`${FETCH_CONTEXT}#getThrottledResponse`, 'KIP-219'],
   }),
   'QTA-010': must({
     title: 'A fetch session loses nothing when a response is throttled',
@@ -145,7 +151,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${SERVER}/FetchSession.scala#IncrementalFetchContext`, 'KIP-227'],
+    source: [`${FETCH_CONTEXT}#IncrementalFetchContext`, 'KIP-227'],
   }),
   'QTA-011': must({
     title: 'A consumer with a quota gets records, however large its max_bytes is',
@@ -158,7 +164,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${MANAGER}#getMaxValueInQuotaWindow`, 'KAFKA-9677'],
+    source: [`${MANAGER}#maxValueInQuotaWindow`, 'KAFKA-9677'],
     observed: ['4.3.1: with 2,500 bytes a second, a batch of 30,000 bytes is never returned.'],
   }),
   'QTA-012': must({
@@ -207,7 +213,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${SERVER}/ClientRequestQuotaManager.scala`, 'KIP-124'],
+    source: [CLIENT_REQUEST_QUOTA_MANAGER, 'KIP-124'],
   }),
   'QTA-016': must({
     title: 'The throttle time for request_percentage is at most one window',
@@ -219,7 +225,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${SERVER}/ClientRequestQuotaManager.scala#throttleTime`, 'KIP-124'],
+    source: [`${CLIENT_REQUEST_QUOTA_MANAGER}#throttleTime`, 'KIP-124'],
   }),
   'QTA-017': must({
     title: 'Above controller_mutation_rate a topic is refused with THROTTLING_QUOTA_EXCEEDED',
@@ -232,7 +238,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: since3,
     seenBy: ['wire'],
-    source: [`${MUTATIONS}#StrictControllerMutationQuota`, 'KIP-599'],
+    source: [`${STRICT_CONTROLLER_MUTATION_QUOTA}#record`, 'KIP-599'],
   }),
   'QTA-018': must({
     title: 'Request versions that predate THROTTLING_QUOTA_EXCEEDED are served above the quota',
@@ -244,7 +250,10 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: since3,
     seenBy: ['wire'],
-    source: [`${MUTATIONS}#PermissiveControllerMutationQuota`, 'KIP-599'],
+    source: [
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/quota/PermissiveControllerMutationQuota.java#record',
+      'KIP-599',
+    ],
   }),
   'QTA-019': must({
     title: 'Created, added and deleted partitions count against the same mutation quota',
@@ -258,7 +267,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: since3,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/metrics/stats/TokenBucket.java'],
+    source: [`${STATS_PACKAGE}/TokenBucket.java`],
     observed: [
       '4.3.1: at 0.5 a second the third of three topics with 4 partitions gets THROTTLING_QUOTA_EXCEEDED (89), with about 5,000 ms.',
     ],
@@ -273,7 +282,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: since3,
     seenBy: ['wire', 'time'],
-    source: [`${MUTATIONS}#StrictControllerMutationQuota`, 'KIP-599'],
+    source: [`${STRICT_CONTROLLER_MUTATION_QUOTA}#record`, 'KIP-599'],
   }),
   'QTA-021': must({
     title: 'Connections above the connection_creation_rate of their address are closed',
@@ -285,7 +294,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: since3,
     seenBy: ['wire'],
-    source: [`${CONNECTIONS}.recordIpConnectionMaybeThrottle`, 'KIP-612'],
+    source: [CONNECTIONS, 'KIP-612'],
     observed: [
       '4.3.1: at 1 a second ten connections are served, and further ones are closed after one second.',
     ],
@@ -300,7 +309,10 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'time'],
-    source: [`${CONNECTIONS}.waitForConnectionSlot`, 'KIP-612'],
+    source: [
+      'kafka@4.3.1:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas.waitForConnectionSlot',
+      'KIP-612',
+    ],
   }),
   'QTA-023': must({
     title: 'Every broker describes the quotas that were set',
@@ -415,7 +427,7 @@ export const qta = area('QTA', {
     seenBy: ['wire', 'lifecycle'],
     source: [
       `${SERVER}/metadata/ClientQuotaMetadataManager.scala`,
-      `${SERVER}/ZkConfigManager.scala#startup`,
+      'kafka@3.9.2:core/src/main/scala/kafka/server/ZkConfigManager.scala#startup',
     ],
   }),
   'QTA-032': must({
@@ -429,7 +441,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/zk/AdminZkClient.scala#changeConfigs', 'KIP-55'],
+    source: [`${ZK_PACKAGE}/AdminZkClient.scala#changeConfigs`, 'KIP-55'],
   }),
   'QTA-033': must({
     title: 'The migration to KRaft keeps quotas in both stores',
@@ -441,10 +453,7 @@ export const qta = area('QTA', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.6' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/zk/ZkMigrationClient.scala#migrateClientQuotas',
-      'KIP-866',
-    ],
+    source: [`${ZK_PACKAGE}/ZkMigrationClient.scala#migrateClientQuotas`, 'KIP-866'],
   }),
   'QTA-034': must({
     title: 'A removed quota no longer throttles',

@@ -7,12 +7,14 @@
  */
 import { area, must, should } from './define.ts';
 
-const STATE = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java';
-const LEADER = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/LeaderState.java';
-const RAFT = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java';
-const ADD_VOTER = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/AddVoterHandler.java';
-const REMOVE_VOTER =
-  'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/RemoveVoterHandler.java';
+const STATE = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumState.java';
+const LEADER = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/LeaderState.java';
+const RAFT = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java';
+const ADD_VOTER = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/AddVoterHandler.java';
+const REMOVE_VOTER = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/RemoveVoterHandler.java';
+const UNATTACHED_STATE = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/UnattachedState.java';
+const QUORUM_CONTROLLER =
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java';
 const kraft = { modes: ['kraft'], since: '3.3' } as const;
 
 /** Append only: a number is never given twice. */
@@ -65,9 +67,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['mechanism'],
-    source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumConfig.java#parseVoterConnections',
-    ],
+    source: ['kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumConfig.java#parseVoterConnections'],
   }),
   'QUO-005': must({
     title: 'A leader commits records of earlier epochs only together with a record of its own epoch',
@@ -182,10 +182,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/UnattachedState.java#canGrantVote',
-      'KIP-595',
-    ],
+    source: [`${UNATTACHED_STATE}#canGrantVote`, 'KIP-595'],
   }),
   'QUO-056': must({
     title: 'A candidate with a shorter log gets no vote',
@@ -197,10 +194,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/UnattachedState.java#canGrantVote',
-      'KIP-595',
-    ],
+    source: [`${UNATTACHED_STATE}#canGrantVote`, 'KIP-595'],
   }),
   'QUO-057': must({
     title: "A log that diverges from the leader's is truncated at the point of divergence",
@@ -213,7 +207,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${RAFT}#validateFetchOffsetAndEpoch`, 'KIP-595'],
+    source: [`${RAFT}#tryCompleteFetchRequest`, 'KIP-595'],
   }),
   'QUO-058': must({
     title: 'Only the leader serves the metadata log, and other controllers redirect to it',
@@ -253,7 +247,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [`${RAFT}#validateFetchOffsetAndEpoch`, 'KIP-630'],
+    source: [`${RAFT}#tryCompleteFetchRequest`, 'KIP-630'],
   }),
   'QUO-061': must({
     title: 'A standby controller refuses to change the cluster',
@@ -265,10 +259,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java',
-      'KIP-631',
-    ],
+    source: [QUORUM_CONTROLLER, 'KIP-631'],
   }),
   'QUO-062': must({
     title: 'A new active controller continues with all acknowledged changes',
@@ -294,10 +285,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java',
-      'KIP-595',
-    ],
+    source: [QUORUM_CONTROLLER, 'KIP-595'],
   }),
   'QUO-064': must({
     title: 'Without a majority nothing is acknowledged',
@@ -309,11 +297,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/LeaderState.java',
-      'KIP-595',
-      'KAFKA-15489',
-    ],
+    source: [LEADER, 'KIP-595', 'KAFKA-15489'],
   }),
   'QUO-065': must({
     title: 'The leader of a quorum epoch never changes',
@@ -364,7 +348,7 @@ export const quo = area('QUO', {
     applies: { modes: ['kraft'], since: '3.7' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleDescribeCluster',
+      'kafka@4.3.1:core/src/main/scala/kafka/server/ControllerApis.scala#handleDescribeCluster',
       'KIP-919',
     ],
   }),
@@ -378,10 +362,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.1' },
     seenBy: ['wire'],
-    source: [
-      'kafka@2629aaf:raft/src/main/java/org/apache/kafka/raft/LeaderState.java#maybeAppendUpgradedKRaftVersion',
-      'KIP-853',
-    ],
+    source: [`${LEADER}#maybeAppendUpgradedKRaftVersion`, 'KIP-853'],
   }),
   'QUO-070': must({
     title: 'Brokers describe the metadata quorum',
@@ -419,7 +400,7 @@ export const quo = area('QUO', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['mechanism'],
     source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/KRaftControlRecordStateMachine.java',
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/KRaftControlRecordStateMachine.java',
       'KIP-853',
     ],
     observed: ['4.3.1: every node logs the new set before the high watermark reaches it'],
@@ -454,7 +435,8 @@ export const quo = area('QUO', {
   'QUO-071': must({
     title: 'A slow controller carries out a request once',
     text: `A CreateTopics of a new name MUST NOT get TOPIC_ALREADY_EXISTS (36) because the active controller is stalled for
-      less than request.timeout.ms of the broker, 30 s by default.`,
+      less than the time for which the broker waits for its response. In Apache Kafka that is
+      controller.socket.timeout.ms, 30 s by default.`,
     why: 'If the broker retried the request, the client would conclude that another client had created the topic.',
     profile: 'apache',
     harm: 'client',
@@ -462,7 +444,7 @@ export const quo = area('QUO', {
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/NodeToControllerChannelManager.scala#newRequestThread',
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/NodeToControllerChannelManagerImpl.java#buildNetworkClient',
       'KIP-590',
     ],
   }),
@@ -699,7 +681,7 @@ export const quo = area('QUO', {
     applies: kraft,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/OffsetControlManager.java',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/OffsetControlManager.java',
       'KIP-631',
     ],
   }),
@@ -715,7 +697,7 @@ export const quo = area('QUO', {
     applies: { modes: ['kraft'], since: '3.6' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java',
       'KIP-868',
     ],
   }),
@@ -742,9 +724,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/LeaderState.java#maybeExpirePendingOperation',
-    ],
+    source: [`${LEADER}#maybeExpirePendingOperation`],
   }),
   'QUO-093': must({
     title: 'A voter that has known the leader of an epoch grants no new vote in it',
@@ -757,7 +737,7 @@ export const quo = area('QUO', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize'],
+    source: [`${STATE}#initialize`],
   }),
   'QUO-094': should({
     title: 'DescribeQuorum describes only the metadata log',

@@ -9,11 +9,10 @@ import { area, must } from './define.ts';
 import { inklessFeatures, redpandaDocs } from './other-brokers.ts';
 
 const REPLICATION =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
 const REPLICAS =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionReassignmentReplicas.java';
-const BUILDER =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionReassignmentReplicas.java';
+const BUILDER = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const kraft = { modes: ['kraft'], since: '3.3' } as const;
 
@@ -41,7 +40,7 @@ export const ras = area('RAS', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [`${REPLICAS}#merged`, 'KIP-455'],
+    source: [`${REPLICAS}#replicas`, 'KIP-455'],
     observed: ['4.3.1: as stated'],
   }),
   'RAS-003': must({
@@ -192,7 +191,7 @@ export const ras = area('RAS', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${REPLICATION}#alterPartitionReassignments`, 'KIP-860'],
+    source: [`${REPLICATION}#alterPartitionReassignment`, 'KIP-860'],
   }),
   'RAS-014': must({
     title: 'ListPartitionReassignments returns the adding and removing replicas',
@@ -277,7 +276,7 @@ export const ras = area('RAS', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: ['kafka@3.9:core/src/main/scala/kafka/server/ControllerApis.scala'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/server/ControllerApis.scala'],
   }),
   'RAS-021': must({
     title: 'A partition keeps its records and state after a reassignment',
@@ -292,7 +291,7 @@ export const ras = area('RAS', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower',
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#appendAsFollower',
       redpandaDocs('manage/pages/cluster-maintenance/cluster-balancing.adoc'),
       inklessFeatures,
     ],

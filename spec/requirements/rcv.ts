@@ -2,15 +2,22 @@
  * Loading a log: how a broker recovers a log directory at startup.
  *
  * Shape   spliced by id into `spec/text/12-log.md`.
- * Source  `kafka@1eb7644`, LogLoader, LogManager#loadLogs, ProducerStateManager; KAFKA-10471, KAFKA-15375.
+ * Source  LogLoader, LogManager#loadLogs, ProducerStateManager; KAFKA-10471, KAFKA-15375.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const loader = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java';
-const manager = 'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala';
+const loader = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java';
+const manager = 'kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala';
 const ensemble =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java';
+const producerStateManager =
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java';
+const logManager = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogManager.java';
+const brokerMetadataPublisher =
+  'kafka@4.3.1:core/src/main/scala/kafka/server/metadata/BrokerMetadataPublisher.scala';
+const logPackage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const propertiesPackage = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/properties';
 
 /** Append only: a number is never given twice. */
 export const rcv = area('RCV', {
@@ -141,9 +148,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java#verify',
-    ],
+    source: [`${ensemble}#verify`],
     observed: [
       '4.3.1 and 3.9.2 (KRaft): a different node.id prevents startup',
       '4.3.1 (KRaft), one directory: a different cluster.id is adopted, because nothing else stores the old one',
@@ -195,9 +200,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#loadFromSnapshot',
-    ],
+    source: [`${producerStateManager}#loadFromSnapshot`],
   }),
   'RCV-020': must({
     title: 'After a clean stop the log is not verified',
@@ -237,7 +240,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${manager}#isStrayKraftReplica`],
+    source: [`${logManager}#isStrayReplica`, `${brokerMetadataPublisher}#initializeManagers`],
   }),
   'RCV-023': must({
     title: 'The log start offset checkpoint is applied at startup',
@@ -265,7 +268,7 @@ export const rcv = area('RCV', {
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
       `${loader}#retryOnOffsetOverflow`,
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LocalLog.java#splitOverflowedSegment',
+      `${logPackage}/LocalLog.java#splitOverflowedSegment`,
       'KAFKA-6264',
     ],
   }),
@@ -301,8 +304,8 @@ export const rcv = area('RCV', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaProperties.java#Builder',
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/PropertiesUtils.java#loadRequiredIntProp',
+      `${propertiesPackage}/MetaProperties.java#Builder`,
+      `${propertiesPackage}/PropertiesUtils.java#loadRequiredIntProp`,
       `${ensemble}#verify`,
     ],
     observed: [
@@ -336,7 +339,10 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#apply', 'KIP-595'],
+    source: [
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/KafkaRaftLog.java#createLog',
+      'KIP-595',
+    ],
   }),
   'RCV-029': must({
     title: 'Partitions that are missing in the metadata are renamed to -stray',
@@ -349,7 +355,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${manager}#isStrayKraftReplica`, 'KAFKA-14616'],
+    source: [`${logManager}#isStrayReplica`, `${brokerMetadataPublisher}#initializeManagers`, 'KAFKA-14616'],
     observed: [
       '3.9.2 and 4.3.1, one voter: a flipped bit in any batch up to the one that created the topic ends the metadata log there',
     ],
@@ -377,9 +383,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogFileUtils.java#offsetFromFileName',
-    ],
+    source: [`${logPackage}/LogFileUtils.java#offsetFromFileName`],
     observed: [
       '4.3.1 (KRaft): also in directories of deleted and of stray partitions, and in the metadata log',
     ],
@@ -395,7 +399,7 @@ export const rcv = area('RCV', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/PartitionMetadataFile.java#read',
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/PartitionMetadataFile.java#read',
     ],
   }),
   'RCV-033': must({
@@ -408,9 +412,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#recoverLog',
-    ],
+    source: [`${loader}#recoverLog`],
   }),
   'RCV-034': must({
     title: 'After a restart the state of a log is derived from its batches',
@@ -426,9 +428,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#load',
-    ],
+    source: [`${loader}#load`],
   }),
   'RCV-035': must({
     title: 'Producer snapshots are written at segment boundaries',
@@ -441,9 +441,7 @@ export const rcv = area('RCV', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#removeStraySnapshots',
-    ],
+    source: [`${producerStateManager}#removeStraySnapshots`],
   }),
   'RCV-036': must({
     title: 'Startup keeps valid producer snapshots',

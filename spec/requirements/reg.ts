@@ -6,16 +6,16 @@
  */
 import { area, must, should } from './define.ts';
 
-const CLUSTER = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java';
+const CLUSTER = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java';
 const HEARTBEATS =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java';
 const REPLICATION =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
-const FEATURES =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java';
-const RAFT = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java';
-const ENVELOPE = 'kafka@1eb7644:core/src/main/scala/kafka/server/EnvelopeUtils.scala#handleEnvelopeRequest';
-const FORWARDING = 'kafka@1eb7644:core/src/main/scala/kafka/server/ForwardingManager.scala';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+const FEATURES = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java';
+const RAFT = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java';
+const ENVELOPE = 'kafka@4.3.1:core/src/main/scala/kafka/server/EnvelopeUtils.scala#handleEnvelopeRequest';
+const FORWARDING = 'kafka@4.3.1:core/src/main/scala/kafka/server/ForwardingManager.scala';
+const SERVER_PACKAGE = 'kafka@4.3.1:server/src/main/java/org/apache/kafka/server';
 const kraft = { modes: ['kraft'], since: '3.3' } as const;
 
 /** Append only: a number is never given twice. */
@@ -89,7 +89,7 @@ export const reg = area('REG', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle', 'time'],
-    source: [`${REPLICATION}#maybeFenceReplicas`, 'KIP-631'],
+    source: [`${REPLICATION}#maybeFenceOneStaleBroker`, 'KIP-631'],
     observed: ['4.3.1: fenced 9.1 to 9.4 s after the last heartbeat'],
   }),
   'REG-006': must({
@@ -147,7 +147,7 @@ export const reg = area('REG', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['mechanism'],
-    source: ['kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize'],
+    source: ['kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize'],
   }),
   'REG-013': must({
     title: 'A broker reports whether its previous process shut down cleanly',
@@ -162,7 +162,7 @@ export const reg = area('REG', {
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['mechanism'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#readBrokerEpochFromCleanShutdownFiles',
+      'kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#readBrokerEpochFromCleanShutdownFiles',
       'KIP-966',
     ],
     observed: ['4.3.1: as stated'],
@@ -233,9 +233,7 @@ export const reg = area('REG', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle', 'time'],
-    source: [
-      'kafka@1eb7644:server/src/main/java/org/apache/kafka/server/NodeToControllerChannelManagerImpl.java',
-    ],
+    source: [`${SERVER_PACKAGE}/NodeToControllerRequestThread.java#handleResponse`],
   }),
   'REG-030': must({
     title: 'A registration gets the error of the first check that fails',
@@ -348,7 +346,7 @@ export const reg = area('REG', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ControllerRegistrationManager.scala',
+      'kafka@4.3.1:core/src/main/scala/kafka/server/ControllerRegistrationManager.scala',
       `${FEATURES}#reasonNotSupported`,
       'KIP-919',
     ],
@@ -411,10 +409,7 @@ export const reg = area('REG', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala#sendBrokerHeartbeat',
-      'KIP-631',
-    ],
+    source: [`${SERVER_PACKAGE}/BrokerLifecycleManager.java#sendBrokerHeartbeat`, 'KIP-631'],
   }),
   'REG-020': must({
     title: 'A broker creates a missing topic on behalf of the client',
@@ -427,7 +422,7 @@ export const reg = area('REG', {
     applies: kraft,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala#sendCreateTopicRequest',
+      'kafka@4.3.1:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala#sendCreateTopicRequest',
       'KIP-590',
     ],
   }),
@@ -442,7 +437,7 @@ export const reg = area('REG', {
     applies: kraft,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/ProducerIdManager.scala',
+      'kafka@4.3.1:transaction-coordinator/src/main/java/org/apache/kafka/coordinator/transaction/ProducerIdManager.java',
       'KIP-730',
     ],
   }),
@@ -456,7 +451,7 @@ export const reg = area('REG', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ClusterDelta.java', 'KIP-631'],
+    source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ClusterDelta.java', 'KIP-631'],
   }),
   'REG-043': must({
     title: 'Metadata shows the replicas of a lost broker as offline',
@@ -480,9 +475,7 @@ export const reg = area('REG', {
     trigger: 'node-loss',
     applies: { modes: ['kraft'], since: '3.3' },
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#activate',
-    ],
+    source: [`${CLUSTER}#activate`],
   }),
   'REG-045': must({
     title: 'The controller keeps working after a broker was unregistered',
@@ -494,8 +487,6 @@ export const reg = area('REG', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#isActive',
-    ],
+    source: [`${CLUSTER}#isActive`],
   }),
 });

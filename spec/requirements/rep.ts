@@ -2,15 +2,19 @@
  * Replication: how the log of a follower becomes that of its leader.
  *
  * Shape   spliced by id into `spec/text/23-replication.md`.
- * Source  `kafka@1eb7644`, AbstractFetcherThread, ReplicaFetcherThread, UnifiedLog; KIP-101, KIP-279,
+ * Source  AbstractFetcherThread, ReplicaFetcherThread, UnifiedLog; KIP-101, KIP-279,
  *         KIP-320, KIP-595.
  */
 import { area, must } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
-const fetcher = 'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala';
-const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
-const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
+const fetcher = 'kafka@4.3.1:core/src/main/scala/kafka/server/AbstractFetcherThread.scala';
+const partition = 'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala';
+const unifiedLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const remoteLeaderEndPoint = 'kafka@4.3.1:core/src/main/scala/kafka/server/RemoteLeaderEndPoint.scala';
+const fetchSessionHandler =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java';
+const serverPackage = 'kafka@4.3.1:core/src/main/scala/kafka/server';
 
 /** Append only: a number is never given twice. */
 export const rep = area('REP', {
@@ -53,7 +57,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#truncateTo', 'KAFKA-14704'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#truncateTo', 'KAFKA-14704'],
   }),
   'REP-004': must({
     title: 'A follower does not append corrupt batches',
@@ -92,10 +96,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToFollowerOrFutureReplica',
-      'KAFKA-6975',
-    ],
+    source: [`${partition}#appendRecordsToFollowerOrFutureReplica`, 'KAFKA-6975'],
   }),
   'REP-007': must({
     title: 'A broker deletes a replica that is no longer assigned to it',
@@ -107,7 +108,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.3' },
     seenBy: ['disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#applyDelta'],
+    source: [`${serverPackage}/ReplicaManager.scala#applyDelta`],
   }),
   'REP-008': must({
     title: 'A follower reads up to the log end offset',
@@ -120,7 +121,7 @@ export const rep = area('REP', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/storage/log/FetchIsolation.java',
+      'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/storage/log/FetchIsolation.java',
     ],
   }),
   'REP-009': must({
@@ -166,7 +167,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#readRecords', 'KIP-595'],
+    source: [`${partition}#readRecords`, 'KIP-595'],
   }),
   'REP-011': must({
     title: 'A follower sends its log end offset and its last fetched epoch',
@@ -195,9 +196,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaFetcherThread.scala#processPartitionData',
-    ],
+    source: [`${serverPackage}/ReplicaFetcherThread.scala#processPartitionData`],
   }),
   'REP-013': must({
     title: 'A follower ignores Fetch responses from an earlier leader epoch',
@@ -250,11 +249,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/RemoteLeaderEndPoint.scala#buildFetch',
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java',
-      'KIP-227',
-    ],
+    source: [`${remoteLeaderEndPoint}#buildFetch`, fetchSessionHandler, 'KIP-227'],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'REP-017': must({
@@ -267,9 +262,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java#handleResponse',
-    ],
+    source: [`${fetchSessionHandler}#handleResponse`],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'REP-018': must({
@@ -295,7 +288,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
+    source: [`${unifiedLog}#truncateTo`],
   }),
   'REP-020': must({
     title: 'A truncation leaves no file beyond the end of the log',
@@ -307,7 +300,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
+    source: [`${unifiedLog}#truncateTo`],
   }),
   'REP-021': must({
     title: 'A follower retries a Fetch after a transient error',
@@ -320,9 +313,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#processFetchRequest',
-    ],
+    source: [`${fetcher}#processFetchRequest`],
   }),
   'REP-022': must({
     title: 'A follower stores compacted batches and old messages unchanged',
@@ -335,7 +326,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower'],
+    source: [`${unifiedLog}#appendAsFollower`],
   }),
   'REP-023': must({
     title: 'A follower without leader epochs truncates to its high watermark',
@@ -347,10 +338,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#truncateToHighWatermark',
-      'KIP-101',
-    ],
+    source: [`${fetcher}#truncateToHighWatermark`, 'KIP-101'],
   }),
   'REP-024': must({
     title: 'The fetch session of a follower contains exactly the partitions that it follows',
@@ -364,10 +352,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java',
-      'KIP-227',
-    ],
+    source: [fetchSessionHandler, 'KIP-227'],
   }),
   'REP-025': must({
     title: 'The settings of a follower limit its Fetch requests',
@@ -380,7 +365,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/RemoteLeaderEndPoint.scala#buildFetch'],
+    source: [`${remoteLeaderEndPoint}#buildFetch`],
   }),
   'REP-026': must({
     title: "After OFFSET_OUT_OF_RANGE a follower truncates only to the leader's log end offset",
@@ -394,9 +379,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#fetchOffsetAndTruncate',
-    ],
+    source: [`${fetcher}#fetchOffsetAndTruncate`],
   }),
   'REP-027': must({
     title: 'A replica that has truncated its log derives its state from the remaining batches',
@@ -411,7 +394,7 @@ export const rep = area('REP', {
     trigger: 'node-loss',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
+    source: [`${unifiedLog}#truncateTo`],
   }),
   'REP-029': must({
     title: 'A follower uses the current address of its leader',
@@ -423,9 +406,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:core/src/main/scala/kafka/server/AbstractFetcherManager.scala#addFetcherForPartitions',
-    ],
+    source: [`${serverPackage}/AbstractFetcherManager.scala#addFetcherForPartitions`],
   }),
   'REP-030': must({
     title: "A follower that diverges below the leader's log start offset restarts at that offset",
@@ -439,9 +420,7 @@ export const rep = area('REP', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@4.3.1:core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToFollowerOrFutureReplica',
-    ],
+    source: [`${partition}#appendRecordsToFollowerOrFutureReplica`],
     observed: [
       '4.3.1, 3.9.2: the follower keeps its records below that offset, and does not rejoin (FAULT-12)',
     ],

@@ -5,12 +5,13 @@
  *         followers.
  * Units   retention.ms and timestamps are milliseconds; retention.bytes and sizes are bytes; offsets count
  *         records.
- * Source  `kafka@1eb7644`, UnifiedLog#deleteOldSegments, LogManager#cleanupLogs; KIP-107.
+ * Source  UnifiedLog#deleteOldSegments, LogManager#cleanupLogs; KIP-107.
  */
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
-const log = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
+const log = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const logPackage = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 
 /** Append only: a number is never given twice. */
 export const ret = area('RET', {
@@ -119,7 +120,7 @@ export const ret = area('RET', {
     settings: ['file.delete.delay.ms'],
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala#deleteSegmentFiles'],
+    source: [`${logPackage}/LocalLog.java#deleteSegmentFiles`],
   }),
   'RET-010': must({
     title: 'Retention deletes segments below the log start offset',
@@ -171,7 +172,7 @@ export const ret = area('RET', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'time'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#startupWithConfigOverrides'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#startupWithConfigOverrides'],
   }),
   'RET-014': must({
     title: 'The age of a segment without timestamps counts from its last append',
@@ -182,9 +183,7 @@ export const ret = area('RET', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'time'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#largestTimestamp',
-    ],
+    source: [`${logPackage}/LogSegment.java#largestTimestamp`],
   }),
   'RET-015': must({
     title: 'With an empty cleanup.policy only DeleteRecords removes records',
@@ -196,9 +195,7 @@ export const ret = area('RET', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.2' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#deleteOldSegments',
-    ],
+    source: [`${log}#deleteOldSegments`],
   }),
   'RET-016': must({
     title: 'Retention deletes only whole segments',
@@ -212,8 +209,6 @@ export const ret = area('RET', {
     settings: ['cleanup.policy', 'retention.ms'],
     applies: both,
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#deleteOldSegments',
-    ],
+    source: [`${log}#deleteOldSegments`],
   }),
 });

@@ -6,12 +6,12 @@
  */
 import { area, must, should } from './define.ts';
 
-const APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
+const APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
 const GROUPS =
-  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
+  'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
 const CONTROLLER =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
-const RAFT = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+const RAFT = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const withEndpoints = { modes: ['kraft'], since: '3.9' } as const;
 

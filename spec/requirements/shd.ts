@@ -6,8 +6,8 @@
  */
 import { area, must } from './define.ts';
 
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
-const SERVER = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaServer.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
+const SERVER = 'kafka@3.9.2:core/src/main/scala/kafka/server/KafkaServer.scala';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */

@@ -5,8 +5,8 @@
  */
 import { area, must } from './define.ts';
 
-const LOG = 'kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala';
-const WRITER = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot';
+const WRITER = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/snapshot';
+const KAFKA_RAFT_LOG = 'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/KafkaRaftLog.java';
 const kraft = { modes: ['kraft'], since: '3.9' } as const;
 
 /** Append only: a number is never given twice. */
@@ -22,10 +22,7 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['disk'],
-    source: [
-      'KIP-630',
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/MetadataImage.java#write',
-    ],
+    source: ['KIP-630', 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/MetadataImage.java#write'],
   }),
   'SNP-002': must({
     title: 'The file name of a snapshot contains its end offset and epoch',
@@ -37,7 +34,7 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['disk'],
-    source: [`${WRITER}/Snapshots.java#filenameFromSnapshotId`, `${LOG}#createNewSnapshot`],
+    source: [`${WRITER}/Snapshots.java#filenameFromSnapshotId`, `${KAFKA_RAFT_LOG}#createNewSnapshot`],
   }),
   'SNP-003': must({
     title: 'A snapshot gets its final file name only when it is durable',
@@ -60,7 +57,7 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${LOG}#recoverSnapshots`],
+    source: [`${KAFKA_RAFT_LOG}#recoverSnapshots`],
   }),
   'SNP-005': must({
     title: 'A node does not start without a snapshot that it needs',
@@ -72,7 +69,7 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${LOG}#recoverSnapshots`, `${WRITER}/RecordsSnapshotReader.java`],
+    source: [`${KAFKA_RAFT_LOG}#recoverSnapshots`, `${WRITER}/RecordsSnapshotReader.java`],
   }),
   'SNP-006': must({
     title: 'Snapshots are written as the log grows',
@@ -86,7 +83,7 @@ export const snp = area('SNP', {
     applies: kraft,
     seenBy: ['disk', 'time'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/publisher/SnapshotGenerator.java#publishLogDelta',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/publisher/SnapshotGenerator.java#publishLogDelta',
       'KIP-630',
       'KIP-868',
     ],
@@ -102,7 +99,7 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['disk', 'time'],
-    source: [`${LOG}#maybeClean`],
+    source: [`${KAFKA_RAFT_LOG}#maybeClean`],
     observed: ['4.3.1: looks once a minute'],
   }),
   'SNP-008': must({
@@ -115,7 +112,7 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'disk', 'lifecycle'],
-    source: [`${LOG}#truncateToLatestSnapshot`],
+    source: [`${KAFKA_RAFT_LOG}#truncateToLatestSnapshot`],
   }),
   'SNP-009': must({
     title: 'A node loads the snapshot that its leader names',
@@ -129,7 +126,7 @@ export const snp = area('SNP', {
     applies: kraft,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotResponse',
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotResponse',
       'KIP-630',
     ],
   }),
@@ -155,6 +152,6 @@ export const snp = area('SNP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['disk', 'time'],
-    source: [`${LOG}#maybeClean`, 'KIP-876'],
+    source: [`${KAFKA_RAFT_LOG}#maybeClean`, 'KIP-876'],
   }),
 });

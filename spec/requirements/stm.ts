@@ -7,11 +7,14 @@
  */
 import { area, must } from './define.ts';
 
-const PARTITIONS = 'kafka@1eb7644:core/src/main/scala/kafka/controller/PartitionStateMachine.scala';
-const REPLICAS = 'kafka@1eb7644:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala';
-const CONTROLLER = 'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala';
-const DELETION = 'kafka@1eb7644:core/src/main/scala/kafka/controller/TopicDeletionManager.scala';
-const DATA = 'kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala';
+const PARTITIONS = 'kafka@3.9.2:core/src/main/scala/kafka/controller/PartitionStateMachine.scala';
+const REPLICAS = 'kafka@3.9.2:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala';
+const CONTROLLER = 'kafka@3.9.2:core/src/main/scala/kafka/controller/KafkaController.scala';
+const DELETION = 'kafka@3.9.2:core/src/main/scala/kafka/controller/TopicDeletionManager.scala';
+const DATA = 'kafka@3.9.2:core/src/main/scala/kafka/zk/ZkData.scala';
+const ZK_ADMIN_MANAGER = 'kafka@3.9.2:core/src/main/scala/kafka/server/ZkAdminManager.scala';
+const ADMIN_UTILS = 'kafka@3.9.2:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java';
+const SERVER_PACKAGE = 'kafka@3.9.2:core/src/main/scala/kafka/server';
 const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 
 /** Append only: a number is never given twice. */
@@ -191,10 +194,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@3.9:core/src/main/scala/kafka/server/AlterPartitionManager.scala#buildRequest',
-      'KIP-497',
-    ],
+    source: [`${SERVER_PACKAGE}/AlterPartitionManager.scala#buildRequest`, 'KIP-497'],
   }),
   'STM-018': must({
     title: 'AlterPartition returns the stored state, even when it is repeated',
@@ -208,9 +208,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#tryProcessAlterPartition',
-    ],
+    source: [`${CONTROLLER}#tryProcessAlterPartition`],
   }),
   'STM-019': must({
     title: 'A live broker gets blocks of producer ids',
@@ -223,10 +221,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processAllocateProducerIds',
-      'KIP-730',
-    ],
+    source: [`${CONTROLLER}#processAllocateProducerIds`, 'KIP-730'],
   }),
   'STM-020': must({
     title: 'A topic cannot be changed while it is being deleted or reassigned',
@@ -239,7 +234,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAdminManager.scala#createPartitions'],
+    source: [`${ZK_ADMIN_MANAGER}#createPartitions`],
   }),
   'STM-021': must({
     title: 'With delete.topic.enable=false, delete requests in ZooKeeper are dropped',
@@ -251,7 +246,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processTopicDeletion'],
+    source: [`${CONTROLLER}#processTopicDeletion`],
   }),
   'STM-022': must({
     title: 'A deletion that a broker has rejected resumes when the broker registers again',
@@ -263,9 +258,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processPartitionModifications',
-    ],
+    source: [`${CONTROLLER}#processPartitionModifications`],
   }),
   'STM-023': must({
     title: 'Before protocol version 2.7 the leader writes the ISR itself',
@@ -279,7 +272,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAlterPartitionManager.scala'],
+    source: [`${SERVER_PACKAGE}/ZkAlterPartitionManager.scala`],
   }),
   'STM-024': must({
     title: 'Added partitions continue the placement of partition 0',
@@ -295,7 +288,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/zk/AdminZkClient.scala#createNewPartitionsAssignment'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/zk/AdminZkClient.scala#createNewPartitionsAssignment'],
   }),
   'STM-025': must({
     title: 'New partitions use as many racks as they can',
@@ -308,10 +301,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers',
-      'KIP-36',
-    ],
+    source: [`${ADMIN_UTILS}#assignReplicasToBrokers`, 'KIP-36'],
   }),
   'STM-026': must({
     title: 'Automatic replica placement fails if only some brokers have a rack',
@@ -323,10 +313,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers',
-      'KIP-36',
-    ],
+    source: [`${ADMIN_UTILS}#assignReplicasToBrokers`, 'KIP-36'],
   }),
   'STM-033': must({
     title: 'CreateTopics and CreatePartitions wait for the leaders of all partitions',
@@ -338,7 +325,7 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: zk,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedCreatePartitions.scala'],
+    source: [`${SERVER_PACKAGE}/DelayedCreatePartitions.scala`],
   }),
   'STM-034': must({
     title: 'Deleting a topic removes its config znode and its delete request',
@@ -491,6 +478,6 @@ export const stm = area('STM', {
     trigger: 'fault',
     applies: { ...zk, since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAdminManager.scala#createTopics'],
+    source: [`${ZK_ADMIN_MANAGER}#createTopics`],
   }),
 });

@@ -5,7 +5,7 @@
  *         a remote tier, also for one that keeps everything there. Segments, settings, the metadata topic and
  *         files are Apache Kafka's design.
  * Units   offsets count records; sizes are bytes; times are milliseconds.
- * Source  `kafka@1eb7644`, RemoteLogManager, TierStateMachine, UnifiedLog; KIP-405, KIP-950, KIP-1005,
+ * Source  RemoteLogManager, TierStateMachine, UnifiedLog; KIP-405, KIP-950, KIP-1005,
  *         KIP-1023, KIP-1075.
  */
 import { area, must, should } from './define.ts';
@@ -13,12 +13,15 @@ import { area, must, should } from './define.ts';
 const both = { modes: ['zk', 'kraft'], since: '3.9' } as const;
 const disabling = { modes: ['kraft'], since: '3.9' } as const;
 const since = (release: string) => ({ modes: ['kraft'], since: release }) as const;
-const manager = 'kafka@1eb7644:core/src/main/java/kafka/log/remote/RemoteLogManager.java';
-const follower = 'kafka@1eb7644:core/src/main/java/kafka/server/TierStateMachine.java';
-const log = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
-const replicas = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
-const internals = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log';
-const metadata = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage';
+const manager =
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/server/log/remote/storage/RemoteLogManager.java';
+const follower = 'kafka@4.3.1:core/src/main/java/kafka/server/TierStateMachine.java';
+const log = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const replicas = 'kafka@4.3.1:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const internals = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const metadata = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage';
+const delayedRemoteFetch =
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/server/purgatory/DelayedRemoteFetch.java';
 
 /** Append only: a number is never given twice. */
 export const tir = area('TIR', {
@@ -33,7 +36,7 @@ export const tir = area('TIR', {
     settings: ['cleanup.policy', 'remote.storage.enable'],
     applies: both,
     seenBy: ['wire'],
-    source: [`${internals}/LogConfig.java#validateNoRemoteStorageForCompactedTopic`, 'KIP-405'],
+    source: [`${internals}/LogConfig.java#validateRemoteStorageRequiresDeleteCleanupPolicy`, 'KIP-405'],
   }),
   'TIR-002': must({
     title: 'The local retention of a tiered topic is at most its total retention',
@@ -217,7 +220,7 @@ export const tir = area('TIR', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk'],
-    source: [`${manager}#deleteLogStartOffsetBreachedSegments`, `${manager}#deleteRemoteLogPartition`],
+    source: [`${manager}#isSegmentBreachByLogStartOffset`, `${manager}#deleteRemoteLogPartition`],
   }),
   'TIR-016': must({
     title: 'A new topic does not get the remote records of a deleted one',
@@ -293,7 +296,7 @@ export const tir = area('TIR', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala#onComplete'],
+    source: [`${delayedRemoteFetch}#onComplete`],
   }),
   'TIR-022': must({
     title: 'A Fetch stays in range while segments move to the remote tier',
@@ -479,7 +482,7 @@ export const tir = area('TIR', {
     trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'disk'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala#onComplete'],
+    source: [`${delayedRemoteFetch}#onComplete`],
   }),
   'TIR-037': should({
     title: 'A slow remote tier delays a request only for a limited time',
@@ -647,7 +650,7 @@ export const tir = area('TIR', {
     settings: ['cleanup.policy', 'remote.storage.enable', 'retention.ms'],
     applies: both,
     seenBy: ['wire'],
-    source: [`${metadata}/TopicBasedRemoteLogMetadataManager.java#createRemoteLogMetadataTopicRequest`],
+    source: [`${metadata}/TopicBasedRemoteLogMetadataManager.java#newRemoteLogMetadataTopic`],
     observed: ['4.3.1: Metadata does not call the topic internal'],
   }),
   'TIR-050': must({
@@ -673,7 +676,7 @@ export const tir = area('TIR', {
     applies: both,
     seenBy: ['disk', 'lifecycle'],
     source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsetsInDir',
+      'kafka@4.3.1:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsetsInDir',
       'KAFKA-16146',
     ],
   }),

@@ -11,13 +11,17 @@ import { area, must, should } from './define.ts';
 import { automqCreation, inklessFeatures, redpandaDocs, warpstream } from './other-brokers.ts';
 
 const REPLICATION =
-  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
-const CONTROLLER = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller';
-const CONTROLLER_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala';
-const TOPIC = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/internals/Topic.java';
-const KAFKA_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+const CONTROLLER = 'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller';
+const CONTROLLER_APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/ControllerApis.scala';
+const TOPIC = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/internals/Topic.java';
+const KAFKA_APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
 const COORDINATOR =
-  'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala';
+  'kafka@4.3.1:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala';
+const STRIPED_REPLICA_PLACER =
+  'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java';
+const AUTO_TOPIC_CREATION_MANAGER =
+  'kafka@3.9.2:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const kraft = { modes: ['kraft'], since: '3.3' } as const;
 
@@ -372,7 +376,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java'],
+    source: [`${CONTROLLER}/QuorumController.java`],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'TOP-034': should({
@@ -426,7 +430,7 @@ export const top = area('TOP', {
     settings: ['cleanup.policy'],
     applies: bothModes,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala#creatableTopic'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala#creatableTopic'],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'TOP-038': must({
@@ -439,9 +443,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java',
-    ],
+    source: [STRIPED_REPLICA_PLACER],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'TOP-039': must({
@@ -455,7 +457,7 @@ export const top = area('TOP', {
     applies: kraft,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/KafkaConfigSchema.java#toConfigEntry',
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/KafkaConfigSchema.java#toConfigEntry',
     ],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
@@ -484,7 +486,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java'],
+    source: ['kafka@3.9.2:server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java'],
     observed: ['3.9.2: as stated'],
   }),
   'TOP-042': must({
@@ -498,10 +500,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java',
-      'KIP-36',
-    ],
+    source: [STRIPED_REPLICA_PLACER, 'KIP-36'],
   }),
   'TOP-043': must({
     title: 'The partitions of a new topic have different preferred leaders',
@@ -605,9 +604,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: kraft,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java',
-    ],
+    source: [STRIPED_REPLICA_PLACER],
   }),
   'TOP-051': must({
     title: 'A manual assignment needs an active broker for each partition',
@@ -632,7 +629,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala'],
+    source: ['kafka@3.9.2:core/src/main/scala/kafka/server/ZkAdminManager.scala'],
   }),
   'TOP-053': must({
     title: 'Each partition gets the replicas of its assignment',
@@ -684,7 +681,7 @@ export const top = area('TOP', {
     settings: ['compression.type', 'min.insync.replicas', 'segment.bytes', 'unclean.leader.election.enable'],
     applies: bothModes,
     seenBy: ['wire'],
-    source: ['kafka@3.9:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala'],
+    source: [AUTO_TOPIC_CREATION_MANAGER],
   }),
   'TOP-057': must({
     title: 'CreatePartitions may add 10,000 partitions',
@@ -709,7 +706,7 @@ export const top = area('TOP', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: ['kafka@3.9:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala'],
+    source: [AUTO_TOPIC_CREATION_MANAGER],
   }),
   'TOP-059': must({
     title: 'Concurrent requests for different topics do not interfere',
@@ -722,7 +719,7 @@ export const top = area('TOP', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#createTopics',
+      `${CONTROLLER}/QuorumController.java#createTopics`,
       redpandaDocs('get-started/pages/architecture.adoc'),
       inklessFeatures,
     ],

@@ -7,11 +7,14 @@
  */
 import { area, must, should } from './define.ts';
 
-const KAFKA = 'kafka@1eb7644:core/src/main/scala/kafka';
-const COORDINATOR = `${KAFKA}/coordinator/transaction/TransactionCoordinator.scala`;
-const METADATA = `${KAFKA}/coordinator/transaction/TransactionMetadata.scala`;
-const STATE = `${KAFKA}/coordinator/transaction/TransactionStateManager.scala`;
-const APIS = `${KAFKA}/server/KafkaApis.scala`;
+const KAFKA = 'kafka@4.3.1:core/src/main/scala/kafka';
+const COORDINATOR =
+  'kafka@4.3.1:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala';
+const METADATA =
+  'kafka@4.3.1:transaction-coordinator/src/main/java/org/apache/kafka/coordinator/transaction/TransactionMetadata.java';
+const STATE = 'kafka@4.3.1:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala';
+const APIS = 'kafka@4.3.1:core/src/main/scala/kafka/server/KafkaApis.scala';
+const LOG_PACKAGE = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log';
 const always = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 
 /** Append only: a number is never given twice. */
@@ -220,7 +223,7 @@ export const txn = area('TXN', {
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
     followsFrom: ['TXN-055'],
-    source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890', 'KAFKA-18401'],
+    source: [`${COORDINATOR}#endTransaction`, 'KIP-890', 'KAFKA-18401'],
   }),
   'TXN-016': must({
     title: 'From version 12 on, Produce adds its partitions to the transaction',
@@ -257,7 +260,9 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire'],
-    source: [`${KAFKA}/coordinator/transaction/TransactionLog.scala`],
+    source: [
+      'kafka@4.3.1:transaction-coordinator/src/main/java/org/apache/kafka/coordinator/transaction/TransactionLog.java',
+    ],
   }),
   'TXN-019': must({
     title: 'An unused transactional id expires',
@@ -449,9 +454,7 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: always,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#firstUnstableOffset',
-    ],
+    source: [`${LOG_PACKAGE}/ProducerStateManager.java#firstUnstableOffset`],
   }),
   'TXN-034': must({
     title: 'The decision to commit or abort takes effect when it is replicated',
@@ -512,9 +515,7 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleAddPartitionsToTransaction',
-    ],
+    source: [`${COORDINATOR}#handleAddPartitionsToTransaction`],
   }),
   'TXN-039': must({
     title: 'A producer whose epochs are used up gets a new producer id',
@@ -527,9 +528,7 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit',
-    ],
+    source: [`${COORDINATOR}#prepareInitProducerIdTransit`],
   }),
   'TXN-040': must({
     title: 'A TxnOffsetCommit need not name a member',
@@ -542,7 +541,7 @@ export const txn = area('TXN', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#validateOffsetCommit',
+      'kafka@4.3.1:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#validateOffsetCommit',
       'KIP-447',
     ],
   }),
@@ -675,7 +674,7 @@ export const txn = area('TXN', {
     trigger: 'ordinary',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890'],
+    source: [`${COORDINATOR}#endTransaction`, 'KIP-890'],
   }),
   'TXN-051': must({
     title: 'The coordinator repeats a marker after a retriable error',
@@ -688,9 +687,7 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:core/src/main/scala/kafka/coordinator/transaction/TransactionMarkerRequestCompletionHandler.scala#onComplete',
-    ],
+    source: [`${KAFKA}/coordinator/transaction/TransactionMarkerRequestCompletionHandler.scala#onComplete`],
   }),
   'TXN-052': must({
     title: 'A batch is not appended after the marker of its transaction',
@@ -702,9 +699,7 @@ export const txn = area('TXN', {
     trigger: 'node-loss',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: [
-      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#batchMissingRequiredVerification',
-    ],
+    source: [`${LOG_PACKAGE}/UnifiedLog.java#batchMissingRequiredVerification`],
   }),
   'TXN-053': must({
     title: 'The transactions of known clients work',
@@ -741,7 +736,7 @@ export const txn = area('TXN', {
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890'],
+    source: [`${COORDINATOR}#endTransaction`, 'KIP-890'],
   }),
   'TXN-056': must({
     title: 'The first epoch of a transactional id is 0',

@@ -2,15 +2,17 @@
  * Record validation: what a leader checks in a batch before it appends, and what it rewrites.
  *
  * Shape   spliced by id into `spec/text/08-validation.md`.
- * Source  `kafka@1eb7644`, LogValidator and UnifiedLog; KIP-32, KIP-467, KIP-937.
+ * Source  LogValidator and UnifiedLog; KIP-32, KIP-467, KIP-937.
  */
 import { area, must, should } from './define.ts';
 import { redpandaProperty, redpandaValidation, warpstreamCompression } from './other-brokers.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '2.1' } as const;
 const validator =
-  'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java';
-const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
+  'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java';
+const unifiedLog = 'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java';
+const memoryRecordsBuilder =
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/MemoryRecordsBuilder.java';
 
 /** Append only: a number is never given twice. */
 export const val = area('VAL', {
@@ -178,7 +180,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/DefaultRecord.java#readHeaders',
+      'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/DefaultRecord.java#readHeaders',
       'KIP-82',
     ],
   }),
@@ -285,10 +287,7 @@ export const val = area('VAL', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.5' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecordsBuilder.java#appendWithOffset',
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecordsBuilder.java#validateProducerState',
-    ],
+    source: [`${memoryRecordsBuilder}#appendWithOffset`, `${memoryRecordsBuilder}#validateProducerState`],
     observed: ['3.9.2, 4.3.1: UNKNOWN_SERVER_ERROR on topics with CreateTime and LogAppendTime'],
     ambiguity: 'AMB-VAL-3',
   }),
@@ -316,7 +315,7 @@ export const val = area('VAL', {
     settings: ['max.message.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append'],
+    source: [`${unifiedLog}#append`],
   }),
   'VAL-023': must({
     title: 'Records are stored with the codec of the topic',

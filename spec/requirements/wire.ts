@@ -6,15 +6,11 @@
  */
 import { area, must, should } from './define.ts';
 
-const SOCKET_SERVER = 'kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala';
+const SOCKET_SERVER = 'kafka@4.3.1:core/src/main/scala/kafka/network/SocketServer.scala';
 const REQUEST_CONTEXT =
-  'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestContext.java';
-const CLIENTS = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common';
-const READER_GENERATOR =
-  'kafka@1eb7644:generator/src/main/java/org/apache/kafka/message/MessageDataGenerator.java';
-const TYPE_GENERATOR =
-  'kafka@1eb7644:generator/src/main/java/org/apache/kafka/message/ApiMessageTypeGenerator.java';
-const BYTE_UTILS = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/ByteUtils.java';
+  'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/requests/RequestContext.java';
+const CLIENTS = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common';
+const BYTE_UTILS = 'kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/utils/ByteUtils.java';
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 
 /** Append only: a number is never given twice. */
@@ -30,9 +26,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/NetworkReceive.java#readFrom',
-    ],
+    source: [`${CLIENTS}/network/NetworkReceive.java#readFrom`],
     observed: [
       '4.3.1, 3.9.2: a request sent byte by byte, and two requests in one write, are answered as usual',
     ],
@@ -49,10 +43,7 @@ export const wire = area('WIRE', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/NetworkReceive.java#readFrom',
-      'KIP-72',
-    ],
+    source: [`${CLIENTS}/network/NetworkReceive.java#readFrom`, 'KIP-72'],
     observed: ['4.3.1, 3.9.2, 2.8.2: -1, limit + 1 and "GET " close; exactly the limit stays open'],
   }),
   'WIRE-003': must({
@@ -66,7 +57,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${TYPE_GENERATOR}#generateHeaderVersion`, 'KIP-482'],
+    source: [`${CLIENTS}/requests/RequestHeader.java#parse`, 'KIP-482'],
     observed: ['4.3.1: Metadata v9 with a compact client id, or without header tags, closes the connection'],
     ambiguity: 'AMB-WIRE-1',
   }),
@@ -81,7 +72,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${TYPE_GENERATOR}#generateHeaderVersion`, 'KIP-511'],
+    source: [`${CLIENTS}/requests/RequestHeader.java#toResponseHeader`, 'KIP-511'],
   }),
   'WIRE-005': must({
     title: 'Responses on a connection come in the order of the requests',
@@ -131,7 +122,7 @@ export const wire = area('WIRE', {
     trigger: 'invalid',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${READER_GENERATOR}#generateClassReader`, 'KIP-482'],
+    source: [`${CLIENTS}/protocol/Message.java#read`, 'KIP-482'],
     observed: ['4.3.1: Metadata v9 without its last byte closes the connection'],
     ambiguity: 'AMB-WIRE-1',
   }),
@@ -157,7 +148,7 @@ export const wire = area('WIRE', {
     trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestHeader.java#parse'],
+    source: [`${CLIENTS}/requests/RequestHeader.java#parse`],
     observed: ['4.3.1, 3.9.2, 2.8.2: null is accepted; 4.3.1 replaces bytes that are not UTF-8'],
   }),
   'WIRE-011': must({
@@ -169,7 +160,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${READER_GENERATOR}#generateVariableLengthReader`],
+    source: [`${CLIENTS}/protocol/Message.java#read`],
     observed: ['4.3.1: a null topic array closes in Metadata v0, CreateTopics, DeleteTopics and ListOffsets'],
   }),
   'WIRE-012': should({
@@ -236,7 +227,7 @@ export const wire = area('WIRE', {
     trigger: 'invalid',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${READER_GENERATOR}#generateVariableLengthReader`],
+    source: [`${CLIENTS}/protocol/Message.java#read`],
     observed: ['4.3.1, 3.9.2, 2.8.2: a count of 2,147,483,647 closes the connection'],
     ambiguity: 'AMB-WIRE-1',
   }),
@@ -254,7 +245,7 @@ export const wire = area('WIRE', {
     seenBy: ['wire'],
     source: [
       `${SOCKET_SERVER}#parseRequestHeader`,
-      'kafka@1eb7644:core/src/main/scala/kafka/server/ApiVersionManager.scala#isApiEnabled',
+      'kafka@4.3.1:server/src/main/java/org/apache/kafka/server/ApiVersionManager.java#isApiEnabled',
     ],
     observed: ['4.3.1 KRaft: keys 4, 6, 7, 52, 58 and 62 close'],
   }),
@@ -268,10 +259,7 @@ export const wire = area('WIRE', {
     trigger: 'invalid',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [
-      `${REQUEST_CONTEXT}#parseRequest`,
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestHeader.java#parse',
-    ],
+    source: [`${REQUEST_CONTEXT}#parseRequest`, `${CLIENTS}/requests/RequestHeader.java#parse`],
     observed: ['4.3.1, 3.9.2, 2.8.2: frames of 0, 1, 2, 4, 6 and 7 bytes close'],
   }),
   'WIRE-019': must({
@@ -285,10 +273,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['mechanism'],
-    source: [
-      'kafka@1eb7644:generator/src/main/java/org/apache/kafka/message/MessageDataGenerator.java',
-      'KIP-482',
-    ],
+    source: [`${CLIENTS}/protocol/Message.java`, 'KIP-482'],
   }),
   'WIRE-020': must({
     title: 'A UUID is written as 22 characters',
@@ -313,9 +298,7 @@ export const wire = area('WIRE', {
     trigger: 'invalid',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [
-      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchResponse.java#partitionResponse',
-    ],
+    source: [`${CLIENTS}/requests/FetchResponse.java#partitionResponse`],
     splitFrom: ['FET-009', 'DRC-004', 'TOP-026', 'DRC-005', 'FET-026', 'FSN-002'],
     observed: ['4.3.1: as stated'],
   }),
@@ -329,7 +312,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/protocol/types/Type.java#STRING'],
+    source: [`${CLIENTS}/protocol/types/Type.java#STRING`],
   }),
   'WIRE-023': must({
     title: 'A response has no tagged field of another version',
@@ -340,7 +323,7 @@ export const wire = area('WIRE', {
     trigger: 'ordinary',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: [`${READER_GENERATOR}#generateClassReader`],
+    source: [`${CLIENTS}/protocol/Message.java#read`],
     observed: ['confluent-kafka 2.16 crashes on a Produce v9 response with current_leader'],
   }),
   'WIRE-024': must({
@@ -355,7 +338,7 @@ export const wire = area('WIRE', {
     trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/TopicPartition.java#equals'],
+    source: [`${CLIENTS}/TopicPartition.java#equals`],
   }),
   'WIRE-025': should({
     title: 'Null is rejected where the schema does not allow it',
@@ -367,7 +350,7 @@ export const wire = area('WIRE', {
     trigger: 'invalid',
     applies: bothModes,
     seenBy: ['wire'],
-    source: [`${READER_GENERATOR}#generateVariableLengthReader`],
+    source: [`${CLIENTS}/protocol/Message.java#read`],
     ambiguity: 'AMB-WIRE-1',
     splitFrom: ['WIRE-011'],
   }),

@@ -46,7 +46,7 @@ const repositories: Readonly<Record<string, string>> = {
   automq: 'AutoMQ/automq',
 };
 
-/** A citation of source code links to the file in the cited commit. */
+/** A citation of source code links to the file in the cited release or commit. */
 function citation(source: string): string {
   const [, project, commit, path] = /^([a-z-]+)@([\w.-]+):([\w./-]+)/.exec(source) ?? [];
   const repository = repositories[project ?? ''];
