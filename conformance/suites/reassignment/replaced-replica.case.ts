@@ -7,6 +7,9 @@ export default defineCase({
   id: 'reassignment/replaced-replica',
   why: 'A reassignment can end while the ISR is below its minimum, which is when replicas that leave it become eligible.',
   checks: ['ELE-038'],
+  // Earlier releases keep no eligible replicas, and those before 4.0 end no reassignment while a replica is
+  // down.
+  since: '4.1',
   controllers: 1,
   apis: { AlterPartitionReassignments: 0, Metadata: 7 },
   config: fakeBrokerConfig,
