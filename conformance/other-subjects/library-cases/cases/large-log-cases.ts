@@ -229,6 +229,8 @@ const damaged = largeLog(
   },
   async (log, { axis }) => {
     if (axis.segment === 'last') await fillLastSegment(log);
+    // A flush may move the recovery point, so only a log that buffers gets one.
+    if (fileEndingWith(log.stage.directory, log.batches.at(-1)!) === undefined) await flush(log);
     await crash(log);
     const batch = log.batches.splice(-44)[0]!;
     const flip = flipBitOf(log.stage.directory, batch) ?? notStored();
