@@ -34,6 +34,7 @@ import { loadSuite } from '../conformance/runner/suite.ts';
 import { newestRelease, releasesWith } from '../spec/protocol/releases.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
+import { repetitionLine } from '../tests/support/sample-seed.ts';
 import { isInSample, isThorough } from '../tests/support/sim-run.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { commitVerdicts } from './products/commit-verdicts.ts';
@@ -50,7 +51,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every parameter (about an hour)
   npm run test:external -- --brief               everything, the first value of each parameter
-  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, as npm test chooses it;
+  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, which the commit or KTCK_SAMPLE chooses;
                                                  with KTCK_ALL_CASES=1 every case that stops no broker
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
@@ -94,6 +95,7 @@ const write = asked.write;
 if (asked.continue && (brief || asked.budget !== undefined))
   refuse(help, '--continue completes a full run: it cannot be used with --quick, --brief or --budget.');
 if (write && quick) refuse(help, '--write needs the results of all cases: it cannot be used with --quick.');
+if (quick) process.stdout.write(repetitionLine('npm run test:external -- --quick'));
 
 exitWhenInterrupted();
 

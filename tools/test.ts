@@ -9,6 +9,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseCLI } from 'vitest/node';
+import { quoted } from '../reference/hosts/node/launch/cleanup.ts';
+import { repetitionLine, sampleSeed } from '../tests/support/sample-seed.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { committedTimings, measuredTimings } from './test/timings.ts';
 
@@ -24,8 +26,11 @@ const help = `Runs tests with vitest, which gets all other arguments (npx vitest
 The long tests run the ordinary cases with all their versions on the reference, and test commands, guides and the
 packed package. They take samples of the cases situations/*, random histories, campaigns and large tables, and of the cases in
 ZooKeeper mode, on sockets and on several brokers. They try 15 mutants, new and changed ones first.
+The commit chooses the samples, and each run prints the command that repeats it. The tests against false passes and
+false excuses take no samples.
 
-  KTCK_SEED=2         takes other samples; by default 1
+  KTCK_SAMPLE=2       takes these samples instead of those of the commit; without git the default is 1
+  KTCK_SEED=2         changes what happens in the simulations and properties (by default 1), and takes these samples
   KTCK_ALL_CASES=1    runs everything instead of samples, and also the few tests that take about a minute or more
 
 Each run writes the timings of its files to ${measuredTimings}. Copy that file to ${committedTimings}
@@ -49,7 +54,13 @@ const shown = given.length > 0 ? ['--reporter=default'] : quiet;
 const timing = `--reporter=${join(root, 'tools/test/timing-reporter.ts')}`;
 const reporters = [...shown, timing, '--reporter=json', `--outputFile.json=${summaryPath}`];
 const args = [vitest, 'run', ...reporters, ...projects, ...given];
-const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
+
+// Only long tests take samples. A commit during the run must not change them.
+const env = { ...withCompileCache(), KTCK_SAMPLE: String(sampleSeed()) };
+const repetition = isChosen ? repetitionLine(['npm test --', ...given.map(quoted)].join(' ')) : '';
+process.stdout.write(repetition);
+const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env });
+if (run.status !== 0) process.stdout.write(repetition);
 
 const others = `
 These were the unit tests, one test for each requirement of the core mechanisms, and kafkajs on sockets.

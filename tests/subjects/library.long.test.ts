@@ -261,7 +261,12 @@ test.each([
     const subject = await oneFileLog({ keepsTornTail }).open('', options);
     const results = await run(
       subject,
-      casesNamed('log/torn-tail', 'log/flipped-bit', 'log/every-offset-damaged', 'properties/log-with-faults'),
+      casesNamed(
+        'log/torn-tail',
+        'log/flipped-bit',
+        'log/every-offset-damaged',
+        'properties/log-with-faults',
+      ),
     );
     expect(verdictsOf(results).sort()).toEqual(verdicts);
     expect(results.at(-1).leftOut).toContain(

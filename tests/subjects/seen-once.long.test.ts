@@ -1,8 +1,7 @@
 /**
  * Goal    a serious fault that strikes only once, in a round with a shared fault, fails the run.
  * Method  processes of the reference. Only the first cluster has the fault, from its first stop or kill on,
- *         so the repetition passes. `KTCK_SEED` chooses a seventh of the faults, the other case of the round
- *         and the seed of the run.
+ *         so the repetition passes. `KTCK_SEED` chooses the other case of the round and the seed of the run.
  */
 import { globSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +15,7 @@ import { Progress } from '../../conformance/reports/terminal.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { withFaults } from '../support/faulty-broker.ts';
-import { everyNth, lineOf, repeating, seed } from '../support/sim-run.ts';
+import { lineOf, repeating, seed } from '../support/sim-run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-once-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -153,7 +152,7 @@ test('without a fault the run passes', { timeout: 300_000 }, async () => {
   expect([exitCode, cases.map(({ verdict }) => verdict)]).toEqual([0, ['pass', 'pass']]);
 });
 
-test.each(everyNth(7, faults))('%s', { timeout: 300_000 }, async (name, victim, fault) => {
+test.each(faults)('%s', { timeout: 300_000 }, async (name, victim, fault) => {
   const { exitCode, cases } = await run(name, victim, fault);
   const context = `${cases.map(lineOf).join('\n')}\n${repeating('tests/subjects/seen-once.long.test.ts')}`;
   const failed = cases.filter(({ verdict }) => verdict === ('endsAfterRequests' in fault ? 'crash' : 'fail'));

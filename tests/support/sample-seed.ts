@@ -2,16 +2,43 @@
  * The seed that chooses which rows of a slow table run. It changes nothing within a row, so a table whose
  * rows have all passed cannot fail because of it.
  */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 
-/** Returns `KTCK_SAMPLE`, or else `KTCK_SEED`, or else 1. */
+/**
+ * Returns the first seven digits of the commit of a clone as a number, and 1 without git or outside a clone.
+ * In a source archive git would name the commit of a project around it.
+ */
+export function seedOfCommit(root: string): number {
+  if (!existsSync(join(root, '.git'))) return 1;
+  const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' });
+  return status === 0 ? Number.parseInt(stdout.slice(0, 7), 16) : 1;
+}
+
+let ownSeed: number | undefined;
+
+/** Returns `KTCK_SAMPLE`, or else `KTCK_SEED`, or else the seed of the commit. */
 export function sampleSeed(): number {
-  const { KTCK_SAMPLE, KTCK_SEED } = process.env;
-  return Number(KTCK_SAMPLE ?? KTCK_SEED ?? 1);
+  const name = ['KTCK_SAMPLE', 'KTCK_SEED'].find((each) => process.env[each]);
+  if (name === undefined) {
+    ownSeed ??= seedOfCommit(join(import.meta.dirname, '../..'));
+    return ownSeed;
+  }
+
+  // With any other value no row would run, and every table would pass.
+  const value = process.env[name]!;
+  if (!/^-?\d+$/.test(value)) throw new RangeError(`${name} must be a whole number, not "${value}".`);
+  return Number(value);
 }
 
 /** The variables with which a command repeats the samples and simulations of this run. */
 export function seedVariables(): string {
   const { KTCK_SEED, KTCK_ALL_CASES } = process.env;
   const rows = KTCK_ALL_CASES === '1' ? 'KTCK_ALL_CASES=1' : `KTCK_SAMPLE=${sampleSeed()}`;
-  return KTCK_SEED === undefined ? rows : `KTCK_SEED=${KTCK_SEED} ${rows}`;
+  return KTCK_SEED ? `KTCK_SEED=${KTCK_SEED} ${rows}` : rows;
 }
+
+/** The line that says how to repeat a command with the same samples. */
+export const repetitionLine = (command: string): string =>
+  `To repeat this run with the same samples: ${seedVariables()} ${command}\n`;
