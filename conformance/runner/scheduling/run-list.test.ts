@@ -78,10 +78,13 @@ describe('the list of all cases', () => {
     ).toEqual(quick.toSorted());
   });
 
-  test('plays the first steps on two clusters, or on the only one', () => {
+  test('divides the first steps further if several clusters can run, and begins the power losses anew', () => {
     const clustersOn = (one) =>
       entriesOf({ scope: 'quick', subject: one }).filter(([name]) => name?.startsWith('situations/')).length;
-    expect([subject, { ...subject, openAnother: undefined }].map(clustersOn)).toEqual([2, 1]);
+    expect([subject, { ...subject, openAnother: undefined }].map(clustersOn)).toEqual([3, 2]);
+    expect(entriesOf({ scope: 'quick' }).map(([first]) => first)).toContain(
+      'situations/power[situation=lost-power]',
+    );
   });
 
   test('keeps the waits for compaction behind the faults, if the subject has only one cluster', () => {

@@ -64,11 +64,7 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
 
   const failover = list.entriesOf(list.take(rows.failover));
   const claimed = list.entriesOf(list.take(rows.claimed));
-  // One sequence would outlast all other quick tests, and its last steps are those that lose data.
-  const half = subject.openAnother ? Math.ceil(rows.steps.length / 2) : rows.steps.length;
-  const [steps, lastSteps] = [rows.steps.slice(0, half), rows.steps.slice(half)].map((some) =>
-    list.stepsOf(some),
-  );
+  const [steps = [], ...laterSteps] = sequencesOf(rows.steps, facts).map((some) => list.stepsOf(some));
 
   // A selection is not divided, because it would need a second cluster for its other tests.
   const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
@@ -81,9 +77,9 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
   const quick = [
     ...failover,
     ...claimed,
-    ...steps!,
+    ...steps,
     ...list.entriesOf(short.filter((part) => !waiting.includes(part))),
-    ...lastSteps!,
+    ...laterSteps.flat(),
     ...list.entriesOf(list.take(rows.coreFaults)),
     ...list.entriesOf(list.take(rows.rounds)),
     ...byCluster(list.entriesOf([...list.take(rows.aimed), ...waiting]), facts),
@@ -93,6 +89,18 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
   const furtherSteps = stepRows.slice(1).flatMap((each) => list.stepsOf(each));
   const rest = descending(list.entriesOf(list.takeRest()), (entry) => findsPerMs(entry, facts));
   return [...quick, ...furtherSteps, ...byCluster(rest, facts)];
+}
+
+/**
+ * Divides the first steps into sequences. The power losses get new topics, because after the earlier steps
+ * they have missed a loss of records. Where several clusters can run, the others are divided too, so that
+ * they do not outlast all other quick tests.
+ */
+function sequencesOf(steps: readonly string[], { subject }: ListFacts): string[][] {
+  const ofPower = steps.filter((row) => caseOfRow(row) === 'situations/power');
+  const others = steps.filter((row) => !ofPower.includes(row));
+  const half = subject.openAnother ? Math.ceil(steps.length / 2) : others.length;
+  return [others.slice(0, half), ofPower, others.slice(half)];
 }
 
 /** Returns the list of a simulation, which has the order of the suite, so that a seed keeps its events. */
