@@ -97,15 +97,21 @@ describe('a finding of a random history', () => {
     expect((await run([named('wrong-checksum-error'), forgetful])).exitCode).toBe(1);
   });
 
-  test('stops the gate if it is a crash', async () => {
-    const { run } = await recordedGate([forgetful], { select: [history] });
-    expect((await run([forgetful, { ends: { api: 'OffsetCommit', how: 'crash' } }])).exitCode).toBe(1);
+  test('stops the gate if it is a crash at another API than the known one', async () => {
+    const crash = (api) => ({ ends: { api, how: 'crash' } });
+    const select = ['committed-offsets/deleted', history];
+    const { run } = await recordedGate([crash('OffsetCommit')], { select: select.slice(0, 1) });
+    expect((await run([crash('OffsetCommit')], { select })).exitCode).toBe(0);
+    expect((await run([crash('OffsetFetch')], { select: [history] })).exitCode).not.toBe(0);
+
+    const ofHistory = await recordedGate([forgetful], { select: [history] });
+    expect((await ofHistory.run([forgetful, crash('OffsetCommit')])).exitCode).toBe(1);
   });
 });
 
 describe('a known loss in the rounds of faults', () => {
   const settings = { select: ['properties/fault-rounds-on-one-broker'] };
-  const afterKill = (wrongData) => ({ afterKill: wrongData });
+  const afterKill = (wrongData) => ({ afterStops: { count: 1, bug: wrongData } });
   const [skipping, dropping] = [afterKill(skippedFirstBatch), afterKill(writesFromZero)];
 
   /** Acknowledges each batch at offset 0, as a broker does that has lost its log. */

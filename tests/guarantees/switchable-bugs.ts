@@ -20,8 +20,8 @@ export interface SwitchableBug {
   readonly limitations?: readonly Limitation[];
   /** The response to an unknown version of ApiVersions ends after its error code. */
   readonly cutsUnknownApiVersions?: true;
-  /** It begins when the broker has been killed. */
-  readonly afterKill?: Bug;
+  /** A bug that begins when the runner has stopped the broker so many times. */
+  readonly afterStops?: { readonly count: number; readonly bug: Bug };
   /** The broker ends before it answers the ApiVersions request of the Java client. */
   readonly endsAtHandshake?: true;
   /** A request of this API ends or freezes the broker. */
@@ -108,9 +108,9 @@ export async function brokerWith(bugs: readonly Omit<SwitchableBug, 'name' | 'ca
       }),
     );
 
-  let wasKilled = false;
+  let stops = 0;
   const call: Subject['call'] = async (name, args) => {
-    wasKilled ||= name === 'node.stop';
+    if (name === 'node.stop') stops++;
     if (isHandshakeOfJava(name, args as object) && bugs.some((bug) => bug.endsAtHandshake)) due.push('crash');
     const [how] = due.splice(0);
     if (how === 'crash') await inner.call('node.stop', { node: 1, how: 'kill' });
@@ -120,7 +120,7 @@ export async function brokerWith(bugs: readonly Omit<SwitchableBug, 'name' | 'ca
   };
   return withLimitations({ ...inner, call }, [
     ...bugs.flatMap(({ limitations = [] }) => limitations),
-    ...bugs.flatMap(({ afterKill }) => afterKill?.(() => wasKilled) ?? []),
+    ...bugs.flatMap(({ afterStops }) => afterStops?.bug(() => stops >= afterStops.count) ?? []),
     ...triggers,
   ]);
 }

@@ -1,18 +1,13 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-export default defineCase({
-  id: 'committed-offsets/partly-deleted',
-  why: 'An operator deletes one offset, and the group must keep all others.',
-  checks: ['GOF-017', 'GOF-009'],
-  apis: { ...groupApis, ...offsetApis, OffsetFetch: 2, OffsetDelete: 0, DeleteTopics: 0 },
-
-  async run(context) {
-    const { client, expect, topicName } = context;
+/** Prepares two groups with offsets for two topics. The first has a member that is no consumer. */
+async function groupsWithOffsets(context: CaseContext) {
+const { client, topicName } = context;
     const [topic, other] = [topicName('a'), topicName('b')];
     for (const name of [topic, other]) await client.createTopic(name, { partitions: 2 });
     const [group, beside] = [await findGroup(context), await findGroup(context, 'beside')];
@@ -37,14 +32,26 @@ export default defineCase({
     };
 
     const [member] = await group.stable({ protocolType: 'connect' });
-    await expectNoEffect(context, stored, [
+    const refusals: Refusal[] = [
       {
         id: 'GOF-017',
         what: 'OffsetDelete while a member is not a consumer',
         error: 'NON_EMPTY_GROUP',
         send: async () => (await remove(0)).errorCode,
       },
-    ]);
+    ];
+return { topic, other, beside, member, offsets, stored, remove, refusals, read: stored };
+}
+
+export default defineCase({
+  id: 'committed-offsets/partly-deleted',
+  why: 'An operator deletes one offset, and the group must keep all others.',
+  checks: ['GOF-017', 'GOF-009'],
+  apis: { ...groupApis, ...offsetApis, OffsetFetch: 2, OffsetDelete: 0, DeleteTopics: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+const { topic, other, beside, member, offsets, stored, remove } = await expectRefusals(context, groupsWithOffsets);
     await member!.mustLeave();
 
     const rows = rowsOf(rowsOf((await remove(1, 7)).topics)[0]?.partitions);

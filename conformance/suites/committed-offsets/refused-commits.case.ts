@@ -134,12 +134,14 @@ export default defineCase({
     );
     await kept('GOF-005', 2n);
 
+    // The broker may have accepted the last commit.
+    const { committedOffset: last = 2n } = await fetchOffset(client, group.id, topic);
     for (const member of [a!, c]) await member.mustLeave();
-    expect('GOF-021', await a!.commit(topic, 99n), 'OffsetCommit after all members have left').isOneOfErrors([
+    expect('GOF-021', await a!.commit(topic, 98n), 'OffsetCommit after all members have left').isOneOfErrors([
       'UNKNOWN_MEMBER_ID',
       'ILLEGAL_GENERATION',
     ]);
-    await kept('GOF-021', 2n);
+    await kept('GOF-021', last);
     expect(
       'GOF-006.1',
       await commit(client, group.id, [{ topic, offset: 6n }]),

@@ -1,7 +1,8 @@
-import { defineCase } from '../../case.ts';
-import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import {
   findGroup,
+  type Group,
   groupApis,
   type Member,
   type MemberOptions,
@@ -20,22 +21,18 @@ import { describeConsumers } from './described.ts';
 
 const nobody = 'ktck-nobody';
 
-export default defineCase({
-  id: 'consumer-groups/classic-member',
-  why: 'During an upgrade, consumers with the classic protocol rely on getting the same errors as before.',
-  checks: ['CGP-027'],
-  apis: {
-    ...groupApis,
-    ...consumerApis,
-    JoinGroup: 5,
-    SyncGroup: 5,
-    LeaveGroup: 3,
-    ConsumerGroupDescribe: 0,
-  },
-  since: consumersSince,
+interface MixedGroup {
+  readonly topic: string;
+  readonly group: Group;
+  readonly modern: Consumer;
+  /** The static member with the classic protocol. */
+  readonly old: Member;
+  readonly options: MemberOptions;
+}
 
-  async run(context) {
-    const { client, expect } = context;
+/** Prepares a stable group with one member of each protocol. */
+async function mixedGroup(context: CaseContext): Promise<MixedGroup> {
+  const { client, expect } = context;
     const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
     await untilAssigned(context, [modern], 2);
     const group = await findGroup(context);
@@ -55,7 +52,14 @@ export default defineCase({
     expect('CGP-027', state, 'state of the group with both members', 'cluster-state')
       .equals('Stable')
       .orStop();
+  return { topic, group, modern, old, options };
+}
 
+/** Lists the requests of the classic protocol that the group must refuse. */
+async function refusalsIn(
+  { client, topicName }: CaseContext,
+  { topic, group, modern, old, options }: MixedGroup,
+): Promise<Refusal[]> {
     const joinWith = async (other: MemberOptions, memberId = ''): Promise<unknown> =>
       (await Object.assign(await group.member(other), { id: memberId }).join()).errorCode;
     const refusal = (what: string, error: string, send: Refusal['send']): Refusal => ({
@@ -64,12 +68,12 @@ export default defineCase({
       error,
       send,
     });
-    const unassigned = context.topicName('unassigned');
+    const unassigned = topicName('unassigned');
     await client.createTopic(unassigned);
     const dynamic = { groupInstanceId: null };
     const inconsistent = 'INCONSISTENT_GROUP_PROTOCOL';
     const otherProtocol = [{ name: 'other', metadata: subscription(topic) }];
-    await expectNoEffect(context, async () => await describeConsumers(client, group.id), [
+    return [
       refusal(
         'OffsetCommit with an older generation for a partition of no member',
         'ILLEGAL_GENERATION',
@@ -147,7 +151,30 @@ export default defineCase({
         'UNKNOWN_MEMBER_ID',
         async () => await Object.assign(await group.member(), { id: nobody }).leave(),
       ),
-    ]);
+  ];
+}
+
+export default defineCase({
+  id: 'consumer-groups/classic-member',
+  why: 'During an upgrade, consumers with the classic protocol rely on getting the same errors as before.',
+  checks: ['CGP-027'],
+  apis: {
+    ...groupApis,
+    ...consumerApis,
+    JoinGroup: 5,
+    SyncGroup: 5,
+    LeaveGroup: 3,
+    ConsumerGroupDescribe: 0,
+  },
+  since: consumersSince,
+
+  async run(context) {
+    const { expect } = context;
+    const { topic, group, modern, old, options } = await expectRefusals(context, async (named) => {
+      const mixed = await mixedGroup(named);
+      const read = async (): Promise<unknown> => await describeConsumers(named.client, mixed.group.id);
+      return { ...mixed, refusals: await refusalsIn(named, mixed), read };
+    });
 
     const again = await group.member(options);
     const { errorCode, generationId } = await again.join();

@@ -1,5 +1,5 @@
-import { defineCase } from '../../case.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { untilCommitted } from '../../testkit/groups/classic-member.ts';
 import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
@@ -13,6 +13,27 @@ import {
 import { deleteGroup } from './delete-group.ts';
 import { describeConsumers } from './described.ts';
 
+/** Prepares a group with a member and an offset, and its deletion. */
+async function groupInUse(context: CaseContext) {
+const { client } = context;
+    const [topic, member] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
+    await untilAssigned(context, [member], 1);
+    const { groupId } = member;
+    const own = { memberId: member.id, generationIdOrMemberEpoch: member.epoch };
+    await untilCommitted(client, async () => await commit(client, groupId, [{ topic, offset: 5n }], 9, own));
+    const offset = async (): Promise<unknown> => (await fetchOffset(client, groupId, topic)).committedOffset;
+    const refusals: Refusal[] = [
+      {
+        id: 'CGP-039',
+        what: 'DeleteGroups for a group with a member',
+        error: 'NON_EMPTY_GROUP',
+        send: async () => await deleteGroup(client, groupId),
+      },
+    ];
+const read = async (): Promise<unknown> => [await describeConsumers(client, groupId), await offset()];
+return { member, offset, refusals, read };
+}
+
 export default defineCase({
   id: 'consumer-groups/deleted-group',
   why: 'Only the offsets of an application that has stopped may be deleted.',
@@ -22,20 +43,8 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const [topic, member] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
-    await untilAssigned(context, [member], 1);
-    const { groupId } = member;
-    const own = { memberId: member.id, generationIdOrMemberEpoch: member.epoch };
-    await untilCommitted(client, async () => await commit(client, groupId, [{ topic, offset: 5n }], 9, own));
-    const offset = async (): Promise<unknown> => (await fetchOffset(client, groupId, topic)).committedOffset;
-    await expectNoEffect(context, async () => [await describeConsumers(client, groupId), await offset()], [
-      {
-        id: 'CGP-039',
-        what: 'DeleteGroups for a group with a member',
-        error: 'NON_EMPTY_GROUP',
-        send: async () => await deleteGroup(client, groupId),
-      },
-    ]);
+const { member, offset } = await expectRefusals(context, groupInUse);
+const { groupId } = member;
 
     mustSucceed('ConsumerGroupHeartbeat', await member.leave());
     const { groupState, members } = await describeConsumers(client, groupId);

@@ -1,5 +1,5 @@
-import { defineCase } from '../../case.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
@@ -10,17 +10,8 @@ import {
 } from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
-export default defineCase({
-  id: 'consumer-groups/full',
-  why: 'An application that keeps starting consumers must not exhaust the memory of the coordinator.',
-  checks: ['CGP-029'],
-  apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
-  needs: ['config'],
-  config: { 'group.consumer.max.size': '2' },
-
-  async run(context) {
-    const { client, expect } = context;
+/** Prepares a group with two members, and the joins of a third one. */
+async function fullGroup(context: CaseContext) {
     const [topic, a, b, c] = (await openOnTopic(context, 3, 2)) as [string, Consumer, Consumer, Consumer];
     await untilAssigned(context, [a, b], 2);
     const old = await (await findGroup(context)).member({
@@ -28,7 +19,7 @@ export default defineCase({
       protocols: [{ name: 'range', metadata: subscription(topic) }],
     });
     const error = 'GROUP_MAX_SIZE_REACHED';
-    await expectNoEffect(context, async () => await describeConsumers(client, a.groupId), [
+    const refusals: Refusal[] = [
       {
         id: 'CGP-029',
         what: 'the join of a third member',
@@ -41,7 +32,22 @@ export default defineCase({
         error,
         send: async () => (await old.join()).errorCode,
       },
-    ]);
+    ];
+return { a, b, c, refusals, read: async () => await describeConsumers(context.client, a.groupId) };
+}
+
+export default defineCase({
+  id: 'consumer-groups/full',
+  why: 'An application that keeps starting consumers must not exhaust the memory of the coordinator.',
+  checks: ['CGP-029'],
+  apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+  needs: ['config'],
+  config: { 'group.consumer.max.size': '2' },
+
+  async run(context) {
+    const { expect } = context;
+const { a, b, c } = await expectRefusals(context, fullGroup);
 
     a.begin();
     expect('CGP-029', (await a.beat()).errorCode, 'error code when a member joins again').isError('NONE');

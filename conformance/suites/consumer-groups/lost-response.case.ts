@@ -1,5 +1,5 @@
-import { defineCase } from '../../case.ts';
-import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import {
   type Consumer,
   consumerApis,
@@ -12,15 +12,11 @@ import {
 import type { Tree } from '../../wire/tree.ts';
 import { describeConsumers } from './described.ts';
 
-export default defineCase({
-  id: 'consumer-groups/lost-response',
-  why: 'A consumer that missed the response with its new epoch continues. One that missed more may read partitions of other members.',
-  checks: ['CGP-025', 'CGP-004', 'CGP-032'],
-  apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
-  since: consumersSince,
+const fenced = 'FENCED_MEMBER_EPOCH';
 
-  async run(context) {
-    const { client, expect, untestable } = context;
+/** Prepares a member that has got a new epoch with fewer partitions, and heartbeats with wrong epochs. */
+async function memberWithNewEpoch(context: CaseContext) {
+const { client, untestable } = context;
     const [topic, a, b] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
     await untilAssigned(context, [a], 2);
     const all = [{ topicId: await client.topicId(topic), partitions: [0, 1] }];
@@ -38,9 +34,8 @@ export default defineCase({
       send: async () => (await a.beat({ subscribedTopicNames: [], ...changes })).errorCode,
     });
     // A coordinator may begin a new group epoch for other reasons, such as a topic of another case.
-    const members = async (): Promise<unknown> => (await describeConsumers(client, a.groupId)).members;
-    const fenced = 'FENCED_MEMBER_EPOCH';
-    await expectNoEffect(context, members, [
+    const read = async (): Promise<unknown> => (await describeConsumers(client, a.groupId)).members;
+    const refusals = [
       refusal('CGP-025', 'the previous epoch with a partition of another member', fenced, {
         memberEpoch: previous,
         topicPartitions: all,
@@ -55,7 +50,20 @@ export default defineCase({
         memberId: memberId(context, 2),
         memberEpoch: -1,
       }),
-    ]);
+    ];
+return { a, b, previous, current, refusals, read };
+}
+
+export default defineCase({
+  id: 'consumer-groups/lost-response',
+  why: 'A consumer that missed the response with its new epoch continues. One that missed more may read partitions of other members.',
+  checks: ['CGP-025', 'CGP-004', 'CGP-032'],
+  apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+
+  async run(context) {
+    const { expect } = context;
+const { a, b, previous, current } = await expectRefusals(context, memberWithNewEpoch);
     const { errorCode, memberEpoch } = await a.beat({ memberEpoch: previous });
     expect('CGP-025.1', errorCode, 'error code for the previous epoch with its own partition').isError(
       'NONE',

@@ -1,5 +1,5 @@
-import { defineCase } from '../../case.ts';
-import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { expectRefusals, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
   consumerApis,
@@ -9,15 +9,9 @@ import {
 } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-export default defineCase({
-  id: 'consumer-groups/offsets-of-others',
-  why: 'Tools read and reset offsets without being members, and must not reset them while consumers run.',
-  checks: ['CGP-031', 'GOF-012'],
-  since: consumersSince,
-  apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9, OffsetDelete: 0 },
-
-  async run(context) {
-    const { client, expect, topicName } = context;
+/** Prepares a group whose member has offsets for its topic and for another, and the requests of others. */
+async function groupWithOffsets(context: CaseContext) {
+const { client, topicName } = context;
     const [topic, member] = await openOnTopic(context, 1, 1);
     const unread = topicName('unread');
     await client.createTopic(unread);
@@ -40,11 +34,8 @@ export default defineCase({
       if ((await commitAs(own, 5n, name)) !== 0)
         context.untestable('the offsets that the case needs are refused');
 
-    expect('CGP-031.1', await offsetOf(), 'offset for a client outside of the group').equals(5n);
-    const withoutMember = await fetchAs({ memberId: null, memberEpoch: -1 });
-    expect('CGP-031.1', withoutMember, 'error code of OffsetFetch v9 without a member').isError('NONE');
     const unknown = 'UNKNOWN_MEMBER_ID';
-    await expectNoEffect(context, offsetOf, [
+    const refusals: Refusal[] = [
       { id: 'CGP-031', what: 'OffsetCommit without a member', error: unknown, send: () => commitAs({}, 6n) },
       {
         id: 'CGP-031',
@@ -58,7 +49,24 @@ export default defineCase({
         error: 'GROUP_SUBSCRIBED_TO_TOPIC',
         send: () => remove(topic),
       },
-    ]);
+    ];
+return { member, unread, commitAs, fetchAs, remove, offsetOf, refusals, read: offsetOf };
+}
+
+export default defineCase({
+  id: 'consumer-groups/offsets-of-others',
+  why: 'Tools read and reset offsets without being members, and must not reset them while consumers run.',
+  checks: ['CGP-031', 'GOF-012'],
+  since: consumersSince,
+  apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9, OffsetDelete: 0 },
+
+  async run(context) {
+    const { expect } = context;
+const { member, unread, commitAs, fetchAs, remove, offsetOf } = await expectRefusals(context, groupWithOffsets);
+
+    expect('CGP-031.1', await offsetOf(), 'offset for a client outside of the group').equals(5n);
+    const withoutMember = await fetchAs({ memberId: null, memberEpoch: -1 });
+    expect('CGP-031.1', withoutMember, 'error code of OffsetFetch v9 without a member').isError('NONE');
     expect('GOF-012.2', await remove(unread), 'error code of OffsetDelete for another topic').isError('NONE');
     expect('GOF-012.2', await offsetOf(unread), 'its offset').equals(-1n);
 

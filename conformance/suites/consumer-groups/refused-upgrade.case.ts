@@ -4,7 +4,7 @@ import {
   type Consumer,
   consumerApis,
   consumersSince,
-  openOnTopic,
+  openConsumers,
 } from '../../testkit/groups/consumer-member.ts';
 import { assignmentOf } from './classic-bytes.ts';
 
@@ -17,23 +17,26 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const [topic, modern] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
-    const group = await findGroup(context);
-    const old = await group.member();
+    const topic = context.topicName();
+    await client.createTopic(topic);
     const [readable, cut] = [assignmentOf(topic, [0]), 7];
-    for (const [what, metadata, assignment] of [
+    const examples = [
       ['user data in an assignment', subscription(topic), assignmentOf(topic, [0], bytes('state'))],
       ['an assignment that ends early', subscription(topic), readable.slice(0, cut)],
       ['a subscription that ends early', subscription(topic).slice(0, cut), readable],
-    ] as const) {
-      old.options = { protocols: [{ name: 'own', metadata }] };
+    ] as const;
+    // Each example has a group of its own, because a join that is accepted converts it.
+    await context.eachExample(examples.entries(), async ([at, [what, metadata, assignment]]) => {
+      const name = `group-${at}`;
+      const [modern] = (await openConsumers(context, 1, { topics: [topic], group: name })) as [Consumer];
+      const group = await findGroup(context, name);
+      const old = await group.member({ protocols: [{ name: 'own', metadata }] });
       await group.gather([old]);
       await old.mustSync({ [old.id]: assignment });
       expect('CGP-047', (await modern.beat()).errorCode, `join of a group with ${what}`)
-        .isError('GROUP_ID_NOT_FOUND')
-        .orStop();
+        .isError('GROUP_ID_NOT_FOUND');
       expect('CGP-047', await old.heartbeat(), 'Heartbeat of its member').equals(0);
-    }
+    });
     await client.expectAlive();
   },
 });

@@ -60,16 +60,17 @@ export default defineCase({
     expect('CGP-026.2', b.has(), 'partitions of the new member before the first member has confirmed').equals(
       [],
     );
-    expect(
-      'CGP-026.1',
-      (await gone.beat({ instanceId: 'one' })).errorCode,
-      'join with the instance id of the first member',
-    ).isError('UNRELEASED_INSTANCE_ID');
     await settle(context, [a, b], 4);
     expect(
       'CGP-026.2',
       [a.has().length, b.has().length],
       'numbers of partitions after the confirmation',
     ).equals([2, 2]);
+    // This join comes last, because it replaces the first member if the broker accepts it.
+    expect(
+      'CGP-026.1',
+      (await gone.beat({ instanceId: 'one' })).errorCode,
+      'join with the instance id of the first member',
+    ).isError('UNRELEASED_INSTANCE_ID');
   },
 });

@@ -1,49 +1,47 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { bytes, findGroup, groupApis, type MemberOptions } from '../../testkit/groups/classic-member.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { bytes, findGroup, type Group, groupApis, type MemberOptions } from '../../testkit/groups/classic-member.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 const nobody = 'ktck-nobody';
 
-export default defineCase({
-  id: 'groups/refusals-change-nothing',
-  why: 'A misconfigured or former consumer must not start a rebalance of a group that works.',
-  checks: ['GRP-030'],
-  apis: { ...groupApis, DescribeGroups: 0 },
+/** Sends JoinGroup with this member id, and returns its error code. */
+async function join(group: Group, memberId: string, options: MemberOptions): Promise<unknown> {
+  const member = await group.member(options);
+  member.id = memberId;
+  return (await member.join()).errorCode;
+}
 
-  async run(context) {
-    const { expect } = context;
-    const group = await findGroup(context);
-    const members = await group.stable({}, {});
-    const leader = members.find(({ id, joined }) => joined.leader === id) ?? members[0]!;
-    const joinAs = async (memberId: string, options: MemberOptions, into = group): Promise<unknown> => {
-      const member = await into.member(options);
-      member.id = memberId;
-      return (await member.join()).errorCode;
-    };
+const withId = (refusal: Omit<Refusal, 'id'>): Refusal => ({ id: 'GRP-030', ...refusal });
+
+/** Prepares a stable group of two members, and the requests that it must refuse. */
+async function stableGroup(context: CaseContext) {
+  const group = await findGroup(context);
+  const members = await group.stable({}, {});
+  const leader = members.find(({ id, joined }) => joined.leader === id) ?? members[0]!;
     const other = { [leader.id]: bytes('other') };
     const protocols = [{ name: 'other', metadata: bytes('') }];
     const refusals: Omit<Refusal, 'id'>[] = [
       {
         what: 'JoinGroup with an unknown member id',
         error: 'UNKNOWN_MEMBER_ID',
-        send: async () => await joinAs(nobody, {}),
+        send: async () => await join(group, nobody, {}),
       },
       {
         what: 'JoinGroup with another protocol',
         error: 'INCONSISTENT_GROUP_PROTOCOL',
-        send: async () => await joinAs('', { protocols }),
+        send: async () => await join(group, '', { protocols }),
       },
       {
         what: 'JoinGroup of the leader with another protocol',
         error: 'INCONSISTENT_GROUP_PROTOCOL',
-        send: async () => await joinAs(leader.id, { protocols }),
+        send: async () => await join(group, leader.id, { protocols }),
       },
       {
         what: 'JoinGroup of the leader with a session timeout of 1 ms',
         error: 'INVALID_SESSION_TIMEOUT',
-        send: async () => await joinAs(leader.id, { sessionTimeoutMs: 1 }),
+        send: async () => await join(group, leader.id, { sessionTimeoutMs: 1 }),
       },
       {
         what: 'SyncGroup of the leader for the next generation',
@@ -61,24 +59,25 @@ export default defineCase({
         send: async () => await leader.heartbeat({ generationId: leader.generation + 1 }),
       },
     ];
-    const withId = (refusal: Omit<Refusal, 'id'>): Refusal => ({ id: 'GRP-030', ...refusal });
-    const refuseInStableGroup = (): Promise<void> =>
-      expectNoEffect(context, async () => await describeSorted(group), refusals.map(withId));
+  return { leader, refusals: refusals.map(withId), read: async () => await describeSorted(group) };
+}
 
-    const unknown = await findGroup(context, 'unknown');
-    const unknownMember = await unknown.member();
-    Object.assign(unknownMember, { id: nobody, generation: 1, joined: leader.joined });
+/** Prepares the requests that must not create a group. */
+async function unknownGroup(context: CaseContext) {
+  const group = await findGroup(context, 'unknown');
+  const unknownMember = await group.member();
+  Object.assign(unknownMember, { id: nobody, generation: 1, joined: { protocolType: 'consumer', protocolName: 'range' } });
     const error = 'UNKNOWN_MEMBER_ID';
-    const ofUnknown: Omit<Refusal, 'id'>[] = [
+    const refusals: Omit<Refusal, 'id'>[] = [
       {
         what: 'JoinGroup with a member id for an unknown group',
         error,
-        send: async () => await joinAs(nobody, {}, unknown),
+        send: async () => await join(group, nobody, {}),
       },
       {
         what: 'JoinGroup with a session timeout of 1 ms for an unknown group',
         error: 'INVALID_SESSION_TIMEOUT',
-        send: async () => await joinAs('', { sessionTimeoutMs: 1 }, unknown),
+        send: async () => await join(group, '', { sessionTimeoutMs: 1 }),
       },
       {
         what: 'SyncGroup for an unknown group',
@@ -88,10 +87,21 @@ export default defineCase({
       { what: 'Heartbeat for an unknown group', error, send: async () => await unknownMember.heartbeat() },
       { what: 'LeaveGroup for an unknown group', error, send: async () => await unknownMember.leave() },
     ];
-    const refuseInUnknownGroup = (): Promise<void> =>
-      expectNoEffect(context, async () => (await unknown.describe()).groupState, ofUnknown.map(withId));
+  return { refusals: refusals.map(withId), read: async () => (await group.describe()).groupState };
+}
 
-    await independently(context, refuseInStableGroup, refuseInUnknownGroup);
-    expect('GRP-030.2', await leader.heartbeat(), 'error code of the final Heartbeat').isError('NONE');
+export default defineCase({
+  id: 'groups/refusals-change-nothing',
+  why: 'A misconfigured or former consumer must not start a rebalance of a group that works.',
+  checks: ['GRP-030'],
+  apis: { ...groupApis, DescribeGroups: 0 },
+
+  async run(context) {
+    const { expect } = context;
+    const refuseInStableGroup = async (): Promise<void> => {
+      const { leader } = await expectRefusals(context, stableGroup);
+      expect('GRP-030.2', await leader.heartbeat(), 'error code of the final Heartbeat').isError('NONE');
+    };
+    await independently(context, () => expectRefusals(context, unknownGroup), refuseInStableGroup);
   },
 });

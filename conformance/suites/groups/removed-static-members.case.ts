@@ -1,18 +1,13 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
-export default defineCase({
-  id: 'groups/removed-static-members',
-  why: 'A static member does not leave when it stops. An administrator removes it when it will not come back.',
-  checks: ['GRP-031'],
-  apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 4 },
-
-  async run(context) {
-    const { client, expect } = context;
+/** Prepares a stable group of two static members, and the LeaveGroup requests that it must refuse. */
+async function groupOfStaticMembers(context: CaseContext) {
+const { client } = context;
     const group = await findGroup(context);
     const [staying, removed] = await group.stable({ instanceId: 'staying' }, { instanceId: 'removed' });
     const leave = async (memberId: string, groupInstanceId: string): Promise<unknown> => {
@@ -20,7 +15,7 @@ export default defineCase({
       return rowsOf((await client.call('LeaveGroup', body)).members)[0]?.errorCode;
     };
 
-    await expectNoEffect(context, async () => await describeSorted(group), [
+    const refusals: Refusal[] = [
       {
         id: 'GRP-031',
         what: 'LeaveGroup of an unknown instance id',
@@ -39,7 +34,19 @@ export default defineCase({
         error: 'FENCED_INSTANCE_ID',
         send: async () => await leave(staying!.id, 'removed'),
       },
-    ]);
+    ];
+return { staying, removed, leave, refusals, read: async () => await describeSorted(group) };
+}
+
+export default defineCase({
+  id: 'groups/removed-static-members',
+  why: 'A static member does not leave when it stops. An administrator removes it when it will not come back.',
+  checks: ['GRP-031'],
+  apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 4 },
+
+  async run(context) {
+    const { expect } = context;
+const { staying, removed, leave } = await expectRefusals(context, groupOfStaticMembers);
 
     expect('GRP-031.1', await leave('', 'removed'), 'error code of LeaveGroup with the instance id alone')
       .isError('NONE')

@@ -1,6 +1,53 @@
-import { defineCase } from '../../case.ts';
-import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { findGroup, groupApis, type MemberOptions, text } from '../../testkit/groups/classic-member.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { expectRefusals, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { findGroup, groupApis, type Member, type MemberOptions, text } from '../../testkit/groups/classic-member.ts';
+
+const rebalanceTimeoutMs = 10_000;
+const instance = (index: number): MemberOptions => ({ instanceId: `i${index}`, rebalanceTimeoutMs });
+
+/** Lists the requests of a process that has been replaced. */
+function requestsOfFormer({ client }: CaseContext, former: Member, topic: string): Refusal[] {
+  const requests: Record<string, Refusal['send']> = {
+    Heartbeat: async () => await former.heartbeat(),
+    SyncGroup: async () => (await former.sync()).errorCode,
+    JoinGroup: async () => (await former.join()).errorCode,
+  };
+  if ((client.versions('OffsetCommit')?.max ?? 0) >= 7)
+    requests.OffsetCommit = async () => await former.commit(topic, 1n);
+  const version = client.version('LeaveGroup');
+  if (version >= 3)
+    requests.LeaveGroup = async () =>
+      firstErrorIn(await client.call(...former.leaveRequest(version, { byInstanceId: true })));
+
+  return Object.entries(requests).map(([api, send]) => ({
+    id: 'GRP-012',
+    what: `${api} of the former process`,
+    error: 'FENCED_INSTANCE_ID',
+    send,
+  }));
+}
+
+/** Prepares a stable group with a dynamic member and two static ones, which then restart. */
+async function restartedMembers(context: CaseContext, topic: string) {
+  const { expect, evidence, axis } = context;
+  const group = await findGroup(context);
+  const members = await group.stable(instance(0), instance(1), { rebalanceTimeoutMs });
+  const replaced = members.slice(0, 2);
+  for (const [index, former] of replaced.entries()) {
+    const again = await group.member({ ...instance(index), joinVersion: Number(axis.version) });
+    const { errorCode, generationId } = await again.join();
+    const what = `JoinGroup of i${index} after its restart`;
+    expect('GRP-013.1', [errorCode, generationId], what, ['error', 'cluster-state'])
+      .equals([0, former.generation])
+      .orStop();
+    const { assignment } = await again.sync();
+    expect('GRP-013.1', text(assignment), `assignment of i${index}`).equals(`m${index}`);
+    expect('GRP-013.2', await members[2]!.heartbeat(), 'Heartbeat of another member').isError('NONE');
+    members[index] = again;
+    evidence('restarts');
+  }
+  return { group, members, refusals: replaced.flatMap((former) => requestsOfFormer(context, former, topic)) };
+}
 
 export default defineCase({
   id: 'groups/static-members',
@@ -11,48 +58,12 @@ export default defineCase({
   minEvidence: { restarts: 2 },
 
   async run(context) {
-    const { client, expect, evidence, axis, topicName } = context;
+    const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const commitsWithInstance = (client.versions('OffsetCommit')?.max ?? 0) >= 7;
-    const leavesWithInstance = client.version('LeaveGroup') >= 3;
     const joinVersion = Number(axis.version);
-    const group = await findGroup(context);
-    const rebalanceTimeoutMs = 10_000;
-    const instance = (index: number): MemberOptions => ({ instanceId: `i${index}`, rebalanceTimeoutMs });
-    const members = await group.stable(instance(0), instance(1), { rebalanceTimeoutMs });
-    const other = members[2]!;
-    for (const [index, former] of members.slice(0, 2).entries()) {
-      const again = await group.member({ ...instance(index), joinVersion });
-      const { errorCode, generationId } = await again.join();
-      const what = `JoinGroup of i${index} after its restart`;
-      expect('GRP-013.1', [errorCode, generationId], what, ['error', 'cluster-state'])
-        .equals([0, former.generation])
-        .orStop();
-      const { assignment } = await again.sync();
-      expect('GRP-013.1', text(assignment), `assignment of i${index}`).equals(`m${index}`);
-      expect('GRP-013.2', await other.heartbeat(), 'Heartbeat of another member').isError('NONE');
-      expect('GRP-012', await former.heartbeat(), 'Heartbeat of the former process').isError(
-        'FENCED_INSTANCE_ID',
-      );
-      const synced = await former.sync();
-      expect('GRP-012', synced.errorCode, 'SyncGroup of the former process').isError('FENCED_INSTANCE_ID');
-      expect('GRP-012', (await former.join()).errorCode, 'JoinGroup of the former process').isError(
-        'FENCED_INSTANCE_ID',
-      );
-      if (commitsWithInstance)
-        expect('GRP-012', await former.commit(topic, 1n), 'OffsetCommit of the former process').isError(
-          'FENCED_INSTANCE_ID',
-        );
-      if (leavesWithInstance) {
-        const leave = former.leaveRequest(client.version('LeaveGroup'), { byInstanceId: true });
-        expect('GRP-012', firstErrorIn(await client.call(...leave)), 'LeaveGroup of the former process')
-          .isError('FENCED_INSTANCE_ID')
-          .orStop();
-      }
-      members[index] = again;
-      evidence('restarts');
-    }
+    const { group, members } = await expectRefusals(context, (named) => restartedMembers(named, topic));
+    expect('GRP-013.2', await members[2]!.heartbeat(), 'Heartbeat of another member').isError('NONE');
 
     // Its timeout keeps the rebalance open on a slow broker.
     const newcomer = await group.member({ rebalanceTimeoutMs: 60_000 });

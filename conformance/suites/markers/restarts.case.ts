@@ -1,11 +1,11 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { offsetsRead, readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
+import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
-import { abortedIn, views } from './views.ts';
+import { abortedIn, linesOf, readViews, withinRange } from './views.ts';
 
 async function described(
   client: Client,
@@ -17,6 +17,28 @@ async function described(
   const asked = { topics: [{ name: topic, partitionIndexes: [0] }] };
   const { topics } = await connection.call('DescribeProducers', 0, asked);
   return topics[0]?.partitions[0]?.activeProducers.find(({ producerId }) => producerId === id);
+}
+
+async function restartLeader({ client, cluster, axis }: CaseContext, topic: string): Promise<void> {
+  await cluster.restart(await client.leaderOf(topic), axis.how === 'clean' ? 'clean' : 'kill');
+  await untilServed(client, topic);
+}
+
+/**
+ * Checks a broker that has not kept the transaction open: the marker that it may have written during its
+ * recovery must survive the next restart.
+ */
+async function expectSameAfterNextRestart(context: CaseContext, topic: string): Promise<void> {
+  const end = (await storePlain(context, topic, 1)) + 1n;
+  const { lastStableOffset } = await endsOnceStable(context, topic, end);
+  const read = async (): Promise<string[]> =>
+    linesOf(withinRange(await readViews(context, topic, lastStableOffset)));
+  const seen = await read();
+
+  await restartLeader(context, topic);
+  await endsOnceStable(context, topic, lastStableOffset);
+  const what = 'batches for a read_committed consumer after the next restart';
+  context.expect('MARK-018', await read(), what, 'records').equals(seen);
 }
 
 export default defineCase({
@@ -31,7 +53,7 @@ export default defineCase({
   minEvidence: { aborted: 4, reads: 10 },
 
   async run(context) {
-    const { client, cluster, expect, axis, evidence, topicName } = context;
+    const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await createInSeveralSegments(context, topic, 900);
     await TxnWriter.open(context, topic, 'open'); // The next producer of this name gets an epoch above 0.
@@ -52,18 +74,16 @@ export default defineCase({
     await a.add(1);
     await a.end(false);
     const before = await endsOnceStable(context, topic, first);
-    const seen = await views(context, topic, before.lastStableOffset);
+    const seen = await readViews(context, topic, before.lastStableOffset);
     // A broker lists an aborted transaction, or leaves out its records.
     const served = await offsetsRead(context, topic, 0n, { isolationLevel: 1 });
-    evidence('aborted', abortedIn(seen) + abortedOffsets.filter((each) => !served.includes(each)).length);
+    evidence('aborted', abortedIn(linesOf(seen)) + abortedOffsets.filter((each) => !served.includes(each)).length);
     const isHeld = expect
       .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
       .equals(first).passed;
 
     const aborter = await described(client, topic, b);
-    const leader = await client.leaderOf(topic);
-    await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
-    await untilServed(client, topic);
+    await restartLeader(context, topic);
     const again = await endsOnceStable(context, topic, first);
     // A coordinator that was restarted may send its last markers again, so the log may have grown.
     const isStillHeld =
@@ -71,10 +91,12 @@ export default defineCase({
       expect('MARK-019.1', again.lastStableOffset, 'last stable offset after it').equals(first).passed;
     if (before.latestCommitted === first)
       expect('MARK-019.1', again.latestCommitted, 'latest offset for read_committed after it').equals(first);
-    if (!isStillHeld) return; // A consumer then gets other batches than before.
-    const after = await views(context, topic, before.lastStableOffset);
-    expect('MARK-018', after, 'batches for a read_committed consumer', 'records').equals(seen);
+    const after = await readViews(context, topic, before.lastStableOffset);
+    // Without the open transaction, a consumer also gets the batches behind it.
+    const [now, then] = [after, seen].map((each) => linesOf(isStillHeld ? each : withinRange(each)));
+    expect('MARK-018', now, 'batches for a read_committed consumer', 'records').equals(then);
     evidence('reads', after.length);
+    if (!isStillHeld) return await expectSameAfterNextRestart(context, topic);
 
     // MARK-021 demands that the producers are listed.
     const [known, aborterAfter] = [await described(client, topic, open), await described(client, topic, b)];

@@ -1,6 +1,6 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import {
   commitOffset,
@@ -11,21 +11,13 @@ import { classic, type TransactionalProducer } from '../../testkit/producers/tra
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-export default defineCase({
-  id: 'transactions/offsets-without-a-transaction',
-  why: 'An offset that no marker follows would make the group wait forever for a stable offset.',
-  checks: ['TXN-030', 'TXN-013', 'GRP-012'],
-  since: '3.7',
-  apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5, FindCoordinator: 1 },
-
-  async run(context) {
-    const { client, expect, topicName } = context;
-    const topic = topicName();
-    await client.createTopic(topic);
-    const group = await findGroup(context);
+/** Prepares a group with a static member, and a producer that has an earlier epoch. */
+async function groupAndProducer(context: CaseContext, topic: string, name: string) {
+  const { client } = context;
+    const group = await findGroup(context, `${name}-group`);
     const groupId = group.id;
     const [member] = await group.stable({ instanceId: 'one' });
-    const producer = await openProducer(context);
+    const producer = await openProducer(context, { name });
     await producer.init();
     const send = async (
       { transactionalId, producerId, producerEpoch }: TransactionalProducer,
@@ -40,12 +32,17 @@ export default defineCase({
         (await client.call('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
       )?.errorCode;
     };
-    const look = async (): Promise<unknown> => {
+    const read = async (): Promise<unknown> => {
       const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
       return onlyRow((await client.call('OffsetFetch', 7, body)).topics);
     };
+  return { group, member, producer, send, read };
+}
 
-    await expectNoEffect(context, look, [
+/** Prepares the commits of a producer that has not added the group to a transaction. */
+async function beforeAddOffsets(context: CaseContext, topic: string) {
+  const { producer, send, read } = await groupAndProducer(context, topic, 'before');
+  const refusals: Refusal[] = [
       {
         id: 'TXN-030',
         what: 'TxnOffsetCommit without AddOffsetsToTxn',
@@ -58,11 +55,18 @@ export default defineCase({
         error: 'INVALID_TXN_STATE',
         send: async () => await send(producer, {}, 3),
       },
-    ]);
-    await producer.tryAddOffsets(groupId);
+  ];
+  return { refusals, read };
+}
+
+/** Prepares a transaction that has the group, and commits with a wrong producer or member. */
+async function afterAddOffsets(context: CaseContext, topic: string) {
+  const prepared = await groupAndProducer(context, topic, 'after');
+  const { group, member, producer, send } = prepared;
+    await producer.tryAddOffsets(group.id);
     const own = { memberId: member!.id, generationId: member!.generation, groupInstanceId: 'one' };
     const old = producer.claiming({ producerEpoch: producer.producerEpoch - 1 });
-    await expectNoEffect(context, look, [
+  const refusals: Refusal[] = [
       {
         id: 'TXN-030',
         what: 'TxnOffsetCommit with the previous producer epoch',
@@ -87,7 +91,26 @@ export default defineCase({
         error: 'FENCED_INSTANCE_ID',
         send: async () => await send(producer, { ...own, memberId: 'nobody' }),
       },
-    ]);
+  ];
+  return { ...prepared, own, refusals };
+}
+
+export default defineCase({
+  id: 'transactions/offsets-without-a-transaction',
+  why: 'An offset that no marker follows would make the group wait forever for a stable offset.',
+  checks: ['TXN-030', 'TXN-013', 'GRP-012'],
+  since: '3.7',
+  apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5, FindCoordinator: 1 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    await expectRefusals(context, (named) => beforeAddOffsets(named, topic));
+    const { group, member, producer, own, send } = await expectRefusals(context, (named) =>
+      afterAddOffsets(named, topic),
+    );
+    const groupId = group.id;
 
     await (await group.member(member!.options)).join();
     expect(

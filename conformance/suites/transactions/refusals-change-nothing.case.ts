@@ -1,22 +1,17 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
-import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
+const id = 'TXN-028';
 const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
 
-export default defineCase({
-  id: 'transactions/refusals-change-nothing',
-  why: 'A request of a former producer must not end or extend the open transaction of its successor.',
-  checks: ['TXN-028', 'TXN-007'],
-  since: '3.0',
-  apis: { ...transactionApis, InitProducerId: 3, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
-
-  async run(context) {
-    const { client, expect, topicName } = context;
+/** Prepares an open transaction of a producer with two earlier epochs, and the requests of others. */
+async function openTransaction(context: CaseContext) {
+const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });
     const producer = await openProducer(context);
@@ -26,7 +21,6 @@ export default defineCase({
     await producer.write(topic, 'a');
     const { producerId, producerEpoch, transactionalId } = producer;
 
-    const id = 'TXN-028';
     const requestsOf = (whose: string, other: TransactionalProducer, error: Refusal['error']): Refusal[] => [
       {
         id,
@@ -44,7 +38,7 @@ export default defineCase({
       { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
     ];
     const otherProducer = producer.claiming({ producerId: producerId + 1_000_000n });
-    await expectNoEffect(context, async () => await describeTransaction(client, transactionalId), [
+    const refusals: Refusal[] = [
       ...requestsOf('the epoch before', producer.claiming({ producerEpoch: producerEpoch - 1 }), fenced),
       ...requestsOf('the next epoch', producer.claiming({ producerEpoch: producerEpoch + 1 }), fenced),
       ...requestsOf('another producer id', otherProducer, 'INVALID_PRODUCER_ID_MAPPING'),
@@ -66,7 +60,20 @@ export default defineCase({
             ])
           )[`${topic}-1`],
       },
-    ]);
+    ];
+return { topic, producer, refusals, read: async () => await describeTransaction(client, transactionalId) };
+}
+
+export default defineCase({
+  id: 'transactions/refusals-change-nothing',
+  why: 'A request of a former producer must not end or extend the open transaction of its successor.',
+  checks: ['TXN-028', 'TXN-007'],
+  since: '3.0',
+  apis: { ...transactionApis, InitProducerId: 3, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+const { topic, producer } = await expectRefusals(context, openTransaction);
 
     // The first partition is named again, beside a new one.
     await producer.add(topic, 0, 1);

@@ -1,8 +1,33 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
+
+/** Prepares an open transaction, and InitProducerId requests for its id with these timeouts. */
+async function openTransaction(context: CaseContext, invalidTimeoutsMs: readonly number[]) {
+  const { client, topicName } = context;
+  const topic = topicName();
+  await client.createTopic(topic);
+  const producer = await openProducer(context);
+  await producer.add(topic);
+  await producer.write(topic, 'a');
+
+  const errorWith = async (transactionTimeoutMs: number): Promise<unknown> => {
+    const body = { transactionalId: producer.transactionalId, transactionTimeoutMs };
+    return (await client.call('InitProducerId', client.version('InitProducerId', 5), body)).errorCode;
+  };
+  const refusals = invalidTimeoutsMs.map(
+    (timeoutMs): Refusal => ({
+      id: 'TXN-024',
+      what: `InitProducerId with a timeout of ${timeoutMs} ms`,
+      error: 'INVALID_TRANSACTION_TIMEOUT',
+      send: async () => await invalidRequest('TXN-024', 'InitProducerId', errorWith(timeoutMs)),
+    }),
+  );
+  return { topic, producer, errorWith, refusals };
+}
 
 export default defineCase({
   id: 'transactions/timeout-limits',
@@ -11,26 +36,12 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
-    const { client, expect, topicName } = context;
-    const topic = topicName();
-    await client.createTopic(topic);
-    const producer = await openProducer(context);
-    await producer.add(topic);
-    await producer.write(topic, 'a');
-    const errorWith = async (transactionTimeoutMs: number): Promise<unknown> => {
-      const body = { transactionalId: producer.transactionalId, transactionTimeoutMs };
-      return (await client.call('InitProducerId', client.version('InitProducerId', 5), body)).errorCode;
-    };
-
+    const { client, expect } = context;
     const limitMs = Number(await brokerSetting(context, 'transaction.max.timeout.ms'));
     const hasLimit = limitMs > 0 && limitMs < 2 ** 31 - 1;
-    await context.eachExample([0, -1, ...(hasLimit ? [limitMs + 1] : [])], async (timeoutMs) => {
-      expect(
-        'TXN-024',
-        await invalidRequest('TXN-024', 'InitProducerId', errorWith(timeoutMs)),
-        `error code for a timeout of ${timeoutMs} ms`,
-      ).isError('INVALID_TRANSACTION_TIMEOUT');
-    });
+    const { topic, producer, errorWith } = await expectRefusals(context, (named) =>
+      openTransaction(named, [0, -1, ...(hasLimit ? [limitMs + 1] : [])]),
+    );
 
     expect(
       'TXN-024.2',
