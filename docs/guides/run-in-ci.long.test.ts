@@ -37,7 +37,7 @@ beforeAll(() => {
   put('tool/package.json', '{"name":"kafka-tck","version":"1.0.0","bin":{"ktck":"ktck.sh"}}');
   put(
     'tool/ktck.sh',
-    `#!/bin/sh\n[ "$1" = merge ] || set -- "$@" --select 'produce/invalid-acks[version=9]'\nexec "${process.execPath}" "${ktck}" "$@"\n`,
+    `#!/bin/sh\n[ "$1" = merge ] || set -- "$@" --select produce/invalid-acks\nexec "${process.execPath}" "${ktck}" "$@"\n`,
   );
   put('package.json', '{"name":"my-broker","version":"1.0.0","devDependencies":{"kafka-tck":"file:tool"}}');
   const subject = { schemaVersion: 1, name: 'my-broker', version: '1', kind: 'broker' };
@@ -53,7 +53,7 @@ test.each([
   ['run-in-ci.md', github, 'summary.md', /^## kafka-tck/],
   ['run-in-ci.md', gitlab, 'ktck.xml', /<testsuites .* failures="0"/],
 ] as const)('%s: %s', { timeout: 180_000 }, (page, name, file, content) => {
-  const env = { ...process.env, GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
+  const env = { ...process.env, GITHUB_STEP_SUMMARY: join(folder, 'summary.md'), TESTS: '--quick' };
   rmSync(join(folder, file), { force: true });
   const script = linesOf(page, name);
   expect(script).toHaveLength(2);
@@ -85,12 +85,15 @@ test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }
   expect(readFileSync(summary, 'utf8')).toMatch(/^## kafka-tck/);
 });
 
-test.each([github, '.github/workflows/kafka-shards.yml'])(
-  '%s has time limits, and gates pull requests',
-  (name) => {
-    const { on, jobs } = snippet('run-in-ci.md', name);
-    expect(on).toContain('pull_request');
+test('the workflows have time limits, run the quick tests for each change, and all tests at night', () => {
+  const [each, shards] = [github, '.github/workflows/kafka-shards.yml'].map((name) => snippet('run-in-ci.md', name));
+  expect(Object.keys(each.on)).toEqual(['push', 'pull_request', 'schedule']);
+  expect(each.jobs.kafka.env.TESTS).toContain("!= 'schedule' && '--quick'");
+  expect(snippet('run-in-ci.md', gitlab).kafka.rules.at(-1).variables.TESTS).toBe('--quick');
+
+  for (const { on, jobs } of [each, shards]) {
+    expect(on).toHaveProperty('schedule');
     for (const job of Object.values(jobs)) expect(job).toHaveProperty('timeout-minutes');
-    expect(JSON.stringify(jobs)).toMatch(/ktck run .* --budget/);
-  },
-);
+    expect(JSON.stringify(jobs)).not.toContain('--budget');
+  }
+});
