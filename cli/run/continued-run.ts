@@ -23,7 +23,7 @@ import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { attemptText } from '../../conformance/reports/attempts-text.ts';
-import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { compared, type Expectations } from '../../conformance/reports/baseline/compared-result.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { mayLackValues } from '../../conformance/runner/selection.ts';
@@ -83,13 +83,13 @@ export async function continuedRun(
   );
   // One case always runs: it shows whether the subject is still the same.
   if (kept.size === selected.length) kept.delete(quickest(earlier, kept));
-  const known = resultsOf(earlier, kept, request.known?.baseline);
+  const known = resultsOf(earlier, kept, request);
   const out = reportPath(request);
   request.progress.note(
     `${kept.size} cases${request.quick ? ' of --quick' : ''} have their results in ${path}; ${selected.length - kept.size} run now.`,
   );
   const open = new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id)));
-  const begun = resultsOf(earlier, open, request.known?.baseline).cases;
+  const begun = resultsOf(earlier, open, request).cases;
   const postponed = stepsOf(earlier, begun, open);
   const rest = await runSubject({
     ...request,
@@ -220,14 +220,14 @@ function quickest({ cases }: Report, among: ReadonlySet<string>): string {
  * The report with these cases only, compared with today's known failures, and without a word about the cases
  * that it lacks.
  */
-function resultsOf(report: Report, kept: ReadonlySet<string>, baseline: Baseline | undefined): Report {
+function resultsOf(report: Report, kept: ReadonlySet<string>, expected: Expectations): Report {
   const { header, summary, footer } = report;
   const cases = report.cases.filter(({ caseId }) => kept.has(caseId));
   const { notRun: _notRun, leftOut: _leftOut, ...rest } = summary;
   const { stoppedEarly: _stoppedEarly, ...end } = footer;
   return {
     header,
-    cases: baseline ? cases.map((result) => marked(baseline, result)) : cases,
+    cases: cases.map((result) => compared(result, expected, undefined)),
     summary: rest,
     footer: end,
   };

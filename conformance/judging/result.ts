@@ -142,6 +142,8 @@ export interface ResultEnding {
   /** Of a crash or a timeout: how the process ended, and what it takes to end it. */
   readonly exit?: string;
   readonly trigger?: Trigger;
+  /** Of a crash without a fault: the API of the first request that got no response. */
+  readonly api?: string;
   /** None of the cases that were running ended the subject when they ran again. */
   readonly isRace?: true;
   /** The tests that were running, if none has been shown to end the subject by itself. */

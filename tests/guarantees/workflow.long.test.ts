@@ -3,7 +3,7 @@
  *         what ktck has written, an unchanged broker has nothing new and nothing fixed, and a new bug that a
  *         fixed case has observed never gives exit code 0. An older bug in the baseline hides no new one of
  *         the same case or mechanism, unless it keeps the case from making the checks that show the new one.
- *         With dozens of bugs and a crash, an unchanged broker exits with 0 whatever the seed.
+ *         With dozens of bugs and a crash, an unchanged broker exits with 0 with another seed.
  * Method  `KTCK_SEED` draws the bugs of a simulated broker, its cases, a change, a budget and shards.
  *         `KTCK_CELLS` is the number of draws.
  */
@@ -21,8 +21,8 @@ import { failedChecksOf } from '../../conformance/judging/diagnosis/named-checks
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { caseOf, nameOf, newFindings } from '../../conformance/reports/verification.ts';
 import { mechanismOf } from '../../conformance/runner/mechanisms.ts';
-import { isThorough, repeating, seed } from '../support/sim-run.ts';
-import { gate, ktck, newFolder, requestFor } from './gate-runs.ts';
+import { isThorough, limits, repeating, seed } from '../support/sim-run.ts';
+import { gate, ktck, newFolder, recordedGate, requestFor } from './gate-runs.ts';
 import { switchableBugs } from './switchable-bugs.ts';
 
 const changes = ['nothing', 'added', 'removed'];
@@ -72,6 +72,24 @@ function drawnPair(number) {
       shards: 1,
     };
   }
+}
+
+/** Draws two dozen bugs and a crash, with one case of each and some random histories. */
+function drawnBuggyBroker(number) {
+  const draw = chanceOf(seed, `many bugs ${number}`);
+  const oneOf = (list) => list[draw(list.length)];
+  const [wrongAnswers, , failedRequests, crashesAndHangs] = switchableBugs;
+  const crash = oneOf(crashesAndHangs.filter(({ ends }) => ends.how === 'crash'));
+  const failing = failedRequests.filter(({ name }) => !name.includes(crash.ends.api));
+  const drawnOut = () => failing.splice(draw(failing.length), 1);
+  const bugs = [crash, ...wrongAnswers, ...Array.from({ length: 24 - wrongAnswers.length }).flatMap(drawnOut)];
+
+  const histories = ['topics', 'one-partition', 'committed-offsets'];
+  const select = [
+    ...new Set(bugs.map(({ cases }) => oneOf(cases))),
+    ...histories.map((name) => `properties/${name}[history=1]`),
+  ];
+  return { bugs, select };
 }
 
 /** The entries of a report, each with what `verify` says about it on this broker. */
@@ -262,4 +280,13 @@ describe(`KTCK_CELLS=${length} ${repeating('tests/guarantees/workflow.long.test.
       if (draw.newer) await annotate(await checkPair(draw, { first, run, folder }));
     });
   }
+
+  for (let number = 0; number < Math.ceil(length / 10); number++)
+    test(`many bugs ${number}: the unchanged broker exits with 0 with another seed`, limits, async () => {
+      const { bugs, select } = drawnBuggyBroker(number);
+      const { run } = await recordedGate(bugs, { select, briefly: true, seed });
+      const { exitCode, text, cases } = await run(bugs, { seed: seed + 1 });
+      expect(exitCode, `${bugs.map(({ name }) => name)}\n${text}`).toBe(0);
+      expect(cases.filter(hasFailed).length).toBeGreaterThan(10);
+    });
 });

@@ -27,6 +27,8 @@ export interface Conditions {
   readonly faults?: readonly string[];
   /** The kinds of its harm to acknowledged data; see acknowledged/loss-kinds.ts. */
   readonly losses?: readonly string[];
+  /** The API at which the case has crashed the broker by itself. */
+  readonly crashesAt?: string;
   /** How often it made each failed check, if more than once. */
   readonly made?: Readonly<Record<string, number>>;
   /** Of a case that ended before a check: how many checks had held until then. */
@@ -72,7 +74,7 @@ export const roundsBegun = ({ isDrawn, vacuity }: CaseResult): number =>
 
 /** Extracts the conditions that another run must repeat to show that the failure of this result is fixed. */
 export function conditionsOf(result: CaseResult): Conditions {
-  const { leftOut, readBack, checks } = result;
+  const { leftOut, readBack, checks, ending } = result;
   const violations = checks.filter(isViolation);
   const made = Object.keys(failedChecksOf(result, violations))
     .map((name) => [name, timesMade(result, name)] as const)
@@ -84,6 +86,7 @@ export function conditionsOf(result: CaseResult): Conditions {
     ...(leftOut && { leftOut }),
     ...(roundsBegun(result) > 0 && { rounds: roundsBegun(result) }),
     ...(isAfterFault && { faults: readBack?.faults ?? [] }),
+    ...(ending?.api && !ending.suspects && { crashesAt: ending.api }),
     ...(made.length > 0 && { made: Object.fromEntries(made) }),
     ...(hasEnded && heldCount(result) > 0 && { endedAfter: heldCount(result) }),
   };

@@ -284,6 +284,7 @@ function rowWithDiagnosis(
     own.find((row) => !isNew && coversAsFormerEnding(row, recorded, failure, result)) ??
     own.find((row) => result.surface === 'library' && coversAsFormerCheck(row, recorded, failure)) ??
     rowOfOwnCheck(baseline, failure, result) ??
+    rowOfSameCrash(baseline, failure, result) ??
     baseline.failures.find((row) => coversAsSibling(row) || coversOthers(row)) ??
     (!isNew && isPartOfFix(recorded, failure.checks, progressSince(baseline, result)) ? ofRule : undefined)
   );
@@ -337,6 +338,19 @@ function rowOfOwnCheck(
   if (own.length === 0 || own.includes(undefined)) return undefined;
   const failure = failuresOf(result).find((each) => each.requirement === own[0]);
   return failure && coveringRow(baseline, failure, result);
+}
+
+/** For the crash of a random history, finds the row of a test that crashes the broker at the same API. */
+function rowOfSameCrash(
+  { failures, conditions }: Baseline,
+  failure: FoundFailure,
+  result: CaseResult,
+): BaselineRow | undefined {
+  const api = result.ending?.api;
+  if (api === undefined || !isOfVerdict(failure) || !isRandomScenario(result)) return undefined;
+  return failures.find(
+    (row) => covers(row, failure) && row.cases.some((name) => conditions?.[name]?.crashesAt === api),
+  );
 }
 
 /** Returns the failed checks that the baseline has recorded for this test. */

@@ -10,7 +10,7 @@ import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { type Baseline, compare, marked } from './baseline.ts';
 import { markedIfUntested } from './tested-cases.ts';
 
-interface Expectations {
+export interface Expectations {
   readonly known?: { readonly baseline: Baseline };
   readonly strict?: boolean;
 }

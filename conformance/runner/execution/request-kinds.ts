@@ -33,6 +33,19 @@ export class LastRequests {
   }
 }
 
+/**
+ * Returns the API of the first request that has got no response. ApiVersions does not count, because the
+ * runner probes with it.
+ */
+export function firstUnansweredApi(frames: readonly TranscriptFrame[]): string | undefined {
+  const open = new Map<number, string | undefined>();
+  for (const { direction, connection, what, api } of frames) {
+    if (direction === 'sent') open.set(connection, api);
+    else if (what === 'frame') open.delete(connection);
+  }
+  return [...open.values()].find((api) => api !== 'ApiVersions');
+}
+
 /** Remembers answered kinds over all cases of a run. */
 export class RequestKinds {
   readonly #answered = new Set<string>();

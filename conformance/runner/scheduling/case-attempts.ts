@@ -18,7 +18,7 @@ import type { AttemptsUnderWay, CutOff } from '../execution/cut-off.ts';
 import { DataAttempt } from '../execution/data-attempt.ts';
 import { type Executed, execute } from '../execution/execute.ts';
 import { Recorder } from '../execution/recording/recorder.ts';
-import { LastRequests, RequestKinds } from '../execution/request-kinds.ts';
+import { firstUnansweredApi, LastRequests, RequestKinds } from '../execution/request-kinds.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { type StepAttempt, StepSequence } from '../execution/step-sequence.ts';
 import { judgeExecution } from '../execution/unusable-answers.ts';
@@ -176,8 +176,10 @@ export class CaseAttempts {
     });
 
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
+    const api = judged.verdict === 'crash' && !isAfterFault && firstUnansweredApi(executed.frames);
     const own = {
       ...judged,
+      ...(api && judged.ending && { ending: { ...judged.ending, api } }),
       ...(isOutage(judged) && { reason: `${judged.reason}; the last requests that it answered: ${before}` }),
       ...(firstRound !== undefined && { firstRound }),
       ...(isStep(planned) && ({ isStep: true, isShortened: true } as const)),
