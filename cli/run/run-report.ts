@@ -135,12 +135,12 @@ export class RunReport {
     this.#repetitions = known && new Repetitions(known.baseline, claims);
     const invocation = { argv, out: this.folder.path, select, skip, timeoutScale, ...plan };
     const header = headerOf(subject, suite, claims, invocation, toolFacts());
-    this.#header = header;
-    this.folder.header({
+    this.#header = {
       ...header,
       subject: { ...header.subject, ...(subjectFile && { file: subjectFile }) },
       ...baselineFacts(known),
-    });
+    };
+    this.folder.header(this.#header);
   }
 
   readonly judged = (judgement: CaseResult): void => {
