@@ -86,7 +86,9 @@ test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }
 });
 
 test('the workflows have time limits, run the quick tests for each change, and all tests at night', () => {
-  const [each, shards] = [github, '.github/workflows/kafka-shards.yml'].map((name) => snippet('run-in-ci.md', name));
+  const [each, shards] = [github, '.github/workflows/kafka-shards.yml'].map((name) =>
+    snippet('run-in-ci.md', name),
+  );
   expect(Object.keys(each.on)).toEqual(['push', 'pull_request', 'schedule']);
   expect(each.jobs.kafka.env.TESTS).toContain("!= 'schedule' && '--quick'");
   expect(snippet('run-in-ci.md', gitlab).kafka.rules.at(-1).variables.TESTS).toBe('--quick');

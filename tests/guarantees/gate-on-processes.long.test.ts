@@ -1,5 +1,5 @@
 /**
- * Goal    on real processes, a broker with two dozen bugs and a crash exits with 0 against its own baseline,
+ * Goal    on real processes, a broker with many bugs and a crash exits with 0 against its own baseline,
  *         and with 1 after one more bug.
  * Method  the reference with many mutants at once. Each is about invalid input, so that ordinary requests
  *         still work.
@@ -25,6 +25,12 @@ const crash = {
   killedBy: 'markers/batch-partly-deleted',
 };
 
+/**
+ * Their mutants answer at once. Those of groups, producers and the wire protocol may make a case wait for a
+ * timeout.
+ */
+const quickAreas = /^(CFG|DIR|FSN|META|TOP|VAL)-/;
+
 /** Returns mutants that a quick case finds, and whose changes do not overlap. */
 async function quickMutants() {
   const quick = (await outlineSuite())
@@ -33,7 +39,13 @@ async function quickMutants() {
   const fitting = (await loadMutants()).filter(({ requirement, killedBy, also, file }) => {
     const { level, profile, trigger } = requirements[requirement];
     const isOfInvalidInput = level === 'MUST' && profile === 'protocol' && trigger === 'invalid';
-    return isOfInvalidInput && quick.includes(killedBy) && !also && file !== crash.file;
+    return (
+      isOfInvalidInput &&
+      quickAreas.test(requirement) &&
+      quick.includes(killedBy) &&
+      !also &&
+      file !== crash.file
+    );
   });
 
   const texts = new Map();
@@ -47,7 +59,8 @@ async function quickMutants() {
 
 test('the gate holds still, and stops one more bug', { timeout: 600_000 }, async () => {
   const mutants = await quickMutants();
-  const [known, added] = [[crash, ...mutants.slice(0, 24)], mutants[24]];
+  const added = mutants.find(({ requirement }) => requirement.startsWith('FSN-'));
+  const known = [crash, ...mutants.filter((each) => each !== added)];
   const cwd = newFolder();
   const ktck = (words, status, [first, ...also] = known) => {
     const env = { ...process.env, ...mutantEnvironment({ ...first, also }) };
@@ -62,7 +75,7 @@ test('the gate holds still, and stops one more bug', { timeout: 600_000 }, async
   ktck(['run', ...selection, '--out', 'first'], 1);
   ktck(['baseline', 'update', 'first'], 0);
   const { failures } = readBaseline(join(cwd, 'ktck.baseline.yaml'));
-  expect(failures.length).toBeGreaterThan(20);
+  expect(failures.length).toBeGreaterThan(10);
   expect(failures.map(({ diagnosis }) => diagnosis)).toContain('crash');
 
   ktck([...gate, ...selection], 0);

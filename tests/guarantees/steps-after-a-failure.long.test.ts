@@ -9,7 +9,9 @@ import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { recordedGate } from './gate-runs.ts';
 
 const changing = (api, change) => ({
-  limitations: [{ apis: [api], request: (sent) => ({ ...sent, body: { ...sent.body, ...change(sent.body) } }) }],
+  limitations: [
+    { apis: [api], request: (sent) => ({ ...sent, body: { ...sent.body, ...change(sent.body) } }) },
+  ],
 });
 
 /** A join with the instance id of a present member succeeds, and removes that member. */
@@ -27,7 +29,10 @@ function takingInstanceIds() {
 }
 
 test('a taken instance id does not hide that a member which leaves temporarily is removed', async () => {
-  const removing = changing('ConsumerGroupHeartbeat', (body) => body.memberEpoch === -2 && { memberEpoch: -1 });
+  const removing = changing(
+    'ConsumerGroupHeartbeat',
+    (body) => body.memberEpoch === -2 && { memberEpoch: -1 },
+  );
   const { run } = await recordedGate([takingInstanceIds()], { select: ['consumer-groups/static-members'] });
 
   const known = await run([takingInstanceIds()]);
@@ -54,7 +59,8 @@ test('a transaction that ends at a restart does not hide a marker that the next 
   expect([exitCode, text]).toEqual([1, expect.stringContaining('after the next restart')]);
 });
 
-const withoutInstanceId = (member) => (member.memberId === '' ? member : { ...member, groupInstanceId: null });
+const withoutInstanceId = (member) =>
+  member.memberId === '' ? member : { ...member, groupInstanceId: null };
 
 test.each([
   [

@@ -82,7 +82,11 @@ function drawnBuggyBroker(number) {
   const crash = oneOf(crashesAndHangs.filter(({ ends }) => ends.how === 'crash'));
   const failing = failedRequests.filter(({ name }) => !name.includes(crash.ends.api));
   const drawnOut = () => failing.splice(draw(failing.length), 1);
-  const bugs = [crash, ...wrongAnswers, ...Array.from({ length: 24 - wrongAnswers.length }).flatMap(drawnOut)];
+  const bugs = [
+    crash,
+    ...wrongAnswers,
+    ...Array.from({ length: 24 - wrongAnswers.length }).flatMap(drawnOut),
+  ];
 
   const histories = ['topics', 'one-partition', 'committed-offsets'];
   const select = [

@@ -52,7 +52,7 @@ test.each([
   ['fault:unreadable-commits', 'guarantees/paused-coordinator', 'GOF-004', ''],
   ['fault:unreadable-commits', 'guarantees/killed-coordinator', 'GOF-004', ''],
   ['fault:ignores-fetch-epoch', 'guarantees/leader-epochs', 'FET-010', ''],
-  ['fault:no-markers', 'markers/restarts', 'MARK-001,MARK-019', 'MARK-019-a'],
+  ['fault:no-markers', 'markers/restarts', 'ACK-002,ACK-005,MARK-001,MARK-019', 'MARK-019-a'],
   ['fault:forgets-commit-epoch', 'committed-offsets/two-restarts', 'ACK-004,GOF-001', 'GOF-001-a'],
   ['hides:OffsetDelete', 'committed-offsets/deleted-topic', 'GOF-009', 'GOF-009-a'],
 ])('with %s, %s violates %s', limits, async (names, id, expected, mutantId) => {

@@ -7,40 +7,40 @@ import type { Tree } from '../../wire/tree.ts';
 
 /** Prepares two groups with offsets for two topics. The first has a member that is no consumer. */
 async function groupsWithOffsets(context: CaseContext) {
-const { client, topicName } = context;
-    const [topic, other] = [topicName('a'), topicName('b')];
-    for (const name of [topic, other]) await client.createTopic(name, { partitions: 2 });
-    const [group, beside] = [await findGroup(context), await findGroup(context, 'beside')];
-    const offsets = [topic, other].flatMap((name) =>
-      [0, 1].map((partition) => ({ topic: name, partition, offset: 4n })),
-    );
-    for (const { id } of [group, beside]) await storeOffsets(client, id, offsets);
-    const stored = async (groupId = group.id): Promise<string[]> => {
-      const { topics } = await client.call('OffsetFetch', client.version('OffsetFetch', 7), {
-        groupId,
-        topics: null,
-      });
-      return rowsOf(topics)
-        .flatMap(({ name, partitions }) =>
-          rowsOf(partitions).map(({ partitionIndex }) => `${name}-${partitionIndex}`),
-        )
-        .sort();
-    };
-    const remove = async (...numbers: readonly number[]): Promise<Tree> => {
-      const topics = [{ name: topic, partitions: numbers.map((partitionIndex) => ({ partitionIndex })) }];
-      return await client.call('OffsetDelete', 0, { groupId: group.id, topics });
-    };
+  const { client, topicName } = context;
+  const [topic, other] = [topicName('a'), topicName('b')];
+  for (const name of [topic, other]) await client.createTopic(name, { partitions: 2 });
+  const [group, beside] = [await findGroup(context), await findGroup(context, 'beside')];
+  const offsets = [topic, other].flatMap((name) =>
+    [0, 1].map((partition) => ({ topic: name, partition, offset: 4n })),
+  );
+  for (const { id } of [group, beside]) await storeOffsets(client, id, offsets);
+  const stored = async (groupId = group.id): Promise<string[]> => {
+    const { topics } = await client.call('OffsetFetch', client.version('OffsetFetch', 7), {
+      groupId,
+      topics: null,
+    });
+    return rowsOf(topics)
+      .flatMap(({ name, partitions }) =>
+        rowsOf(partitions).map(({ partitionIndex }) => `${name}-${partitionIndex}`),
+      )
+      .sort();
+  };
+  const remove = async (...numbers: readonly number[]): Promise<Tree> => {
+    const topics = [{ name: topic, partitions: numbers.map((partitionIndex) => ({ partitionIndex })) }];
+    return await client.call('OffsetDelete', 0, { groupId: group.id, topics });
+  };
 
-    const [member] = await group.stable({ protocolType: 'connect' });
-    const refusals: Refusal[] = [
-      {
-        id: 'GOF-017',
-        what: 'OffsetDelete while a member is not a consumer',
-        error: 'NON_EMPTY_GROUP',
-        send: async () => (await remove(0)).errorCode,
-      },
-    ];
-return { topic, other, beside, member, offsets, stored, remove, refusals, read: stored };
+  const [member] = await group.stable({ protocolType: 'connect' });
+  const refusals: Refusal[] = [
+    {
+      id: 'GOF-017',
+      what: 'OffsetDelete while a member is not a consumer',
+      error: 'NON_EMPTY_GROUP',
+      send: async () => (await remove(0)).errorCode,
+    },
+  ];
+  return { topic, other, beside, member, offsets, stored, remove, refusals, read: stored };
 }
 
 export default defineCase({
@@ -51,7 +51,10 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-const { topic, other, beside, member, offsets, stored, remove } = await expectRefusals(context, groupsWithOffsets);
+    const { topic, other, beside, member, offsets, stored, remove } = await expectRefusals(
+      context,
+      groupsWithOffsets,
+    );
     await member!.mustLeave();
 
     const rows = rowsOf(rowsOf((await remove(1, 7)).topics)[0]?.partitions);

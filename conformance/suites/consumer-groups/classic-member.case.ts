@@ -33,25 +33,23 @@ interface MixedGroup {
 /** Prepares a stable group with one member of each protocol. */
 async function mixedGroup(context: CaseContext): Promise<MixedGroup> {
   const { client, expect } = context;
-    const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
-    await untilAssigned(context, [modern], 2);
-    const group = await findGroup(context);
-    const options = { instanceId: 'old', protocols: [{ name: 'range', metadata: subscription(topic) }] };
-    const old = await group.member(options);
-    const follow = async (member: Member): Promise<unknown> => {
-      await modern.beat();
-      if (member.id !== '' && (await member.heartbeat()) === 0)
-        return (await describeConsumers(client, group.id)).groupState;
-      await member.tryRebalance();
-      return undefined;
-    };
-    const state = await client.eventually(
-      async () => await follow(old),
-      (found) => found === 'Stable',
-    );
-    expect('CGP-027', state, 'state of the group with both members', 'cluster-state')
-      .equals('Stable')
-      .orStop();
+  const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
+  await untilAssigned(context, [modern], 2);
+  const group = await findGroup(context);
+  const options = { instanceId: 'old', protocols: [{ name: 'range', metadata: subscription(topic) }] };
+  const old = await group.member(options);
+  const follow = async (member: Member): Promise<unknown> => {
+    await modern.beat();
+    if (member.id !== '' && (await member.heartbeat()) === 0)
+      return (await describeConsumers(client, group.id)).groupState;
+    await member.tryRebalance();
+    return undefined;
+  };
+  const state = await client.eventually(
+    async () => await follow(old),
+    (found) => found === 'Stable',
+  );
+  expect('CGP-027', state, 'state of the group with both members', 'cluster-state').equals('Stable').orStop();
   return { topic, group, modern, old, options };
 }
 
@@ -60,97 +58,97 @@ async function refusalsIn(
   { client, topicName }: CaseContext,
   { topic, group, modern, old, options }: MixedGroup,
 ): Promise<Refusal[]> {
-    const joinWith = async (other: MemberOptions, memberId = ''): Promise<unknown> =>
-      (await Object.assign(await group.member(other), { id: memberId }).join()).errorCode;
-    const refusal = (what: string, error: string, send: Refusal['send']): Refusal => ({
-      id: 'CGP-027',
-      what,
-      error,
-      send,
-    });
-    const unassigned = topicName('unassigned');
-    await client.createTopic(unassigned);
-    const dynamic = { groupInstanceId: null };
-    const inconsistent = 'INCONSISTENT_GROUP_PROTOCOL';
-    const otherProtocol = [{ name: 'other', metadata: subscription(topic) }];
-    return [
-      refusal(
-        'OffsetCommit with an older generation for a partition of no member',
-        'ILLEGAL_GENERATION',
-        async () => {
-          const former = Object.assign(await group.member(options), {
-            id: old.id,
-            generation: old.generation - 1,
-          });
-          return await former.commit(unassigned, 1n);
-        },
-      ),
-      refusal(
-        'JoinGroup with another protocol type',
-        inconsistent,
-        async () => await joinWith({ protocolType: 'connect', instanceId: 'new' }),
-      ),
-      refusal(
-        'JoinGroup with another protocol',
-        inconsistent,
-        async () => await joinWith({ protocols: otherProtocol, instanceId: 'new' }),
-      ),
-      refusal('JoinGroup with another protocol and no member id', inconsistent, async () => {
-        const body = {
-          groupId: group.id,
-          memberId: '',
-          protocolType: 'consumer',
-          protocols: otherProtocol,
-          sessionTimeoutMs: 60_000,
-          rebalanceTimeoutMs: 60_000,
-        };
-        return (await old.connection.call('JoinGroup', body)).errorCode;
-      }),
-      refusal(
-        'JoinGroup with an unknown member id and instance id',
-        'UNKNOWN_MEMBER_ID',
-        async () => await joinWith({ ...options, instanceId: 'new' }, nobody),
-      ),
-      refusal(
-        'JoinGroup with the instance id of another member',
-        'FENCED_INSTANCE_ID',
-        async () => await joinWith(options, nobody),
-      ),
-      refusal(
-        'Heartbeat of an unknown member',
-        'UNKNOWN_MEMBER_ID',
-        async () => await old.heartbeat({ ...dynamic, memberId: nobody }),
-      ),
-      refusal(
-        'Heartbeat of the member with the consumer protocol',
-        'UNKNOWN_MEMBER_ID',
-        async () => await old.heartbeat({ ...dynamic, memberId: modern.id }),
-      ),
-      refusal(
-        'Heartbeat for the next generation',
-        'ILLEGAL_GENERATION',
-        async () => await old.heartbeat({ generationId: old.generation + 1 }),
-      ),
-      refusal(
-        'SyncGroup for the next generation',
-        'ILLEGAL_GENERATION',
-        async () => (await old.sync({}, { generationId: old.generation + 1 })).errorCode,
-      ),
-      refusal(
-        'SyncGroup with another protocol',
-        inconsistent,
-        async () => (await old.sync({}, { protocolName: 'other' })).errorCode,
-      ),
-      refusal(
-        'SyncGroup with another protocol type',
-        inconsistent,
-        async () => (await old.sync({}, { protocolType: 'connect' })).errorCode,
-      ),
-      refusal(
-        'LeaveGroup of an unknown member',
-        'UNKNOWN_MEMBER_ID',
-        async () => await Object.assign(await group.member(), { id: nobody }).leave(),
-      ),
+  const joinWith = async (other: MemberOptions, memberId = ''): Promise<unknown> =>
+    (await Object.assign(await group.member(other), { id: memberId }).join()).errorCode;
+  const refusal = (what: string, error: string, send: Refusal['send']): Refusal => ({
+    id: 'CGP-027',
+    what,
+    error,
+    send,
+  });
+  const unassigned = topicName('unassigned');
+  await client.createTopic(unassigned);
+  const dynamic = { groupInstanceId: null };
+  const inconsistent = 'INCONSISTENT_GROUP_PROTOCOL';
+  const otherProtocol = [{ name: 'other', metadata: subscription(topic) }];
+  return [
+    refusal(
+      'OffsetCommit with an older generation for a partition of no member',
+      'ILLEGAL_GENERATION',
+      async () => {
+        const former = Object.assign(await group.member(options), {
+          id: old.id,
+          generation: old.generation - 1,
+        });
+        return await former.commit(unassigned, 1n);
+      },
+    ),
+    refusal(
+      'JoinGroup with another protocol type',
+      inconsistent,
+      async () => await joinWith({ protocolType: 'connect', instanceId: 'new' }),
+    ),
+    refusal(
+      'JoinGroup with another protocol',
+      inconsistent,
+      async () => await joinWith({ protocols: otherProtocol, instanceId: 'new' }),
+    ),
+    refusal('JoinGroup with another protocol and no member id', inconsistent, async () => {
+      const body = {
+        groupId: group.id,
+        memberId: '',
+        protocolType: 'consumer',
+        protocols: otherProtocol,
+        sessionTimeoutMs: 60_000,
+        rebalanceTimeoutMs: 60_000,
+      };
+      return (await old.connection.call('JoinGroup', body)).errorCode;
+    }),
+    refusal(
+      'JoinGroup with an unknown member id and instance id',
+      'UNKNOWN_MEMBER_ID',
+      async () => await joinWith({ ...options, instanceId: 'new' }, nobody),
+    ),
+    refusal(
+      'JoinGroup with the instance id of another member',
+      'FENCED_INSTANCE_ID',
+      async () => await joinWith(options, nobody),
+    ),
+    refusal(
+      'Heartbeat of an unknown member',
+      'UNKNOWN_MEMBER_ID',
+      async () => await old.heartbeat({ ...dynamic, memberId: nobody }),
+    ),
+    refusal(
+      'Heartbeat of the member with the consumer protocol',
+      'UNKNOWN_MEMBER_ID',
+      async () => await old.heartbeat({ ...dynamic, memberId: modern.id }),
+    ),
+    refusal(
+      'Heartbeat for the next generation',
+      'ILLEGAL_GENERATION',
+      async () => await old.heartbeat({ generationId: old.generation + 1 }),
+    ),
+    refusal(
+      'SyncGroup for the next generation',
+      'ILLEGAL_GENERATION',
+      async () => (await old.sync({}, { generationId: old.generation + 1 })).errorCode,
+    ),
+    refusal(
+      'SyncGroup with another protocol',
+      inconsistent,
+      async () => (await old.sync({}, { protocolName: 'other' })).errorCode,
+    ),
+    refusal(
+      'SyncGroup with another protocol type',
+      inconsistent,
+      async () => (await old.sync({}, { protocolType: 'connect' })).errorCode,
+    ),
+    refusal(
+      'LeaveGroup of an unknown member',
+      'UNKNOWN_MEMBER_ID',
+      async () => await Object.assign(await group.member(), { id: nobody }).leave(),
+    ),
   ];
 }
 

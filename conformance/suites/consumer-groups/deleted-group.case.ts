@@ -15,23 +15,23 @@ import { describeConsumers } from './described.ts';
 
 /** Prepares a group with a member and an offset, and its deletion. */
 async function groupInUse(context: CaseContext) {
-const { client } = context;
-    const [topic, member] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
-    await untilAssigned(context, [member], 1);
-    const { groupId } = member;
-    const own = { memberId: member.id, generationIdOrMemberEpoch: member.epoch };
-    await untilCommitted(client, async () => await commit(client, groupId, [{ topic, offset: 5n }], 9, own));
-    const offset = async (): Promise<unknown> => (await fetchOffset(client, groupId, topic)).committedOffset;
-    const refusals: Refusal[] = [
-      {
-        id: 'CGP-039',
-        what: 'DeleteGroups for a group with a member',
-        error: 'NON_EMPTY_GROUP',
-        send: async () => await deleteGroup(client, groupId),
-      },
-    ];
-const read = async (): Promise<unknown> => [await describeConsumers(client, groupId), await offset()];
-return { member, offset, refusals, read };
+  const { client } = context;
+  const [topic, member] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
+  await untilAssigned(context, [member], 1);
+  const { groupId } = member;
+  const own = { memberId: member.id, generationIdOrMemberEpoch: member.epoch };
+  await untilCommitted(client, async () => await commit(client, groupId, [{ topic, offset: 5n }], 9, own));
+  const offset = async (): Promise<unknown> => (await fetchOffset(client, groupId, topic)).committedOffset;
+  const refusals: Refusal[] = [
+    {
+      id: 'CGP-039',
+      what: 'DeleteGroups for a group with a member',
+      error: 'NON_EMPTY_GROUP',
+      send: async () => await deleteGroup(client, groupId),
+    },
+  ];
+  const read = async (): Promise<unknown> => [await describeConsumers(client, groupId), await offset()];
+  return { member, offset, refusals, read };
 }
 
 export default defineCase({
@@ -43,8 +43,8 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-const { member, offset } = await expectRefusals(context, groupInUse);
-const { groupId } = member;
+    const { member, offset } = await expectRefusals(context, groupInUse);
+    const { groupId } = member;
 
     mustSucceed('ConsumerGroupHeartbeat', await member.leave());
     const { groupState, members } = await describeConsumers(client, groupId);

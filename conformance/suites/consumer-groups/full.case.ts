@@ -12,28 +12,28 @@ import { describeConsumers } from './described.ts';
 
 /** Prepares a group with two members, and the joins of a third one. */
 async function fullGroup(context: CaseContext) {
-    const [topic, a, b, c] = (await openOnTopic(context, 3, 2)) as [string, Consumer, Consumer, Consumer];
-    await untilAssigned(context, [a, b], 2);
-    const old = await (await findGroup(context)).member({
-      instanceId: 'old',
-      protocols: [{ name: 'range', metadata: subscription(topic) }],
-    });
-    const error = 'GROUP_MAX_SIZE_REACHED';
-    const refusals: Refusal[] = [
-      {
-        id: 'CGP-029',
-        what: 'the join of a third member',
-        error,
-        send: async () => (await c.beat()).errorCode,
-      },
-      {
-        id: 'CGP-029',
-        what: 'JoinGroup of a third member',
-        error,
-        send: async () => (await old.join()).errorCode,
-      },
-    ];
-return { a, b, c, refusals, read: async () => await describeConsumers(context.client, a.groupId) };
+  const [topic, a, b, c] = (await openOnTopic(context, 3, 2)) as [string, Consumer, Consumer, Consumer];
+  await untilAssigned(context, [a, b], 2);
+  const old = await (await findGroup(context)).member({
+    instanceId: 'old',
+    protocols: [{ name: 'range', metadata: subscription(topic) }],
+  });
+  const error = 'GROUP_MAX_SIZE_REACHED';
+  const refusals: Refusal[] = [
+    {
+      id: 'CGP-029',
+      what: 'the join of a third member',
+      error,
+      send: async () => (await c.beat()).errorCode,
+    },
+    {
+      id: 'CGP-029',
+      what: 'JoinGroup of a third member',
+      error,
+      send: async () => (await old.join()).errorCode,
+    },
+  ];
+  return { a, b, c, refusals, read: async () => await describeConsumers(context.client, a.groupId) };
 }
 
 export default defineCase({
@@ -47,7 +47,7 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-const { a, b, c } = await expectRefusals(context, fullGroup);
+    const { a, b, c } = await expectRefusals(context, fullGroup);
 
     a.begin();
     expect('CGP-029', (await a.beat()).errorCode, 'error code when a member joins again').isError('NONE');

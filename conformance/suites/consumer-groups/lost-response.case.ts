@@ -16,42 +16,42 @@ const fenced = 'FENCED_MEMBER_EPOCH';
 
 /** Prepares a member that has got a new epoch with fewer partitions, and heartbeats with wrong epochs. */
 async function memberWithNewEpoch(context: CaseContext) {
-const { client, untestable } = context;
-    const [topic, a, b] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
-    await untilAssigned(context, [a], 2);
-    const all = [{ topicId: await client.topicId(topic), partitions: [0, 1] }];
-    const epochs = new Set([a.epoch]);
-    await settle(context, [a, b], 2, () => epochs.add(a.epoch));
-    const [previous, current] = [...epochs].slice(-2);
-    if (previous === undefined || current === undefined || a.has().length !== 1)
-      return untestable('the first member gets no new epoch with fewer partitions');
+  const { client, untestable } = context;
+  const [topic, a, b] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
+  await untilAssigned(context, [a], 2);
+  const all = [{ topicId: await client.topicId(topic), partitions: [0, 1] }];
+  const epochs = new Set([a.epoch]);
+  await settle(context, [a, b], 2, () => epochs.add(a.epoch));
+  const [previous, current] = [...epochs].slice(-2);
+  if (previous === undefined || current === undefined || a.has().length !== 1)
+    return untestable('the first member gets no new epoch with fewer partitions');
 
-    const refusal = (id: Refusal['id'], what: string, error: string, changes: Tree): Refusal => ({
-      id,
-      what,
-      error,
-      // Without a subscription the member would lose its partition, if the request had an effect.
-      send: async () => (await a.beat({ subscribedTopicNames: [], ...changes })).errorCode,
-    });
-    // A coordinator may begin a new group epoch for other reasons, such as a topic of another case.
-    const read = async (): Promise<unknown> => (await describeConsumers(client, a.groupId)).members;
-    const refusals = [
-      refusal('CGP-025', 'the previous epoch with a partition of another member', fenced, {
-        memberEpoch: previous,
-        topicPartitions: all,
-      }),
-      refusal('CGP-025', 'the previous epoch without partitions', fenced, {
-        memberEpoch: previous,
-        topicPartitions: null,
-      }),
-      refusal('CGP-004', 'a later epoch', fenced, { memberEpoch: current + 1 }),
-      refusal('CGP-004', 'an unknown member', 'UNKNOWN_MEMBER_ID', { memberId: memberId(context, 2) }),
-      refusal('CGP-025', 'an unknown member that leaves', 'UNKNOWN_MEMBER_ID', {
-        memberId: memberId(context, 2),
-        memberEpoch: -1,
-      }),
-    ];
-return { a, b, previous, current, refusals, read };
+  const refusal = (id: Refusal['id'], what: string, error: string, changes: Tree): Refusal => ({
+    id,
+    what,
+    error,
+    // Without a subscription the member would lose its partition, if the request had an effect.
+    send: async () => (await a.beat({ subscribedTopicNames: [], ...changes })).errorCode,
+  });
+  // A coordinator may begin a new group epoch for other reasons, such as a topic of another case.
+  const read = async (): Promise<unknown> => (await describeConsumers(client, a.groupId)).members;
+  const refusals = [
+    refusal('CGP-025', 'the previous epoch with a partition of another member', fenced, {
+      memberEpoch: previous,
+      topicPartitions: all,
+    }),
+    refusal('CGP-025', 'the previous epoch without partitions', fenced, {
+      memberEpoch: previous,
+      topicPartitions: null,
+    }),
+    refusal('CGP-004', 'a later epoch', fenced, { memberEpoch: current + 1 }),
+    refusal('CGP-004', 'an unknown member', 'UNKNOWN_MEMBER_ID', { memberId: memberId(context, 2) }),
+    refusal('CGP-025', 'an unknown member that leaves', 'UNKNOWN_MEMBER_ID', {
+      memberId: memberId(context, 2),
+      memberEpoch: -1,
+    }),
+  ];
+  return { a, b, previous, current, refusals, read };
 }
 
 export default defineCase({
@@ -63,7 +63,7 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-const { a, b, previous, current } = await expectRefusals(context, memberWithNewEpoch);
+    const { a, b, previous, current } = await expectRefusals(context, memberWithNewEpoch);
     const { errorCode, memberEpoch } = await a.beat({ memberEpoch: previous });
     expect('CGP-025.1', errorCode, 'error code for the previous epoch with its own partition').isError(
       'NONE',

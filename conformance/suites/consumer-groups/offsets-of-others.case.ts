@@ -11,46 +11,46 @@ import type { Tree } from '../../wire/tree.ts';
 
 /** Prepares a group whose member has offsets for its topic and for another, and the requests of others. */
 async function groupWithOffsets(context: CaseContext) {
-const { client, topicName } = context;
-    const [topic, member] = await openOnTopic(context, 1, 1);
-    const unread = topicName('unread');
-    await client.createTopic(unread);
-    await untilAssigned(context, [member!], 1);
-    const { groupId, id: memberId, epoch } = member!;
-    const own = { memberId, generationIdOrMemberEpoch: epoch };
-    const commitAs = async (who: Tree, offset: bigint, name = topic): Promise<unknown> =>
-      (await commit(client, groupId, [{ topic: name, offset }], 9, who))[0];
-    const fetchAs = async (who: Tree): Promise<number> => {
-      const groups = [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }], ...who }];
-      return firstErrorIn(await client.call('OffsetFetch', 9, { groups }));
-    };
-    const remove = async (name: string): Promise<number> => {
-      const topics = [{ name, partitions: [{ partitionIndex: 0 }] }];
-      return firstErrorIn(await client.call('OffsetDelete', 0, { groupId, topics }));
-    };
-    const offsetOf = async (name = topic): Promise<unknown> =>
-      (await fetchOffset(client, groupId, name)).committedOffset;
-    for (const name of [topic, unread])
-      if ((await commitAs(own, 5n, name)) !== 0)
-        context.untestable('the offsets that the case needs are refused');
+  const { client, topicName } = context;
+  const [topic, member] = await openOnTopic(context, 1, 1);
+  const unread = topicName('unread');
+  await client.createTopic(unread);
+  await untilAssigned(context, [member!], 1);
+  const { groupId, id: memberId, epoch } = member!;
+  const own = { memberId, generationIdOrMemberEpoch: epoch };
+  const commitAs = async (who: Tree, offset: bigint, name = topic): Promise<unknown> =>
+    (await commit(client, groupId, [{ topic: name, offset }], 9, who))[0];
+  const fetchAs = async (who: Tree): Promise<number> => {
+    const groups = [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }], ...who }];
+    return firstErrorIn(await client.call('OffsetFetch', 9, { groups }));
+  };
+  const remove = async (name: string): Promise<number> => {
+    const topics = [{ name, partitions: [{ partitionIndex: 0 }] }];
+    return firstErrorIn(await client.call('OffsetDelete', 0, { groupId, topics }));
+  };
+  const offsetOf = async (name = topic): Promise<unknown> =>
+    (await fetchOffset(client, groupId, name)).committedOffset;
+  for (const name of [topic, unread])
+    if ((await commitAs(own, 5n, name)) !== 0)
+      context.untestable('the offsets that the case needs are refused');
 
-    const unknown = 'UNKNOWN_MEMBER_ID';
-    const refusals: Refusal[] = [
-      { id: 'CGP-031', what: 'OffsetCommit without a member', error: unknown, send: () => commitAs({}, 6n) },
-      {
-        id: 'CGP-031',
-        what: 'OffsetFetch of an unknown member',
-        error: unknown,
-        send: () => fetchAs({ memberId: 'unknown', memberEpoch: epoch }),
-      },
-      {
-        id: 'GOF-012',
-        what: 'OffsetDelete for a topic of the member',
-        error: 'GROUP_SUBSCRIBED_TO_TOPIC',
-        send: () => remove(topic),
-      },
-    ];
-return { member, unread, commitAs, fetchAs, remove, offsetOf, refusals, read: offsetOf };
+  const unknown = 'UNKNOWN_MEMBER_ID';
+  const refusals: Refusal[] = [
+    { id: 'CGP-031', what: 'OffsetCommit without a member', error: unknown, send: () => commitAs({}, 6n) },
+    {
+      id: 'CGP-031',
+      what: 'OffsetFetch of an unknown member',
+      error: unknown,
+      send: () => fetchAs({ memberId: 'unknown', memberEpoch: epoch }),
+    },
+    {
+      id: 'GOF-012',
+      what: 'OffsetDelete for a topic of the member',
+      error: 'GROUP_SUBSCRIBED_TO_TOPIC',
+      send: () => remove(topic),
+    },
+  ];
+  return { member, unread, commitAs, fetchAs, remove, offsetOf, refusals, read: offsetOf };
 }
 
 export default defineCase({
@@ -62,7 +62,10 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-const { member, unread, commitAs, fetchAs, remove, offsetOf } = await expectRefusals(context, groupWithOffsets);
+    const { member, unread, commitAs, fetchAs, remove, offsetOf } = await expectRefusals(
+      context,
+      groupWithOffsets,
+    );
 
     expect('CGP-031.1', await offsetOf(), 'offset for a client outside of the group').equals(5n);
     const withoutMember = await fetchAs({ memberId: null, memberEpoch: -1 });

@@ -33,8 +33,9 @@ export default defineCase({
       const old = await group.member({ protocols: [{ name: 'own', metadata }] });
       await group.gather([old]);
       await old.mustSync({ [old.id]: assignment });
-      expect('CGP-047', (await modern.beat()).errorCode, `join of a group with ${what}`)
-        .isError('GROUP_ID_NOT_FOUND');
+      expect('CGP-047', (await modern.beat()).errorCode, `join of a group with ${what}`).isError(
+        'GROUP_ID_NOT_FOUND',
+      );
       expect('CGP-047', await old.heartbeat(), 'Heartbeat of its member').equals(0);
     });
     await client.expectAlive();

@@ -7,35 +7,35 @@ import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 /** Prepares a stable group of two static members, and the LeaveGroup requests that it must refuse. */
 async function groupOfStaticMembers(context: CaseContext) {
-const { client } = context;
-    const group = await findGroup(context);
-    const [staying, removed] = await group.stable({ instanceId: 'staying' }, { instanceId: 'removed' });
-    const leave = async (memberId: string, groupInstanceId: string): Promise<unknown> => {
-      const body = { groupId: group.id, members: [{ memberId, groupInstanceId }] };
-      return rowsOf((await client.call('LeaveGroup', body)).members)[0]?.errorCode;
-    };
+  const { client } = context;
+  const group = await findGroup(context);
+  const [staying, removed] = await group.stable({ instanceId: 'staying' }, { instanceId: 'removed' });
+  const leave = async (memberId: string, groupInstanceId: string): Promise<unknown> => {
+    const body = { groupId: group.id, members: [{ memberId, groupInstanceId }] };
+    return rowsOf((await client.call('LeaveGroup', body)).members)[0]?.errorCode;
+  };
 
-    const refusals: Refusal[] = [
-      {
-        id: 'GRP-031',
-        what: 'LeaveGroup of an unknown instance id',
-        error: 'UNKNOWN_MEMBER_ID',
-        send: async () => await leave('', 'unknown'),
-      },
-      {
-        id: 'GRP-031',
-        what: 'LeaveGroup of a member with an unknown instance id',
-        error: 'UNKNOWN_MEMBER_ID',
-        send: async () => await leave(staying!.id, 'unknown'),
-      },
-      {
-        id: 'GRP-031',
-        what: 'LeaveGroup with the instance id of another member',
-        error: 'FENCED_INSTANCE_ID',
-        send: async () => await leave(staying!.id, 'removed'),
-      },
-    ];
-return { staying, removed, leave, refusals, read: async () => await describeSorted(group) };
+  const refusals: Refusal[] = [
+    {
+      id: 'GRP-031',
+      what: 'LeaveGroup of an unknown instance id',
+      error: 'UNKNOWN_MEMBER_ID',
+      send: async () => await leave('', 'unknown'),
+    },
+    {
+      id: 'GRP-031',
+      what: 'LeaveGroup of a member with an unknown instance id',
+      error: 'UNKNOWN_MEMBER_ID',
+      send: async () => await leave(staying!.id, 'unknown'),
+    },
+    {
+      id: 'GRP-031',
+      what: 'LeaveGroup with the instance id of another member',
+      error: 'FENCED_INSTANCE_ID',
+      send: async () => await leave(staying!.id, 'removed'),
+    },
+  ];
+  return { staying, removed, leave, refusals, read: async () => await describeSorted(group) };
 }
 
 export default defineCase({
@@ -46,7 +46,7 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-const { staying, removed, leave } = await expectRefusals(context, groupOfStaticMembers);
+    const { staying, removed, leave } = await expectRefusals(context, groupOfStaticMembers);
 
     expect('GRP-031.1', await leave('', 'removed'), 'error code of LeaveGroup with the instance id alone')
       .isError('NONE')

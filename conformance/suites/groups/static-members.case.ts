@@ -1,6 +1,12 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { findGroup, groupApis, type Member, type MemberOptions, text } from '../../testkit/groups/classic-member.ts';
+import {
+  findGroup,
+  groupApis,
+  type Member,
+  type MemberOptions,
+  text,
+} from '../../testkit/groups/classic-member.ts';
 
 const rebalanceTimeoutMs = 10_000;
 const instance = (index: number): MemberOptions => ({ instanceId: `i${index}`, rebalanceTimeoutMs });

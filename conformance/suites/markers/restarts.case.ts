@@ -77,7 +77,10 @@ export default defineCase({
     const seen = await readViews(context, topic, before.lastStableOffset);
     // A broker lists an aborted transaction, or leaves out its records.
     const served = await offsetsRead(context, topic, 0n, { isolationLevel: 1 });
-    evidence('aborted', abortedIn(linesOf(seen)) + abortedOffsets.filter((each) => !served.includes(each)).length);
+    evidence(
+      'aborted',
+      abortedIn(linesOf(seen)) + abortedOffsets.filter((each) => !served.includes(each)).length,
+    );
     const isHeld = expect
       .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
       .equals(first).passed;

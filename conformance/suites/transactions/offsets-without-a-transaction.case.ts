@@ -14,28 +14,28 @@ import type { Tree } from '../../wire/tree.ts';
 /** Prepares a group with a static member, and a producer that has an earlier epoch. */
 async function groupAndProducer(context: CaseContext, topic: string, name: string) {
   const { client } = context;
-    const group = await findGroup(context, `${name}-group`);
-    const groupId = group.id;
-    const [member] = await group.stable({ instanceId: 'one' });
-    const producer = await openProducer(context, { name });
-    await producer.init();
-    const send = async (
-      { transactionalId, producerId, producerEpoch }: TransactionalProducer,
-      changes: Tree = {},
-      atMost: number = classic.TxnOffsetCommit,
-    ): Promise<unknown> => {
-      const topics = [
-        { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] },
-      ];
-      const body = { transactionalId, producerId, producerEpoch, groupId, topics, ...changes };
-      return onlyRow(
-        (await client.call('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
-      )?.errorCode;
-    };
-    const read = async (): Promise<unknown> => {
-      const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
-      return onlyRow((await client.call('OffsetFetch', 7, body)).topics);
-    };
+  const group = await findGroup(context, `${name}-group`);
+  const groupId = group.id;
+  const [member] = await group.stable({ instanceId: 'one' });
+  const producer = await openProducer(context, { name });
+  await producer.init();
+  const send = async (
+    { transactionalId, producerId, producerEpoch }: TransactionalProducer,
+    changes: Tree = {},
+    atMost: number = classic.TxnOffsetCommit,
+  ): Promise<unknown> => {
+    const topics = [
+      { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] },
+    ];
+    const body = { transactionalId, producerId, producerEpoch, groupId, topics, ...changes };
+    return onlyRow(
+      (await client.call('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
+    )?.errorCode;
+  };
+  const read = async (): Promise<unknown> => {
+    const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
+    return onlyRow((await client.call('OffsetFetch', 7, body)).topics);
+  };
   return { group, member, producer, send, read };
 }
 
@@ -43,18 +43,18 @@ async function groupAndProducer(context: CaseContext, topic: string, name: strin
 async function beforeAddOffsets(context: CaseContext, topic: string) {
   const { producer, send, read } = await groupAndProducer(context, topic, 'before');
   const refusals: Refusal[] = [
-      {
-        id: 'TXN-030',
-        what: 'TxnOffsetCommit without AddOffsetsToTxn',
-        error: ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
-        send: async () => await send(producer),
-      },
-      {
-        id: 'TXN-030',
-        what: 'TxnOffsetCommit v3 without AddOffsetsToTxn',
-        error: 'INVALID_TXN_STATE',
-        send: async () => await send(producer, {}, 3),
-      },
+    {
+      id: 'TXN-030',
+      what: 'TxnOffsetCommit without AddOffsetsToTxn',
+      error: ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
+      send: async () => await send(producer),
+    },
+    {
+      id: 'TXN-030',
+      what: 'TxnOffsetCommit v3 without AddOffsetsToTxn',
+      error: 'INVALID_TXN_STATE',
+      send: async () => await send(producer, {}, 3),
+    },
   ];
   return { refusals, read };
 }
@@ -63,34 +63,34 @@ async function beforeAddOffsets(context: CaseContext, topic: string) {
 async function afterAddOffsets(context: CaseContext, topic: string) {
   const prepared = await groupAndProducer(context, topic, 'after');
   const { group, member, producer, send } = prepared;
-    await producer.tryAddOffsets(group.id);
-    const own = { memberId: member!.id, generationId: member!.generation, groupInstanceId: 'one' };
-    const old = producer.claiming({ producerEpoch: producer.producerEpoch - 1 });
+  await producer.tryAddOffsets(group.id);
+  const own = { memberId: member!.id, generationId: member!.generation, groupInstanceId: 'one' };
+  const old = producer.claiming({ producerEpoch: producer.producerEpoch - 1 });
   const refusals: Refusal[] = [
-      {
-        id: 'TXN-030',
-        what: 'TxnOffsetCommit with the previous producer epoch',
-        error: 'INVALID_PRODUCER_EPOCH',
-        send: async () => await send(old),
-      },
-      {
-        id: 'TXN-013',
-        what: 'TxnOffsetCommit of an unknown member',
-        error: 'UNKNOWN_MEMBER_ID',
-        send: async () => await send(producer, { ...own, memberId: 'nobody', groupInstanceId: null }),
-      },
-      {
-        id: 'TXN-013',
-        what: 'TxnOffsetCommit of a later generation',
-        error: 'ILLEGAL_GENERATION',
-        send: async () => await send(producer, { ...own, generationId: own.generationId + 1 }),
-      },
-      {
-        id: 'TXN-030',
-        what: 'TxnOffsetCommit with the instance id of another member',
-        error: 'FENCED_INSTANCE_ID',
-        send: async () => await send(producer, { ...own, memberId: 'nobody' }),
-      },
+    {
+      id: 'TXN-030',
+      what: 'TxnOffsetCommit with the previous producer epoch',
+      error: 'INVALID_PRODUCER_EPOCH',
+      send: async () => await send(old),
+    },
+    {
+      id: 'TXN-013',
+      what: 'TxnOffsetCommit of an unknown member',
+      error: 'UNKNOWN_MEMBER_ID',
+      send: async () => await send(producer, { ...own, memberId: 'nobody', groupInstanceId: null }),
+    },
+    {
+      id: 'TXN-013',
+      what: 'TxnOffsetCommit of a later generation',
+      error: 'ILLEGAL_GENERATION',
+      send: async () => await send(producer, { ...own, generationId: own.generationId + 1 }),
+    },
+    {
+      id: 'TXN-030',
+      what: 'TxnOffsetCommit with the instance id of another member',
+      error: 'FENCED_INSTANCE_ID',
+      send: async () => await send(producer, { ...own, memberId: 'nobody' }),
+    },
   ];
   return { ...prepared, own, refusals };
 }

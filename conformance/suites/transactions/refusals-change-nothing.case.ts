@@ -11,57 +11,57 @@ const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
 
 /** Prepares an open transaction of a producer with two earlier epochs, and the requests of others. */
 async function openTransaction(context: CaseContext) {
-const { client, topicName } = context;
-    const topic = topicName();
-    await client.createTopic(topic, { partitions: 2 });
-    const producer = await openProducer(context);
-    await producer.init();
-    await producer.init();
-    await producer.add(topic, 0);
-    await producer.write(topic, 'a');
-    const { producerId, producerEpoch, transactionalId } = producer;
+  const { client, topicName } = context;
+  const topic = topicName();
+  await client.createTopic(topic, { partitions: 2 });
+  const producer = await openProducer(context);
+  await producer.init();
+  await producer.init();
+  await producer.add(topic, 0);
+  await producer.write(topic, 'a');
+  const { producerId, producerEpoch, transactionalId } = producer;
 
-    const requestsOf = (whose: string, other: TransactionalProducer, error: Refusal['error']): Refusal[] => [
-      {
-        id,
-        what: `AddPartitionsToTxn with ${whose}`,
-        error,
-        send: async () => await other.tryAddOne(topic, 1),
-      },
-      {
-        id,
-        what: `AddOffsetsToTxn with ${whose}`,
-        error,
-        send: async () => await other.tryAddOffsets(nonAsciiId(topic)),
-      },
-      { id, what: `a commit with ${whose}`, error, send: async () => (await other.tryEnd(true)).errorCode },
-      { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
-    ];
-    const otherProducer = producer.claiming({ producerId: producerId + 1_000_000n });
-    const refusals: Refusal[] = [
-      ...requestsOf('the epoch before', producer.claiming({ producerEpoch: producerEpoch - 1 }), fenced),
-      ...requestsOf('the next epoch', producer.claiming({ producerEpoch: producerEpoch + 1 }), fenced),
-      ...requestsOf('another producer id', otherProducer, 'INVALID_PRODUCER_ID_MAPPING'),
-      {
-        id,
-        what: 'InitProducerId with another producer id',
-        error: fenced,
-        send: async () => (await producer.tryInit(undefined, otherProducer)).errorCode,
-      },
-      {
-        id: 'TXN-007',
-        what: 'AddPartitionsToTxn beside a missing partition',
-        error: 'OPERATION_NOT_ATTEMPTED',
-        send: async () =>
-          (
-            await producer.tryAdd([
-              [topic, 1],
-              [topic, 2],
-            ])
-          )[`${topic}-1`],
-      },
-    ];
-return { topic, producer, refusals, read: async () => await describeTransaction(client, transactionalId) };
+  const requestsOf = (whose: string, other: TransactionalProducer, error: Refusal['error']): Refusal[] => [
+    {
+      id,
+      what: `AddPartitionsToTxn with ${whose}`,
+      error,
+      send: async () => await other.tryAddOne(topic, 1),
+    },
+    {
+      id,
+      what: `AddOffsetsToTxn with ${whose}`,
+      error,
+      send: async () => await other.tryAddOffsets(nonAsciiId(topic)),
+    },
+    { id, what: `a commit with ${whose}`, error, send: async () => (await other.tryEnd(true)).errorCode },
+    { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
+  ];
+  const otherProducer = producer.claiming({ producerId: producerId + 1_000_000n });
+  const refusals: Refusal[] = [
+    ...requestsOf('the epoch before', producer.claiming({ producerEpoch: producerEpoch - 1 }), fenced),
+    ...requestsOf('the next epoch', producer.claiming({ producerEpoch: producerEpoch + 1 }), fenced),
+    ...requestsOf('another producer id', otherProducer, 'INVALID_PRODUCER_ID_MAPPING'),
+    {
+      id,
+      what: 'InitProducerId with another producer id',
+      error: fenced,
+      send: async () => (await producer.tryInit(undefined, otherProducer)).errorCode,
+    },
+    {
+      id: 'TXN-007',
+      what: 'AddPartitionsToTxn beside a missing partition',
+      error: 'OPERATION_NOT_ATTEMPTED',
+      send: async () =>
+        (
+          await producer.tryAdd([
+            [topic, 1],
+            [topic, 2],
+          ])
+        )[`${topic}-1`],
+    },
+  ];
+  return { topic, producer, refusals, read: async () => await describeTransaction(client, transactionalId) };
 }
 
 export default defineCase({
@@ -73,7 +73,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-const { topic, producer } = await expectRefusals(context, openTransaction);
+    const { topic, producer } = await expectRefusals(context, openTransaction);
 
     // The first partition is named again, beside a new one.
     await producer.add(topic, 0, 1);
