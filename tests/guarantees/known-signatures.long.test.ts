@@ -19,6 +19,7 @@ const sameCause = {
   'LOF-003-e': 'FAULT-8',
   'RET-012-a': 'FAULT-10',
   'GUA-064-n': 'FAULT-12',
+  'REP-030-a': 'FAULT-12',
   'TXN-020-a': 'FAULT-14',
   'DIR-031-a': 'FAULT-15',
   'TXN-029-a': 'FAULT-16',
@@ -31,6 +32,7 @@ const sameCause = {
   'ELE-035-b': 'FAULT-26',
   'ELE-036-a': 'FAULT-27',
   'GUA-064-o': 'FAULT-28',
+  'FEN-005-a': 'FAULT-34',
 };
 
 const mutants = (await loadMutants()).filter(

@@ -2,6 +2,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
@@ -24,6 +25,19 @@ export async function storeValue(
   await client.store(topic, partition, batch([{ key: value, value, timestamp: await wallClock(client) }]));
 }
 
+/** Whether DescribeTopicPartitions lists the broker among the eligible leader replicas of the partition. */
+async function isEligible(client: Client, { topic, partition = 0 }: Place, node: number): Promise<boolean> {
+  if (!client.versions('DescribeTopicPartitions')) return false;
+  const body = { topics: [{ name: topic }], responsePartitionLimit: 100, cursor: null };
+  const reply = await client.tryRequest('DescribeTopicPartitions', 0, body);
+  if (reply.kind !== 'answer') return false;
+
+  const row = rowsOf(rowsOf(reply.body.topics)[0]?.partitions).find(
+    (each) => each.partitionIndex === partition,
+  );
+  return ((row?.eligibleLeaderReplicas ?? []) as readonly number[]).includes(node);
+}
+
 /**
  * Stops the leader `last`, and starts the stopped broker `stale` before it. Expects that `stale` is not
  * elected, and that the partition has the acknowledged values once both are in sync.
@@ -36,11 +50,13 @@ export async function expectKeptWithoutStaleReplica(
 ): Promise<void> {
   const state = async () => await partitionState(client, topic, { partition });
   await cluster.stop(last, 'clean');
+  // FAULT-33 keeps the replica eligible. A controller that elects any other replica has another bug.
+  const key = (await isEligible(client, { topic, partition }, stale)) ? 'stale-leader' : 'ineligible-leader';
   await cluster.start(stale);
   await untilListed(client, stale);
   const { leader } = await client.within(electionMs, state, (found) => found.leader === stale);
   const what = 'the replica that lacks acknowledged records is elected';
-  expect(requirements.election, leader === stale, what, { key: 'stale-leader' }).equals(false);
+  expect(requirements.election, leader === stale, what, { key }).equals(false);
 
   await cluster.start(last);
   await client.waitFor(promised('GUA-009', 'both replicas in the ISR'), state, ({ isr }) => isr.length === 2);
