@@ -41,8 +41,10 @@ test.each(Object.keys(designs))('%s fails no case', limits, async (name) => {
     const permitted = passing[name].includes(definition.id)
       ? ['pass']
       : ['pass', 'warn', 'untestable', 'inapplicable'];
-    for (const result of await runLimited({ names: [name], brokers: 3 }, briefly(definition, [name])))
+    for (const result of await runLimited({ names: [name], brokers: 3 }, briefly(definition, [name]))) {
       expect(permitted, lineOf(result)).toContain(result.verdict);
+      expect(result.gaps?.find(({ cause }) => cause === 'undecided')).toBeUndefined();
+    }
   }
 });
 

@@ -53,6 +53,7 @@ describe.each([
         repro.command,
       ]);
     expect(others).toEqual([]);
+    expect(report.summary.exitReason).toBeUndefined();
     return report.cases.filter(({ verdict }) => verdict === 'pass').length;
   }
 
