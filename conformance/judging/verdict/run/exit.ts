@@ -145,7 +145,7 @@ export function exitOf(run: RunFacts, features: readonly FeatureResult[], demand
   return { exitCode: 0 };
 }
 
-export type Answer = 'passed' | 'failed' | 'undecided';
+type Answer = 'passed' | 'failed' | 'undecided';
 
 /** Returns the answer of a run in one word. An outdated baseline is no failure of the subject. */
 export function answerOf(exitCode: number): Answer {

@@ -107,9 +107,9 @@ function gapOfFailover({ header, cases, summary: { leftOut } = {} }: RunFacts): 
 }
 
 function gapOfRealClients({ header, cases }: RunFacts): Gap[] {
-  const isAskedFor = header?.invocation?.argv?.includes('--real-clients');
+  if (!header?.invocation?.argv?.includes('--real-clients')) return [];
   const hasRun = cases.some(({ vacuity }) => vacuity.got[realLibrary]);
-  return isAskedFor && !hasRun ? [required('not-offered', 'no real client library ran')] : [];
+  return hasRun ? [] : [required('not-offered', 'no real client library ran')];
 }
 
 /**
