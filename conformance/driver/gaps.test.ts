@@ -17,6 +17,8 @@ test('the kit leaves nothing out without a cause', () => {
   const forUsers = ['case.ts', 'runner/execution/case-run.ts', 'testkit/cluster/brokers.ts'];
   const calling = readdirSync(folder, { recursive: true })
     .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !forUsers.includes(path))
+    // The scheduler has a method of that name, which leaves out whole tests.
+    .filter((path) => !path.startsWith('runner/scheduling'))
     .filter((path) => /\bleaveOut[(,}]|\.hasKnownBug\(/.test(readFileSync(join(folder, path), 'utf8')));
   expect(calling, 'use noteGap or avoidsKnownBug').toEqual([]);
 });

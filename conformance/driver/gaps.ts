@@ -25,6 +25,8 @@ export interface Gap {
   readonly isRequired?: true;
 }
 
+export const isUndecided = ({ cause }: Gap): boolean => cause === 'undecided';
+
 /**
  * Says in the result that a part of the test did not run. `requirements` are those that the test cannot meet
  * without it: none if the part only makes the test stricter, or `all` that the case declares.

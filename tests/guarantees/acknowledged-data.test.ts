@@ -416,7 +416,7 @@ test.each([
   const summary = summarise(results, [], false, { summary: { leftOut } });
   expect(summary.exitCode).toBe(exitCode);
   expect(leftOutText({ leftOut })).toContain('Started but not finished: a/two.');
-  expect(/before any test of a failover|a.two remained inconclusive/.test(summary.exitReason)).toBe(
+  expect(/before any test had shown a failover|a.two remained inconclusive/.test(summary.exitReason)).toBe(
     exitCode === 2,
   );
 });

@@ -100,6 +100,13 @@ describe('a failover', () => {
     expect(reason).toContain('no test has shown a failover');
   });
 
+  test('is not replaced by the hand-over in a clean stop', async () => {
+    const stopped = 'situations/stop[situation=stopped,state=plain,question=ends]';
+    const alone = await run(onMutant('REG-005-a'), [stopped]);
+    const both = await run(onMutant('REG-005-a'), [stopped, isolated]);
+    expect([alone.exitCode, both.stateOfFault('stopped broker'), both.exitCode]).toEqual([0, 'passed', 2]);
+  });
+
   test('is required of a run whose budget has ended before its test', async () => {
     const select = ['produce/read-your-write', 'guarantees/killed-leader'];
     const { exitCode } = await run(threeNodes, select, { tests: 0 });

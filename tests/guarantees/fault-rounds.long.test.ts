@@ -294,6 +294,13 @@ describe('an answer that is wrong before the first fault', () => {
     expect([failed[0], faults.kill]).toEqual([requirement, 1]);
   });
 
+  test('fails TOP-024 if a producer id is returned twice', async () => {
+    const response = (body) => ({ ...body, producerId: 7n });
+    expect((await run(playing({}), () => ({ apis: ['InitProducerId'], response }))).failed).toContain(
+      'TOP-024',
+    );
+  });
+
   test('is undecided if it may lag for longer than the rounds wait', async () => {
     const { failed, gaps } = await run(playing({}), always(forgettingSettings));
     expect(failed).toEqual([]);
@@ -348,7 +355,7 @@ describe('a wrong answer that a lag may explain', () => {
       forgettingSettings(
         () => Array.from({ length: 20 }).findIndex((_, at) => !hasStopped(at + 1)) % 3 !== 0,
       );
-    const { failed } = await run(playing(...Array(6).fill({})), afterTwoOfThreeStops);
+    const { failed } = await run(playing(...Array(6).fill({ out: 'last' })), afterTwoOfThreeStops);
     expect(failed).toEqual(['GUA-010']);
   });
 

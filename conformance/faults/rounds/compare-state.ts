@@ -92,6 +92,9 @@ export class StateComparison {
     this.#nodes = this.#session.judge.cluster.nodes;
 
     const unsettled = await this.#unsettled(answersOf(entries));
+    // The repair has restarted or resumed the nodes that were silent.
+    const silent = this.#ofActiveKinds(answersOf(entries)).filter(({ isUnconfirmed }) => isUnconfirmed);
+    for (const answer of correctedAnswers(silent, unsettled)) this.#noteCorrected(answer);
     this.#retire(unsettled.filter(({ isFinal }) => isFinal));
     const wrong = this.#ofActiveKinds(unsettled);
     if (wrong.length > 0) this.#retire(await this.#outlastingStall(wrong));
@@ -134,18 +137,27 @@ export class StateComparison {
     const remaining = await this.#askAgain(before);
     await this.#retireConfirmed(remaining);
 
-    const outlasting = this.#ofActiveKinds(answersOf(entries.filter(({ lasting }) => lasting)));
-    for (const answer of correctedAnswers(outlasting, remaining)) this.#noteCorrected(answer);
+    for (const answer of correctedAnswers(this.#ofActiveKinds(before), remaining))
+      this.#noteCorrected(answer);
     const emptied = this.#postponed.update(entries, this.#ofActiveKinds(remaining));
 
     const nowMs = await this.#session.nowMs();
-    for (const entry of entries.filter((each) => !emptied.includes(each) && !each.lasting))
-      if (nowMs - entry.sinceMs >= this.#settleMs) this.#noteLasting(entry);
+    for (const entry of entries.filter((each) => !emptied.includes(each))) this.#measure(entry, nowMs);
+  }
+
+  /** Marks the confirmed answers of the entry once they have outlasted the usual lag. */
+  #measure(entry: Postponed, nowMs: number): void {
+    const isConfirmed = entry.answers.some(({ isUnconfirmed }) => !isUnconfirmed);
+    entry.sinceMs = isConfirmed ? (entry.sinceMs ?? nowMs) : undefined;
+    if (entry.sinceMs === undefined || nowMs - entry.sinceMs < this.#settleMs) return;
+
+    entry.answers = entry.answers.map((each) => (each.isUnconfirmed ? each : { ...each, hasLasted: true }));
+    if (!entry.lasting) this.#noteLasting(entry);
   }
 
   /** Leaves an answer undecided that has outlasted the usual lag, and is right after a later fault. */
-  #noteCorrected({ question: { requirement, what, expected }, actual, node }: Answer): void {
-    if (node === undefined || this.#corrected.has(what)) return;
+  #noteCorrected({ question: { requirement, what, expected }, actual, node, hasLasted }: Answer): void {
+    if (!hasLasted || node === undefined || this.#corrected.has(what)) return;
     this.#corrected.add(what);
     this.#session.leaveUndecided(
       requirement,
@@ -155,11 +167,9 @@ export class StateComparison {
     );
   }
 
-  /** Says that the run is waiting for the right answer, unless only the silence of a node keeps it open. */
+  /** Says that the run is waiting for the right answer. */
   #noteLasting(entry: Postponed): void {
-    const first = entry.answers.find(({ isUnconfirmed }) => !isUnconfirmed);
-    if (!first) return;
-
+    const first = entry.answers.find(({ isUnconfirmed }) => !isUnconfirmed)!;
     const text = `lacks the right answer about ${subjectOf(first)} (${differenceOf(first)}), and goes on with its faults`;
     // A role may have no holder for as long as the faults go on.
     const endNotice = isServed(first) ? this.#recovery.onStall?.(requirementOf(first), text) : undefined;

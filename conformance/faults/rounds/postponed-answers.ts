@@ -10,7 +10,8 @@ import type { Answer } from './cycles/stepping-client.ts';
 /** The wrong answers of one kind of client. */
 export interface Postponed {
   answers: readonly Answer[];
-  readonly sinceMs: number;
+  /** Absent while no node that has given one of them answers. A node that returns may lag anew. */
+  sinceMs: number | undefined;
   /** Present once they have outlasted the usual lag. */
   lasting?: { readonly endNotice: (() => void) | undefined };
 }

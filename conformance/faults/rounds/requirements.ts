@@ -27,6 +27,8 @@ export const beforeFaults: readonly RequirementId[] = [
   'PIPE-011',
   'PRD-009',
   'PRD-017',
+  'TOP-024',
+  'TXN-002',
   'TXN-003',
 ];
 

@@ -34,6 +34,8 @@ export interface Comparison extends Meaning {
   readonly what: string;
   readonly actual: unknown;
   readonly expected: unknown;
+  /** The requirement that a difference violates before the first fault. Without one it is undecided then. */
+  readonly withoutFault?: RequirementId;
 }
 
 /** `max.message.bytes` of the second topic. */
@@ -151,7 +153,14 @@ export class RoundSession extends ConcurrentClient {
     const { producerId, producerEpoch } = response;
     const actual = this.#producerIds.has(producerId);
     const what = `whether the producer id ${producerId} was returned before`;
-    this.compare('GUA-011', { node, api: 'InitProducerId', what, actual, expected: false });
+    this.compare('GUA-011', {
+      node,
+      api: 'InitProducerId',
+      what,
+      actual,
+      expected: false,
+      withoutFault: 'TOP-024',
+    });
     this.#producerIds.add(producerId);
     return actual ? undefined : { producerId, producerEpoch };
   }
@@ -196,16 +205,23 @@ export class RoundSession extends ConcurrentClient {
 
   /**
    * After the first fault, keeps for each question the first comparison that holds and the first that does
-   * not.
+   * not. Before it, a difference is reported at once.
    */
-  compare(requirement: RequirementId, { node, what, actual, expected, ...meaning }: Comparison): void {
-    const outcome = `${requirement} ${meaning.question} ${isDeepStrictEqual(actual, expected)}`;
-    if (this.phase === 0 || this.#reported.has(outcome)) return;
-    this.#reported.add(outcome);
+  compare(
+    requirement: RequirementId,
+    { node, what, actual, expected, withoutFault, ...stated }: Comparison,
+  ): void {
+    const isEqual = isDeepStrictEqual(actual, expected);
+    const outcome = `${requirement} ${stated.question} ${isEqual}`;
+    if ((this.phase === 0 && isEqual) || this.#reported.has(outcome)) return;
 
-    const after = node === undefined ? [] : this.exchangeOf(node, meaning.api);
+    const meaning = { after: node === undefined ? [] : this.exchangeOf(node, stated.api), ...stated };
     const label = node === undefined ? what : `${what} at node ${node}`;
-    this.pending.push([requirement, label, actual, expected, { after, ...meaning }]);
+    if (this.phase > 0) {
+      this.#reported.add(outcome);
+      this.pending.push([requirement, label, actual, expected, meaning]);
+    } else if (withoutFault) this.reportBeforeFaults(withoutFault, label, actual, expected, meaning);
+    else this.leaveUndecided(requirement, label, actual, expected);
   }
 
   /**

@@ -49,7 +49,14 @@ export class Topics {
     if (actual === 0) return client.replicationFactor > 1 && codes.includes(INVALID_REPLICATION_FACTOR);
     const what = 'the number of simultaneous creations of a topic that succeed';
     if (nodes.length > 1)
-      this.#session.compare('TOP-006', { node: nodes[0]!, api, what, actual, expected: 1 });
+      this.#session.compare('TOP-006', {
+        node: nodes[0]!,
+        api,
+        what,
+        actual,
+        expected: 1,
+        withoutFault: 'TOP-006',
+      });
     this.#existing.set(name, { nodes: new Set() });
     if (codes.every((code) => code === NONE || code === TOPIC_ALREADY_EXISTS)) this.#deletable.push(name);
     return true;

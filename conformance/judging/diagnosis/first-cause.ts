@@ -280,11 +280,11 @@ export function failedObservations(
  * does not count in this case. The case keeps its verdict, but the run cannot pass with such an answer.
  */
 export function gapsOfWrongResponses(
-  { wrongResponses = [], enforces }: Checked,
+  { wrongResponses = [], observations, enforces }: Checked,
   checks: readonly CheckResult[],
 ): Gap[] {
   const uncounted = wrongResponses
-    .filter(({ needsFailure }) => !needsFailure)
+    .filter((each) => !each.needsFailure && !observations.some((check) => lacksError(each, check)))
     .map(observationOf)
     .filter(({ requirement }) => enforces(requirement))
     .filter(

@@ -5,6 +5,7 @@
  *         meets no requirement, and has no result if it has neither of these.
  */
 
+import { isUndecided } from '../../driver/gaps.ts';
 import type { CaseResult } from '../result.ts';
 import type { Trace } from './attempt.ts';
 import { withVerdict } from './changed-verdict.ts';
@@ -19,7 +20,7 @@ export interface CutOffFacts {
 
 /** Whether an attempt that was cut off has seen anything that can give it a result. */
 export function hasSeenAnything(trace: Trace): boolean {
-  const { ending, observations, earlierEndings = [], wrongResponses = [], counters } = trace;
+  const { ending, observations, earlierEndings = [], wrongResponses = [], gaps = [], counters } = trace;
   const hasEndedBadly =
     ending?.kind === 'inconclusive'
       ? ending.cause !== 'dismissed'
@@ -29,6 +30,7 @@ export function hasSeenAnything(trace: Trace): boolean {
     hasEndedBadly ||
     earlierEndings.length + wrongResponses.length > 0 ||
     observations.some(({ passed }) => !passed) ||
+    gaps.some(isUndecided) ||
     Boolean(counters.rounds)
   );
 }

@@ -1,7 +1,7 @@
 /**
  * Changes the gaps of a result, and derives from them the fields that earlier releases had in their place.
  */
-import type { Gap, GapCause } from '../../driver/gaps.ts';
+import { type Gap, type GapCause, isUndecided } from '../../driver/gaps.ts';
 import type { CaseResult } from '../result.ts';
 
 /** Replaces the gaps of the result. */
@@ -13,7 +13,7 @@ function withOnlyGaps(result: CaseResult, gaps: readonly Gap[]): CaseResult {
     claimedNotExercised: _claimed,
     ...rest
   } = result;
-  const parts = gaps.filter(({ cause, isRequired }) => !isRequired && cause !== 'undecided');
+  const parts = gaps.filter((gap) => !gap.isRequired && !isUndecided(gap));
   const cannotMeet = [...new Set(parts.flatMap(({ requirements }) => requirements))];
   return {
     ...rest,
@@ -38,4 +38,12 @@ export const withRequiredGap = (result: CaseResult, cause: GapCause, text: strin
 export const withoutRequiredGaps = (result: CaseResult): CaseResult =>
   result.claimedNotExercised
     ? withOnlyGaps(result, result.gaps?.filter(({ isRequired }) => !isRequired) ?? [])
+    : result;
+
+export const withoutUndecidedGaps = (result: CaseResult): CaseResult =>
+  result.gaps?.some(isUndecided)
+    ? withOnlyGaps(
+        result,
+        result.gaps.filter((gap) => !isUndecided(gap)),
+      )
     : result;

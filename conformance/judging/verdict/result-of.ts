@@ -7,6 +7,7 @@
  */
 
 import type { Cause } from '../../driver/endings.ts';
+import { isUndecided } from '../../driver/gaps.ts';
 import { distinctShown } from '../acknowledged/state/effects.ts';
 import { unreadableKey } from '../acknowledged/unreadable.ts';
 import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
@@ -18,7 +19,7 @@ import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from '.
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, harmsRecords, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
-import { withGaps } from './result-gaps.ts';
+import { withGaps, withoutUndecidedGaps } from './result-gaps.ts';
 import { classifyResponse, mayMeanLoss, withTransient } from './rule.ts';
 
 /** Everything that is known about one attempt. */
@@ -59,7 +60,8 @@ export function resultOfAttempt(facts: AttemptFacts): CaseResult {
     isHeldUp: hasSharedFault || trouble !== undefined,
     isLogChecked: data?.isLogChecked ?? false,
   });
-  const marked = { ...own, checks, ...(disturbance && { disturbance }) };
+  // After an election or a stall, responses may disagree although each of them is right.
+  const marked = disturbance ? { ...withoutUndecidedGaps(own), checks, disturbance } : { ...own, checks };
   const blamed = sharedEnd ? afterSharedEnd(marked, sharedEnd) : marked;
   return withData(resultDuring(trouble, laterExit ? withLaterExit(blamed, laterExit) : blamed), data);
 }
@@ -68,9 +70,17 @@ export function resultOfAttempt(facts: AttemptFacts): CaseResult {
 export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {
   const results = attempts.map(resultOfAttempt);
   // A part of a retry clears nothing.
-  if (results.length > 1 && attempts.at(-1)!.cutOff && !hasFailed(results.at(-1)!)) results.pop();
-  return combineAttempts(results, (each) => attempts[results.indexOf(each)]!.mayDiffer === true);
+  const isPartial = results.length > 1 && attempts.at(-1)!.cutOff && !hasFailed(results.at(-1)!);
+  const mayDiffer = (each: CaseResult): boolean => attempts[results.indexOf(each)]!.mayDiffer === true;
+  return withUndecidedGapsOf(results, combineAttempts(isPartial ? results.slice(0, -1) : results, mayDiffer));
 }
+
+/** Adds the wrong answers that any attempt has left undecided. No retry clears them. */
+const withUndecidedGapsOf = (attempts: readonly CaseResult[], result: CaseResult): CaseResult =>
+  withGaps(
+    result,
+    attempts.flatMap(({ gaps = [] }) => gaps.filter(isUndecided)),
+  );
 
 /**
  * The result of a case that has run again in a later run on the same subject. A failure that has counted
@@ -81,7 +91,10 @@ export function resultAcrossRuns(earlier: CaseResult, later: CaseResult): CaseRe
   const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
   const result = combineAttempts([earlier, renumbered(later)], () => false, earlier);
   const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
-  return { ...result, otherAttempts: [...result.otherAttempts!, ...others] };
+  return withUndecidedGapsOf([earlier, later], {
+    ...result,
+    otherAttempts: [...result.otherAttempts!, ...others],
+  });
 }
 
 /** Whether one more attempt can change the result. An attempt without a verdict gets one retry. */
@@ -92,8 +105,8 @@ export function needsRetry(attempts: readonly AttemptFacts[]): boolean {
   const hasOpenFailure = last.verdict === 'inconclusive' && telling.some(isTransient);
   if (isTransient(last) || hasOpenFailure) return telling.length < mostAttempts;
   const isDoubtfulWarning = last.verdict === 'warn' && last.checks.some((check) => check.isTransient);
-  const isUndecided = lacksVerdict(last) && !staysUndecided(last);
-  return telling.length === 1 && (isDoubtfulWarning || isUndecided);
+  const mayGetVerdict = lacksVerdict(last) && !staysUndecided(last);
+  return telling.length === 1 && (isDoubtfulWarning || mayGetVerdict);
 }
 
 /** Whether the attempt has decided nothing for a reason that may pass, such as a busy machine. */
@@ -169,10 +182,8 @@ function combineAttempts(
   );
   const effects =
     attempts.some((each) => each.shown) && distinctShown(attempts.flatMap((each) => each.shown ?? []));
-  // No retry clears a wrong answer.
-  const doubts = attempts.flatMap(({ gaps = [] }) => gaps.filter(({ cause }) => cause === 'undecided'));
   return {
-    ...withGaps(result, doubts),
+    ...result,
     checks,
     ...(readBack && { readBack }),
     ...(effects && { shown: effects }),

@@ -8,6 +8,7 @@ import { describe, expect, test } from 'vitest';
 import type { CaseResult, Verdict } from '../../judging/result.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
 import { undecided } from '../../judging/verdict/changed-verdict.ts';
+import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { resultOf } from '../../judging/verdict/result-of.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
 import { type Baseline, compare, marked } from './baseline.ts';
@@ -42,11 +43,10 @@ const failing = result('fail', [check('PRD-002', 'is-error', '0 NONE')]);
 const otherCode = result('fail', [check('PRD-002', 'is-error', '3 UNKNOWN_TOPIC_OR_PARTITION')]);
 const oneMore = result('fail', [...failing.checks, check('PRD-003', 'equals')]);
 const elsewhere = { ...failing, axes: { version: 9 } };
-const gone = result('untestable', [], { claimedNotExercised: true, ending: { cause: 'subject-gone' } });
-const vacuous = result('untestable', [], {
-  claimedNotExercised: true,
-  ending: { cause: 'too-little-evidence' },
-});
+const missed = (cause) =>
+  withRequiredGap(result('untestable', [], { ending: { cause } }), 'not-occurred', cause);
+const gone = missed('subject-gone');
+const vacuous = missed('too-little-evidence');
 
 test.each<[string, CaseResult, CaseResult, CaseResult['expectation'], number]>([
   ['the same failure', failing, failing, 'expected', 0],

@@ -230,10 +230,12 @@ export class DataAttempt {
    */
   async #findDisturbance(trace: Trace, failed: readonly Observation[]): Promise<void> {
     const { data } = this;
-    // A wrong response below the case becomes a failure if the case ends without a verdict.
+    // A wrong response below the case becomes a gap, or a failure if the case ends without a verdict.
     const wentWrong =
       trace.ending?.kind === 'unexpected' ||
-      (trace.ending?.kind === 'inconclusive' && Boolean(trace.wrongResponses?.length)) ||
+      trace.wrongResponses?.some(
+        ({ needsFailure }) => !needsFailure || trace.ending?.kind === 'inconclusive',
+      ) ||
       failed.some(({ excusedBy }) => !excusedBy);
     // In a simulation no node stalls unless a case wants it.
     if (!wentWrong || trace.ending?.kind === 'gone' || this.observed.session.subject.clock !== 'real') return;

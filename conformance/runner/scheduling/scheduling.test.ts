@@ -202,7 +202,10 @@ describe('when the time is up before a repetition', () => {
   }
 
   test('a missed deadline is inconclusive', async () => {
-    const late = make('a', ({ client }) => client.waitFor(promised('META-001', 'it'), async () => undefined));
+    // A longer wait among prompt nodes would be a stall, which needs no repetition.
+    const late = make('a', ({ client }) =>
+      client.waitFor(promised('META-001', 'it'), async () => undefined, Boolean, { timeoutMs: 20_000 }),
+    );
     expect(await verdictsOf(withSkippedSleeps().subject, [late], untilRepetition())).toEqual([
       'a inconclusive',
     ]);

@@ -20,6 +20,8 @@ export interface Answer {
   readonly isFinal?: boolean;
   /** The question was repeated, and its node has not answered it again. */
   readonly isUnconfirmed?: boolean;
+  /** Its node has still given it after the usual lag. */
+  readonly hasLasted?: boolean;
   readonly after?: RecentExchanges;
 }
 

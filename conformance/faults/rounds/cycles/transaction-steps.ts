@@ -110,7 +110,14 @@ class TransactionSteps {
       const actual = identity.producerId !== producer.producerId || isHigher;
       const what = 'whether a transactional id gets a new producer id or epoch';
       if (session.keepsCoordinatedState)
-        session.compare('GUA-036', { node, api: 'InitProducerId', what, actual, expected: true });
+        session.compare('GUA-036', {
+          node,
+          api: 'InitProducerId',
+          what,
+          actual,
+          expected: true,
+          withoutFault: 'TXN-002',
+        });
       this.#fenced = actual ? producer.claiming({}) : undefined;
     }
 

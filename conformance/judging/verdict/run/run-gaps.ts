@@ -41,18 +41,22 @@ function requiredGapsOf(result: CaseResult): Gap[] {
  */
 function gapsOfParts({ header, cases }: RunFacts, strict: boolean): Gap[] {
   if (header?.baseline && !strict) return [];
-  const failed = new Set(cases.flatMap(failedChecks).map(({ req }) => req));
+  // A known bug of Apache Kafka explains only the failures that have its signature.
+  const failing = cases.filter(({ knownFault }) => !knownFault);
+  const failed = new Set(failing.flatMap(failedChecks).map(({ req }) => req));
   const isOpen = (id: string): boolean => {
     const requirement = requirements[id as RequirementId];
     const isClaimed = header === undefined || isEnforced(requirement, header.subject.claims);
     return requirement.level === 'MUST' && isClaimed && !failed.has(id);
   };
 
-  return cases.flatMap(({ caseId, axes, gaps = [] }) =>
-    gaps
-      .filter((gap) => !gap.isRequired && gap.requirements.some((id) => id in requirements && isOpen(id)))
-      .map((gap) => ({ ...gap, text: `${caseName(caseId, axes)} has left open ${gap.text}` })),
-  );
+  return cases
+    .filter((each) => !isKnownFailure(each))
+    .flatMap(({ caseId, axes, gaps = [] }) =>
+      gaps
+        .filter((gap) => !gap.isRequired && gap.requirements.some((id) => id in requirements && isOpen(id)))
+        .map((gap) => ({ ...gap, text: `${caseName(caseId, axes)} has left open ${gap.text}` })),
+    );
 }
 
 /** Returns what the end of the budget has left open: first tests of claimed features, and overdue states. */
@@ -78,20 +82,25 @@ const testsFailover = (result: CaseResult): boolean =>
   result.caseId === failover.caseId ||
   coreFaults.some((fault) => fault.shows.effect === 'failover' && playsFault(result, fault));
 
+/** A leader that stops cleanly hands its partitions over, so the cluster need not notice any loss. */
+const isHandOver = (fault: string | undefined): boolean => fault === 'restart';
+
+const testsHandOver = (result: CaseResult): boolean =>
+  coreFaults.some((fault) => fault.shows.faults?.every(isHandOver) && playsFault(result, fault));
+
 /**
- * Returns a gap if the run was to test a failover, and no test has shown one. A known failure of such a test
- * explains that. In a shard only the budget counts, because another shard may show the failover.
+ * Returns a gap if the run was to test a failover, and no test has shown one. A hand-over suffices only for
+ * the test of a clean stop. A known failure of such a test explains the gap. In a shard only the budget
+ * counts, because another shard may show the failover.
  */
 function gapOfFailover({ header, cases, summary: { leftOut } = {} }: RunFacts): Gap[] {
-  const isShown = cases.some(({ shown }) => shown?.some(({ effect }) => effect === 'failover'));
+  const failovers = cases.flatMap(({ shown = [] }) => shown.filter(({ effect }) => effect === 'failover'));
+  const { requirement, caseId } = failover;
   const isExplained = cases
     .filter(isKnownFailure)
-    .some(
-      (each) => testsFailover(each) || failedChecks(each).some(({ req }) => req === failover.requirement),
-    );
-  if (isShown || isExplained) return [];
+    .some((each) => testsFailover(each) || failedChecks(each).some(({ req }) => req === requirement));
+  if (isExplained || failovers.some(({ fault }) => !isHandOver(fault))) return [];
 
-  const { requirement, caseId } = failover;
   if (leftOut?.cases.includes(caseId) || leftOut?.requirements.includes(requirement)) {
     const skipped = cases.find((each) => each.caseId === caseId && each.verdict === 'untestable');
     const why = skipped ? `; ${caseId} was skipped: ${skipped.reason}` : '';
@@ -100,7 +109,9 @@ function gapOfFailover({ header, cases, summary: { leftOut } = {} }: RunFacts): 
     ];
   }
 
-  const tried = cases.find((each) => testsFailover(each) && !isSkipped(each));
+  const tried = cases.find(
+    (each) => testsFailover(each) && !isSkipped(each) && !(failovers[0] && testsHandOver(each)),
+  );
   if (tried === undefined || header?.invocation?.shard !== undefined) return [];
   const text = `no test has shown a failover: in ${caseName(tried.caseId, tried.axes)}, ${missingEffects.failover}`;
   return [required('not-occurred', text, [requirement])];
