@@ -4,6 +4,7 @@ version: 4.3.1
 language: Java
 source: https://github.com/apache/kafka
 kind: broker
+derivedFrom: 4.3.1
 launch:
   argv: [./start]
   ports: [peer, replication]

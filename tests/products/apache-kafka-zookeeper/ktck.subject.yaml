@@ -4,6 +4,7 @@ version: 3.9.2
 language: Java
 source: https://github.com/apache/kafka
 kind: broker
+derivedFrom: 3.9.2
 launch:
   argv: [../apache-kafka-cluster/start]
   ports: [peer]
