@@ -5,6 +5,7 @@
 import type { Tree, Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
 import { rowsOf } from '../client/destinations.ts';
+import { grouped } from '../grouped.ts';
 import { detail, type Exchange, type Report, type WrongResponse } from './wrong-response.ts';
 
 /** A list of the request, and the list of the response that answers it. */
@@ -113,7 +114,7 @@ function* wrongInLevel(
   const field = names.find((name) => rows[0]?.[name] !== undefined) ?? '';
   const nameOf = (entry: Value): Value | undefined =>
     typeof entry === 'object' ? [field, ...names].map((name) => (entry as Tree)[name]).find(isGiven) : entry;
-  const byName = new Map(rows.map((row) => [row[field], row]));
+  const byName = rowsByName(rows, field, inner[0]?.[1]);
 
   for (const entry of wanted) {
     const name = nameOf(entry);
@@ -131,6 +132,15 @@ function* wrongInLevel(
     yield { ...found, isMisnamed: !!other };
     return;
   }
+}
+
+/** Indexes rows by their name. A topic may have several rows, so their nested lists are joined. */
+function rowsByName(rows: readonly Tree[], field: string, nested?: string): Map<Value | undefined, Tree> {
+  const joined = (same: readonly Tree[]): Tree =>
+    same.length > 1 && nested
+      ? { ...same[0], [nested]: same.flatMap((row) => rowsOf(row[nested])) }
+      : same[0]!;
+  return new Map([...grouped(rows, (row) => row[field])].map(([name, same]) => [name, joined(same)]));
 }
 
 const isGiven = (value: Value | undefined): boolean => value !== undefined;
