@@ -31,12 +31,12 @@ export default defineCase({
       await client.store(topic, 0, batch([table.filler(await wallClock(client))]));
     const countOf = (found: readonly Content[], key: string): number =>
       found.filter((record) => record.key === key).length;
-    /** Writes two records with one key, and returns the log once the leader has removed the first. */
-    const afterCleaning = async (key: string): Promise<Content[]> => {
+    /** Writes two records with one key, and waits until the leader has removed the first. */
+    const untilCleaned = async (key: string): Promise<void> => {
       await write(rowsOf(2, 1, key, key));
       await closeSegment();
       const found = dataOf(await table.readUntil((records) => countOf(records, `${key}0`) === 1));
-      return countOf(found, `${key}0`) === 1 ? found : untestable('the cleaner did not clean the log');
+      if (countOf(found, `${key}0`) !== 1) untestable('the cleaner did not clean the log');
     };
 
     await untilInSync(client, topic, [cleaned, stale]);
@@ -44,7 +44,7 @@ export default defineCase({
     await cluster.stop(stale, 'clean');
     await untilInSync(client, topic, [cleaned]);
     await write(rowsOf(rows, rows, 'lost', 'lost'));
-    await afterCleaning('first');
+    await untilCleaned('first');
     await cluster.stop(cleaned, 'clean');
 
     // These records take the cleaned offsets and go beyond them. They are in the active segment, so the new
@@ -57,7 +57,8 @@ export default defineCase({
     await cluster.stop(stale, 'clean');
     await untilLeader(context, topic, [cleaned], 'ELE-001');
 
-    const found = await afterCleaning('second');
+    await untilCleaned('second');
+    const found = dataOf(await table.readUntil((records) => countOf(records, 'reused0') <= 1));
     const what = 'records of a key that was written twice at offsets that were cleaned before the truncation';
     expect('CMP-036', countOf(found, 'reused0'), what).equals(1);
   },

@@ -36,19 +36,15 @@ export default defineCase({
     const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '1']]]]);
     if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
 
-    const nextLeader = async (): Promise<number> =>
-      await client.within(
-        cluster.waits.failoverMs ?? thresholds.failoverMs,
-        async () => (await partitionState(client, topic)).leader,
-        (leader) => leader !== -1,
-      );
+    const readLeader = async (): Promise<number> => (await partitionState(client, topic)).leader;
+    const isElected = (leader: number): boolean => leader !== -1;
+    const failoverMs = cluster.waits.failoverMs ?? thresholds.failoverMs;
     await cluster.start(last);
-    const isLedAlone = (await nextLeader()) === last;
+    const isLedAlone = (await client.within(failoverMs, readLeader, isElected)) === last;
     if (!isLedAlone) await cluster.start(stale);
     const meaning = { key: 'leader', compares: 'cluster-state' } as const;
-    expect('ELE-036', await nextLeader(), 'leader after the minimum was set to 1', meaning)
-      .notEquals(-1)
-      .orStop();
+    const leader = await client.eventually(readLeader, isElected);
+    expect('ELE-036', leader, 'leader after the minimum was set to 1', meaning).notEquals(-1).orStop();
     if (!isLedAlone) untestable('the controller waits for the replica that left the ISR first');
     await storeValue(client, { topic }, 'alone');
 

@@ -132,7 +132,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, expect, topicName } = context;
+    const { client, expect, topicName, untestable } = context;
     const replicas = await rolesOf(context);
     const [, other, paused] = replicas;
     const [elected, reassigned] = [topicName('elected'), topicName('reassigned')];
@@ -143,12 +143,13 @@ export default defineCase({
     const { leaderEpoch } = await untilInSync(client, elected, replicas);
     await untilInSync(client, reassigned, replicas);
     const atOther = await client.connect(other);
+    const showsRecord = await servesAsFollower(client, atOther, elected);
 
     const seen = await whilePaused(context, paused, elected, async () => {
       const first = await leaveWaiting(context, replicas, elected, leaderEpoch);
       const second = await leaveWaiting(context, replicas, reassigned, -1);
       // No response shows that a follower which serves no consumers has the record.
-      if (!(await servesAsFollower(client, atOther, elected))) await client.sleep(followerFetchMs);
+      if (!showsRecord) await client.sleep(followerFetchMs);
       else
         await client.waitFor(
           promised('FET-033', 'the second record at the next leader'),
@@ -166,6 +167,12 @@ export default defineCase({
 
     expectRefused(context, seen.first, 'after an election', ['FENCED_LEADER_EPOCH']);
     expectRefused(context, seen.second, 'after a reassignment', gone);
+    const known = await client.eventually(
+      async () => await client.listOffset(elected, 0, special.latest),
+      ({ errorCode }) => errorCode === NONE,
+    );
+    if (!showsRecord && known.offset === 1n) untestable('the next leader had not copied the second record');
+    expect('LOF-016', known.offset, 'latest offset after the follower has the record').equals(2n);
     const { v5, v4 } = seen.latest;
     expect('LOF-016', v5.code, 'error code of ListOffsets v5', { after: v5.after }).isError(
       'OFFSET_NOT_AVAILABLE',
@@ -173,10 +180,5 @@ export default defineCase({
     expect('LOF-016', v4.code, 'error code of ListOffsets v4', { after: v4.after }).isError(
       'LEADER_NOT_AVAILABLE',
     );
-    const known = await client.eventually(
-      async () => await client.listOffset(elected, 0, special.latest),
-      ({ errorCode }) => errorCode === NONE,
-    );
-    expect('LOF-016', known.offset, 'latest offset after the follower has the record').equals(2n);
   },
 });

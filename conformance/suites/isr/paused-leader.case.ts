@@ -75,10 +75,10 @@ export default defineCase({
     const deletion =
       canCheck({ DeleteRecords: 0 }, 'DRC-010') &&
       (await leaveDeletion(context, leader, topic, deletionTimeoutMs));
-    await requireInSync(context, topic, [follower]);
 
     await cluster.pause(leader);
     await cluster.resume(follower);
+    for (const name of [topic, idle]) await requireInSync(context, name, [follower]);
     for (const name of [topic, idle]) await untilLeader(context, name, [follower], 'ELE-033');
     const { baseOffset } = await client.store(topic, 0, await aBatch(client), { acks: 1 });
     await cluster.resume(leader);

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { lagTimeOf } from '../../testkit/cluster/held-followers.ts';
 import {
   cutOffFollower,
@@ -48,7 +49,11 @@ async function joinUnnoticed(context: CaseContext, roles: LaggingRoles, attempt:
   const [atLeader, elsewhere] = [await client.connect(leader), await client.connect(other)];
   const isInIsr = async (connection = elsewhere): Promise<boolean> =>
     (await partitionState(client, topic, { connection })).isr.includes(follower);
-  await client.within(joinMs, async () => !(await isInIsr()) && !(await isInIsr(atLeader)), Boolean);
+  await client.waitFor(
+    preparation('an ISR without the follower at the leader and at another broker'),
+    async () => !(await isInIsr()) && !(await isInIsr(atLeader)),
+    Boolean,
+  );
   // A leader may also wait for a follower outside the ISR until it lags, so a short lag time is waited out.
   const lagMs = await lagTimeOf(context);
   const watchMs = lagMs <= joinMs ? 1.5 * lagMs : writeMs;

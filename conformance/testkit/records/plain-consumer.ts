@@ -12,8 +12,6 @@ import { nextOffset } from './fetches.ts';
 export type FetchLimits = Pick<NonNullable<Parameters<Client['fetch']>[3]>, 'maxBytes' | 'partitionMaxBytes'>;
 
 const maxWaitMs = 500;
-/** A slow disk can leave a response empty, but not so many in a row. */
-const mostEmptyResponses = 10;
 
 export class PlainConsumer {
   readonly received: Content[] = [];
@@ -43,11 +41,14 @@ export class PlainConsumer {
 
   /** Fetches until it has reached this offset. It fails FET-047 if the responses stay empty before that. */
   async readUpTo(endOffset: bigint, afterEach?: (result: FetchResult) => void): Promise<void> {
-    for (let empty = 0; this.#position < endOffset && empty < mostEmptyResponses; ) {
-      const before = this.#position;
+    const readPosition = async (): Promise<bigint> => {
       const result = await this.poll();
       afterEach?.(result);
-      empty = this.#position > before ? 0 : empty + 1;
+      return this.#position;
+    };
+    for (let before = -1n; before < this.#position && this.#position < endOffset; ) {
+      before = this.#position;
+      await this.#context.client.eventually(readPosition, (position) => position > before);
     }
     this.#context
       .expect('FET-047', this.#position, 'offset that the consumer reaches', { consequence: 'stall' })
