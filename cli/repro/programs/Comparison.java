@@ -19,7 +19,7 @@ public class Comparison {
             System.out.println("Actual:   " + actual);
             if (actual.equals(expected)) end(0, "This run did not show the bug.");
             end(1, "The bug was reproduced.");
-        } catch (Exception | LinkageError error) {
+        } catch (Throwable error) {
             error.printStackTrace();
             end(2, "The experiment could not be completed. -Dlog4j2.level=INFO shows Kafka's log.");
         }
