@@ -106,7 +106,7 @@ test('the files for a cluster start three nodes', limits, () => {
   ];
   expect(examined).toMatch(/node \d at .*, \d at .*, \d at /);
   expect(explained).toMatch(/brokers +3\n.*wipe/);
-  const adviceIn = (printed) => /^ {2}cases .*(?=Next:)/ms.exec(printed)[0];
+  const adviceIn = (printed) => /^ {2}cases .*?(?=\s*(At least \d+ of|Next:))/ms.exec(printed)[0];
   expect(adviceIn(examined)).toBe(adviceIn(explained));
 });
 

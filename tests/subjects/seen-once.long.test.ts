@@ -53,8 +53,9 @@ const withoutSequences = batches('Produce', 'request', (all) =>
   all.map((batch) => ({ ...batch, producerId: -1n, producerEpoch: -1, baseSequence: -1 })),
 );
 
-const [restarted, transactions, killedLeader] = [
+const [restarted, deletedRecords, transactions, killedLeader] = [
   'log/restarted',
+  'retention/start-persists',
   'markers/restarts[how=clean]',
   'guarantees/killed-leader',
 ];
@@ -82,7 +83,7 @@ const faults = [
   ],
   ['an offset is acknowledged again', restarted, field('Produce', 'baseOffset', () => 0n)],
   ['a retry is stored again', 'idempotence/restart[how=clean]', withoutSequences],
-  ['deleted records come back', 'retention/start-persists', listed(-2n, () => 0n)],
+  ['deleted records come back', deletedRecords, listed(-2n, () => 0n)],
   ['aborted records are visible', transactions, field('Fetch', 'abortedTransactions', () => [])],
   [
     'an open transaction is visible',
@@ -124,11 +125,16 @@ const strikingOnce = (fault) => ({
   },
 });
 
+/** Returns the cases that can share a fault with this one. Quick tests share theirs only with each other. */
+function partnersOf(victim) {
+  if (victim === killedLeader) return ['guarantees/leader-epochs', 'guarantees/leader-hints'];
+  if (victim === transactions) return [deletedRecords];
+  if (victim === deletedRecords) return [transactions];
+  return ['metadata/across-a-restart[how=clean]', 'config/deleted-topic'];
+}
+
 async function run(name, victim, fault) {
-  const others =
-    victim === killedLeader
-      ? ['guarantees/leader-epochs', 'guarantees/leader-hints']
-      : ['metadata/across-a-restart[how=clean]', 'config/deleted-topic'];
+  const others = partnersOf(victim);
   const { exitCode, folder: out } = await runSubject({
     address: 'reference-process',
     adapter: strikingOnce(fault),
