@@ -181,8 +181,9 @@ export const cmp = area('CMP', {
   }),
   'CMP-012': must({
     title: 'max.compaction.lag.ms forces a cleaning',
-    text: `A record MUST be removed, whatever the dirty ratio of its log, once a later record with its key is older than
-      max.compaction.lag.ms. This MUST also apply to the newest records of a log, at the latest after the next append.`,
+    text: `In a compacted log, a record MUST be removed, whatever the dirty ratio, once a later record with its key,
+      below the last stable offset, is older than max.compaction.lag.ms.
+      This MUST also apply to the newest records of a log, at the latest after the next append.`,
     why: 'Some data has to be deleted within a fixed time, even in a log that changes little.',
     profile: 'protocol',
     harm: 'other',

@@ -77,7 +77,7 @@ export const exitRules: readonly ExitRule[] = [
   },
   {
     code: 1,
-    when: 'A test failed, and neither your `--baseline` file nor a known bug of Apache Kafka explains that.',
+    when: 'A test failed, and neither your `--baseline` file nor a known bug of Apache Kafka explains that. With a baseline, a failure that is found only by chance does not count.',
     reasonIn: tests('failed', (each) => hasFailed(each) && !each.isUnrecorded),
   },
   {
