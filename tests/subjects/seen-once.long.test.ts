@@ -125,7 +125,7 @@ const strikingOnce = (fault) => ({
   },
 });
 
-/** Returns the cases that can share a fault with this one. Quick tests share theirs only with each other. */
+/** Returns the cases that can run with this one. Quick tests share theirs only with each other. */
 function partnersOf(victim) {
   if (victim === killedLeader) return ['guarantees/leader-epochs', 'guarantees/leader-hints'];
   if (victim === transactions) return [deletedRecords];
@@ -163,8 +163,9 @@ test.each(faults)('%s', { timeout: 300_000 }, async (name, victim, fault) => {
   const context = `${cases.map(lineOf).join('\n')}\n${repeating('tests/subjects/seen-once.long.test.ts')}`;
   const failed = cases.filter(({ verdict }) => verdict === ('endsAfterRequests' in fault ? 'crash' : 'fail'));
   expect(exitCode, context).toBe(1);
+  // The first failover of a run has a cluster of its own, so it is not repeated.
   expect(
     failed.map(({ otherAttempts }) => otherAttempts?.at(-1).verdict),
     context,
-  ).toContain('pass');
+  ).toContain(victim === killedLeader ? undefined : 'pass');
 });
