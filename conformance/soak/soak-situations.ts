@@ -181,6 +181,8 @@ export class SoakSituations {
     const isAboutCluster = part === 'failover' || part === 'recovery';
     if (ending.kind === 'stopped') return;
     if (ending.kind === 'unexpected' && !requirement) return void client.onWrongResponse(error);
+    if (part === 'recovery' && requirement && this.judge.enforces(requirement))
+      history.note({ requirement, consequence: 'stall', message });
     if (isAboutCluster && requirement) throw new Stalled(`the cluster did not recover: ${message}`);
     if (isAboutCluster || (part === 'situation' && !requirement)) throw error;
     if (requirement) this.workload!.violated.add(requirement);
