@@ -3,7 +3,7 @@
  * processes.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -119,8 +119,14 @@ test('the nodes of ktck init shared-storage get faults behind their address', { 
   writeFileSync(join(cwd, 'faults.json'), JSON.stringify(scenario));
 
   ktck('init shared-storage');
-  const { status, stdout, stderr } = ktck('run --cases faults.json --select own/faults');
+  const { status, stdout, stderr } = ktck('run --cases faults.json --select own/faults --out out');
   const output = (stdout + stderr).replace(/\s+/g, ' ');
   expect(status, output).toBe(0);
-  expect(output).toContain('After kill, kill behind the address, lost response and pause behind the address');
+  const [{ readBack }] = JSON.parse(readFileSync(join(cwd, 'out/report.json'), 'utf8')).cases;
+  expect(readBack.faults).toEqual([
+    'kill',
+    'kill behind the address',
+    'lost response',
+    'pause behind the address',
+  ]);
 });
