@@ -180,11 +180,18 @@ export function selectCases<Case extends CaseOutline>(all: readonly Case[], sele
   return chosen.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** Throws `BadSelection` if the patterns match some of the cases, but the parameters of none. */
+/**
+ * Throws `BadSelection` if the patterns match some of the cases, but the parameters of none. A wrong value
+ * is named before a case that lacks the parameter.
+ */
 function requireKnownAxes(patterns: readonly Pattern[], cases: readonly CaseOutline[]): void {
-  const mistakes = patterns.flatMap((pattern) =>
-    cases.filter(({ id }) => pattern.id.test(id)).map((definition) => unknownAxis(pattern, definition)),
-  );
+  const mistakes = patterns.flatMap((pattern) => {
+    const matching = cases.filter(({ id }) => pattern.id.test(id));
+    const withParameters = matching.filter(({ axes, optionalAxes }) =>
+      [...pattern.axes.keys()].every((name) => name in { ...axes, ...optionalAxes }),
+    );
+    return [...withParameters, ...matching].map((definition) => unknownAxis(pattern, definition));
+  });
   if (mistakes.length > 0 && !mistakes.includes(undefined)) throw new BadSelection(mistakes[0]);
 }
 

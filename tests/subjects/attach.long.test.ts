@@ -38,16 +38,7 @@ test('a run on an attached broker leaves no topics or settings', async () => {
   const verdicts: unknown[] = [];
   for (const time of ['first', 'second']) {
     const out = join(folder, time);
-    const run = start([
-      'run',
-      `tcp:${bootstrap}`,
-      '--select',
-      'produce/*',
-      '--skip',
-      '*[codec=*]',
-      '--out',
-      out,
-    ]);
+    const run = start(['run', `tcp:${bootstrap}`, '--select', 'produce/*', '--out', out]);
     const { status, stderr } = await run.ended;
     expect(status, stderr).toBe(0);
     const report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')) as {
