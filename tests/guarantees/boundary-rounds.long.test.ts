@@ -123,7 +123,7 @@ test('the nodes of ktck init shared-storage get faults behind their address', { 
   const output = (stdout + stderr).replace(/\s+/g, ' ');
   expect(status, output).toBe(0);
   const [{ readBack }] = JSON.parse(readFileSync(join(cwd, 'out/report.json'), 'utf8')).cases;
-  expect(readBack.faults).toEqual([
+  expect(readBack.faults.toSorted()).toEqual([
     'kill',
     'kill behind the address',
     'lost response',
