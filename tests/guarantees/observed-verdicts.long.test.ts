@@ -99,6 +99,8 @@ describe('a case gets the same verdict alone and after 20 failed cases', () => {
         const isLate = ++runs === 1;
         await client.waitFor(promised('META-002', 'it'), async () => !isLate, Boolean, {
           intervalMs: 10_000,
+          // A state that stays absent for a minute is a stall, which no retry clears.
+          timeoutMs: 50_000,
         });
         check('META-002', 1).equals(1);
       },

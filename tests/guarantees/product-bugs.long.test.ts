@@ -143,7 +143,9 @@ describe('an older bug', () => {
     ['hides no other bug', [closesOnSeveralPartitions], /fail.*closed/],
   ])('that blocks the cluster %s', async (_, others, line) => {
     const select = ['produce/independent-partitions[version=9]', 'produce/several-topics[version=9]'];
-    const { of } = await runWith([...others, hangingLock, asReal], select);
+    // The longest case runs first, and that must be the one that blocks the cluster.
+    const durations = { of: (id) => (id === 'produce/independent-partitions' ? 2 : 1) };
+    const { of } = await runWith([...others, hangingLock, asReal], select, { durations });
     expect(lineOf(of('produce/independent-partitions'))).toMatch(/fail.*not answered/);
     expect(lineOf(of('produce/several-topics'))).toMatch(line);
     expect(of('produce/several-topics').otherAttempts[0].reason).toContain('not answered');

@@ -18,8 +18,11 @@ const texts = [
   'response',
   'field',
   'errorMessage',
+  'text',
 ];
 const data = ['difference', 'ending', 'axes'];
+/** The cause of a gap is data too, unlike that of a cell in the table of clients. */
+const isGapCause = (key: string, owner: object): boolean => key === 'cause' && 'requirements' in owner;
 
 /** The report with random letters in place of every label, reason and shown value. */
 export function scrambled<Value>(
@@ -30,7 +33,7 @@ export function scrambled<Value>(
   if (Array.isArray(value)) return value.map((each) => scrambled(each, seed, draw)) as Value;
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).map(([key, each]) => {
-    if (texts.includes(key) && typeof each === 'string')
+    if (texts.includes(key) && typeof each === 'string' && !isGapCause(key, value))
       return [key, String.fromCharCode(...Array.from({ length: 20 }, () => 97 + draw(26)))];
     return [key, data.includes(key) ? each : scrambled(each, seed, draw)];
   });
