@@ -110,7 +110,7 @@ test('with --all the help has every command, and groups the flags of run', async
   for (const command of root.commands) expect(root.helpInformation()).toContain(`\n  ${command.name()} `);
   const help = root.commands.find((command) => command.name() === 'run').helpInformation();
   expect(help).toMatch(
-    /\nSubject:\n +--subject.*\nSelection:\n +--select.*\nOptions:\n +-h, --help[^\n]*\n$/s,
+    /\nSubject:\n +--subject.*\nSelection:\n +--quick.*\nOptions:\n +-h, --help[^\n]*\n$/s,
   );
   expect(help).not.toMatch(/\(default:\s+(none|\[\])\)/);
 });

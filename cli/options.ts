@@ -22,6 +22,7 @@ const headings: Readonly<Record<string, readonly string[]>> = {
     'topic',
   ],
   'Selection:': [
+    'quick',
     'select',
     'skip',
     'req',
