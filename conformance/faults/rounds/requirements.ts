@@ -22,12 +22,14 @@ const general = [
 
 /** Those under which the questions count before the first fault, besides the general ones. */
 export const beforeFaults: readonly RequirementId[] = [
+  'CFG-007',
   'GOF-005',
   'GRP-029',
   'PIPE-011',
   'PRD-009',
   'PRD-017',
   'TOP-024',
+  'TOP-030',
   'TXN-002',
   'TXN-003',
 ];
