@@ -172,7 +172,6 @@ export default defineCase({
       ({ errorCode }) => errorCode === NONE,
     );
     if (!showsRecord && known.offset === 1n) untestable('the next leader had not copied the second record');
-    expect('LOF-016', known.offset, 'latest offset after the follower has the record').equals(2n);
     const { v5, v4 } = seen.latest;
     expect('LOF-016', v5.code, 'error code of ListOffsets v5', { after: v5.after }).isError(
       'OFFSET_NOT_AVAILABLE',
@@ -180,5 +179,6 @@ export default defineCase({
     expect('LOF-016', v4.code, 'error code of ListOffsets v4', { after: v4.after }).isError(
       'LEADER_NOT_AVAILABLE',
     );
+    expect('LOF-016', known.offset, 'latest offset after the follower has the record').equals(2n);
   },
 });
