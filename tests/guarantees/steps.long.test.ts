@@ -51,7 +51,8 @@ test('steps fill their topics once, report their own faults, and delete the topi
   ]);
   expect(results[1].readBack.found).toBeGreaterThan(results[0].readBack.found);
   expect(caseOutcomes(results).get('situations/power').isPartial).toBe(false);
-  expect(plainTopics(topics)).toHaveLength(1);
+  // The power losses get new topics.
+  expect(plainTopics(topics)).toHaveLength(2);
   expect([leftovers, topics.created.filter((name) => !topics.deleted.includes(name))]).toEqual([[], []]);
 });
 
@@ -85,12 +86,17 @@ const decidedBySteps = readMutants().filter(({ killedBy }) => killedBy?.startsWi
 
 test.each(everyNth(4, decidedBySteps))('the steps of $killedBy kill $id', limits, async (mutant) => {
   const cases = suite.filter(({ id }) => id === mutant.killedBy);
-  const subject = await openMutant(mutant, 'builtin:mutant', seed);
-  const { results } = await simRun(subject, cases, {}, { scope: 'whole', failFast: true });
-  expect(
-    results.flatMap(failedChecks).map(({ req }) => req),
-    command,
-  ).toContain(mutant.requirement);
+  const violated = async (failFast) => {
+    const subject = await openMutant(mutant, 'builtin:mutant', seed);
+    const { results } = await simRun(subject, cases, {}, { scope: 'whole', failFast });
+    return results.flatMap(failedChecks).map(({ req }) => req);
+  };
+
+  // An earlier step may fail another requirement, and so end the shorter run.
+  const first = await violated(true);
+  expect(first.includes(mutant.requirement) ? first : await violated(false), command).toContain(
+    mutant.requirement,
+  );
 });
 
 test('a cluster whose followers serve no consumers passes a step without a long wait', limits, async () => {
