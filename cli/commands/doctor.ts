@@ -27,6 +27,7 @@ import { lackingOperations } from '../../conformance/runner/scheduling/run-clien
 import { axesOf } from '../../conformance/runner/scheduling/run-each.ts';
 import { lackingFor } from '../../conformance/runner/scheduling/run-library.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { type MissingApi, untestableLines } from '../../conformance/runner/untestable-requirements.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { wrap } from '../explain/layout.ts';
@@ -45,7 +46,6 @@ import { refuseMappingsFor } from '../subjects/connect-to.ts';
 import { faultAdvice, seemsToShareStorage } from '../subjects/storage-advice.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 import { timerAdvice } from '../subjects/timer-advice.ts';
-import { type MissingApi, untestableLines } from '../subjects/untestable-requirements.ts';
 
 const examples = `
 Examples:

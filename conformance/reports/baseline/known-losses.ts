@@ -7,8 +7,13 @@
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { attemptsOf, failedChecks } from '../../judging/attempts.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import type { Baseline, BaselineRow } from './baseline.ts';
+import type { Conditions } from '../../judging/verdict/comparison.ts';
 import type { FoundFailure } from './diagnoses.ts';
+
+/** The part of a baseline that has the kinds of each test. */
+interface Recorded {
+  readonly conditions?: Readonly<Record<string, Conditions>>;
+}
 
 /** Whether the requirement is one of those about acknowledged data. */
 export const isOfData = (requirement: string): boolean => ofAcknowledgedData.some((id) => id === requirement);
@@ -32,11 +37,13 @@ export const lossKindsOf = (failure: FoundFailure, result: CaseResult): string[]
     : [];
 
 /** Returns those of the kinds that the baseline has recorded for none of its tests. */
-export function unrecordedAmong({ conditions = {} }: Baseline, kinds: readonly string[]): string[] {
+export function unrecordedAmong({ conditions = {} }: Recorded, kinds: readonly string[]): string[] {
   const recorded = Object.values(conditions).flatMap(({ losses = [] }) => losses);
   return kinds.filter((kind) => !recorded.includes(kind));
 }
 
 /** Whether the baseline has no kind for any test of the row, so that the row covers every kind. */
-export const coversEveryKind = ({ conditions }: Baseline, { cases }: BaselineRow): boolean =>
-  cases.every((name) => conditions?.[name]?.losses === undefined);
+export const coversEveryKind = (
+  { conditions }: Recorded,
+  { cases }: { readonly cases: readonly string[] },
+): boolean => cases.every((name) => conditions?.[name]?.losses === undefined);

@@ -1,16 +1,24 @@
 /** Applies the rule for stalls to one run of a case. */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { grantedMsOf, type StallRule } from '../../driver/stall-rule.ts';
-import { askOnce, runningNodes } from '../../driver/subject/session.ts';
+import { askOnce, runningNodes, type Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { workOf } from '../background-work.ts';
-import type { CaseRun } from './case-run.ts';
+
+/** The parts of a case's run that the rule reads. */
+interface RunOfCase {
+  readonly execution: { readonly definition: CaseDefinition };
+  readonly watched: Session;
+  readonly caseSubject: { readonly hasDisturbed: boolean };
+  readonly context: Pick<CaseContext, 'enforces' | 'noteGap'>;
+}
 
 /**
  * Returns the rule for the waits of the case. The rounds of faults get none: they go on after a failure, and
  * ask the nodes between their own requests (faults/rounds/stalls.ts).
  */
-export function stallRuleOf({ execution, watched, caseSubject, context }: CaseRun): StallRule | undefined {
+export function stallRuleOf({ execution, watched, caseSubject, context }: RunOfCase): StallRule | undefined {
   const { definition } = execution;
   const { subject } = watched;
   if (definition.isOpenEnded) return undefined;

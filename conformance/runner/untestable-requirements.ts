@@ -5,13 +5,13 @@
  *         the broker lacks something, so a run can leave more requirements untested.
  */
 
-import type { CaseDefinition } from '../../conformance/case.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import { type Claims, isEnforced } from '../../conformance/judging/claims.ts';
-import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
-import { formFor, lackOf } from '../../conformance/runner/case-needs.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
+import type { CaseDefinition } from '../case.ts';
+import { grouped } from '../driver/grouped.ts';
+import type { Subject } from '../driver/subject/operations.ts';
+import { type Claims, isEnforced } from '../judging/claims.ts';
+import { decidingCases } from '../judging/verdict/deciding-cases.ts';
+import { formFor, lackOf } from './case-needs.ts';
 
 /** Names the first API of the case that the broker does not serve in the needed version. */
 export type MissingApi = (form: CaseDefinition) => string | undefined;

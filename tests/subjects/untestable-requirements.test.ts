@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { isrClaims, openEqualNodes } from '../../tests/support/equal-nodes.ts';
-import { untestableLines } from './untestable-requirements.ts';
+import { untestableLines } from '../../conformance/runner/untestable-requirements.ts';
+import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 
 const suite = await loadCases([
   'reassignment/add-and-remove',
