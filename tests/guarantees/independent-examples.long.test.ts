@@ -144,6 +144,13 @@ const withoutExamples = (definition, isLeftOut) => ({
   },
 });
 
+test('errors that a later example expects do not fail an unsupported one', limits, async () => {
+  const definition = (await briefSuite()).find(({ id }) => id === 'controller/internal-replicas');
+  const cases = [withoutExamples(definition, (_, at) => at === 0)];
+  const { results } = await simRun(await openSimulated(allProfiles), cases);
+  expect(results.map(({ verdict }) => verdict)).toEqual(['untestable']);
+});
+
 test.each([
   ['every second example', (_, at) => at % 2 === 0],
   ['the examples of its even loops', (loop) => loop % 2 === 0],

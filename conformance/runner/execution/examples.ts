@@ -59,6 +59,8 @@ export class Examples {
   readonly #pending: (Timeout & { readonly checks: number; readonly endings: number })[] = [];
   #timeouts = 0;
   #seenWaits = 0;
+  /** The newest ending, and the newest frame at that time. */
+  #last: { readonly ending: Ending; readonly frame: unknown } | undefined;
 
   constructor(surroundings: Surroundings) {
     this.#case = surroundings;
@@ -110,6 +112,16 @@ export class Examples {
     return [...grouped(all, causeOf).values()].map(([first]) => first!);
   }
 
+  /**
+   * Returns the ending that the last exchanges of the case can explain, given the one with which it has
+   * ended. The exchanges of later examples say nothing about an earlier one.
+   */
+  endingAfterLastExchange(ofCase: Ending | undefined): Ending | undefined {
+    // A violation has its own exchanges.
+    if (!ofCase || ofCase.kind === 'unexpected' || !this.#endings.includes(ofCase)) return ofCase;
+    return this.#last?.frame === this.#newestFrame() ? this.#last?.ending : undefined;
+  }
+
   /** Undoes the short deadlines after a timed-out example, for the runner's own requests after the case. */
   restoreDeadlines(): void {
     const { missing, client } = this.#case;
@@ -144,7 +156,12 @@ export class Examples {
       noteGap('time', 'further steps that took long after an example had timed out', 'all');
     const moment = { after: recentExchanges(), checksBefore: observations.length };
     this.#endings.push(ending.kind === 'unexpected' ? { ...moment, ...ending } : ending);
+    this.#last = { ending, frame: this.#newestFrame() };
     return ending;
+  }
+
+  #newestFrame(): unknown {
+    return this.#case.recentExchanges()[0]?.at(-1);
   }
 
   /**

@@ -126,7 +126,7 @@ async function runAndTrace(run: CaseRun): Promise<Trace> {
   );
   const seen = { ...run.trace, ...outcome, earlierEndings };
 
-  const lasting = lastingError(run, outcome.ending);
+  const lasting = lastingError(run, run.examples.endingAfterLastExchange(outcome.ending));
   if (lasting) return { ...seen, ending: lasting };
   if (outcome.fault || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
   if (seen.observations.every(({ passed }) => passed))
