@@ -10,8 +10,10 @@ import { requirements } from '../../spec/requirements/index.ts';
 import { show } from '../driver/checks/values.ts';
 import type { Connection } from '../driver/client/client.ts';
 import type { CaseEnded } from '../driver/endings.ts';
+import { grantedMsOf, type StallRule } from '../driver/stall-rule.ts';
 import { makeCluster } from '../driver/subject/node-control.ts';
 import type { Session } from '../driver/subject/session.ts';
+import { areNodesPrompt } from '../driver/subject/stalls.ts';
 import { fillStates } from '../faults/filling.ts';
 import { isHealthy, play, type Questions } from '../faults/play.ts';
 import { readBack } from '../faults/questions/audit.ts';
@@ -67,6 +69,16 @@ const questionsAtRest: Questions = Object.fromEntries(
   ),
 );
 
+/** Returns the rule for stalls in a soak, which goes on after a failure and so gives up no wait. */
+const stallRuleOf = (session: Session): StallRule => ({
+  grantedMs: grantedMsOf(session.subject.waits),
+  isRecovering: () => false,
+  maySkipWaits: false,
+  areNodesPrompt: () => areNodesPrompt(session),
+  canFail: () => false,
+  noteSkipped: () => undefined,
+});
+
 class SoakedBrokers extends Brokers {
   readonly #enduring: EnduringClient;
 
@@ -101,6 +113,7 @@ export class SoakSituations {
 
   constructor(parts: SoakSituationsParts) {
     this.#parts = parts;
+    parts.client.client.waits.stallRule = stallRuleOf(parts.session);
     this.judge = this.#newJudge();
     this.#brokers = new SoakedBrokers(this.judge, parts.client);
   }
@@ -181,7 +194,9 @@ export class SoakSituations {
     const isAboutCluster = part === 'failover' || part === 'recovery';
     if (ending.kind === 'stopped') return;
     if (ending.kind === 'unexpected' && !requirement) return void client.onWrongResponse(error);
-    if (part === 'recovery' && requirement && this.judge.enforces(requirement))
+    // A soak cannot repeat a late recovery, so only a stall among prompt nodes is a finding.
+    const isStall = ending.kind === 'unexpected' && ending.isStall;
+    if (part === 'recovery' && isStall && requirement && this.judge.enforces(requirement))
       history.note({ requirement, consequence: 'stall', message });
     if (isAboutCluster && requirement) throw new Stalled(`the cluster did not recover: ${message}`);
     if (isAboutCluster || (part === 'situation' && !requirement)) throw error;

@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { soakSummary } from '../../cli/soak-summary.ts';
+import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
@@ -18,7 +19,13 @@ import { allProfiles, repeating, seed } from '../support/sim-run.ts';
 
 const command = repeating('tests/guarantees/soak-endings.long.test.ts');
 
-async function soakWith(api, path, change, from = 'kill', { downMs = 0, brokers = 3, ...options } = {}) {
+async function soakWith(
+  api,
+  path,
+  change,
+  from = 'kill',
+  { downMs = 0, brokers = 3, isSlow, ...options } = {},
+) {
   let isWrong = from === 'start';
   const response = (body) => (isWrong ? withRows(body, path, change) : body);
   const nodes = await (brokers === 1 ? openSimulated(isrClaims, '', seed) : openEqualNodes(seed));
@@ -26,13 +33,15 @@ async function soakWith(api, path, change, from = 'kill', { downMs = 0, brokers 
   const call = async (name, args) => {
     isWrong ||= from === 'kill' && name === 'node.stop';
     if (name === 'node.start' && downMs > 0) await inner.call('time.advance', { ms: downMs });
+    if (isSlow && name === 'wire.receive' && args.timeoutMs === thresholds.stallMs)
+      return { ok: { timedOut: true } };
     // In the simulator the pauses of all clients add up.
     if (name === 'time.advance') return await inner.call(name, { ms: Math.ceil(args.ms / 5) });
     return await inner.call(name, args);
   };
   const capabilities = new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash']);
   const session = await startCluster(
-    { ...inner, capabilities, call },
+    { ...inner, capabilities, call, ...(isSlow && { clock: 'real' }) },
     { config: { 'group.initial.rebalance.delay.ms': '0' }, brokers, release: newestRelease },
   );
   // A limit leaves out the clients of the rounds, which are slow beside the load of three simulated nodes.
@@ -116,6 +125,12 @@ test('it reads from the leaders when a replica stays out of the ISR', async () =
     problems: [expect.stringContaining('GUA-009')],
   });
   expect(result.finalRead.read, command).toBeGreaterThanOrEqual(result.acknowledged);
+});
+
+test('a replica that stays out of the ISR violates nothing while the nodes are slow', async () => {
+  const result = await soakWith('Metadata', 'topics.partitions', withOnlyLeader, 'kill', { isSlow: true });
+  expect(result.counts.kills, command).toBeLessThan(2);
+  expect(result.problems, command).not.toContainEqual(expect.stringContaining('GUA-009'));
 });
 
 test('an ISR that is always wrong is one problem, and prevents no fault', async () => {

@@ -94,6 +94,18 @@ async function endingAt(session: Session, stalledAt: Request, symptom: Symptom):
     : { kind: 'gone', how, cause: 'stopped-serving', message, stalledAt };
 }
 
+/** Whether each running node answers a request that needs no other node within `thresholds.stallMs`. */
+export async function areNodesPrompt(session: Session): Promise<boolean> {
+  const { subject } = session;
+  // No machine slows a simulated node down, and a further request would change what happens with a seed.
+  if (subject.clock !== 'real') return true;
+
+  const answers = runningNodes(session).map(({ id }) =>
+    askOnce(subject, id, thresholds.stallMs).catch(() => undefined),
+  );
+  return (await Promise.all(answers)).every((answer) => answer instanceof Uint8Array);
+}
+
 /** A message if a broker does not answer the request on a new connection. */
 export async function stallAt(
   session: Session,

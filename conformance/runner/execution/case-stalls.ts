@@ -2,8 +2,8 @@
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { grantedMsOf, type StallRule } from '../../driver/stall-rule.ts';
-import { askOnce, runningNodes, type Session } from '../../driver/subject/session.ts';
-import { thresholds } from '../../driver/thresholds.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { areNodesPrompt } from '../../driver/subject/stalls.ts';
 import { workOf } from '../background-work.ts';
 
 /** The parts of a case's run that the rule reads. */
@@ -25,16 +25,11 @@ export function stallRuleOf({ execution, watched, caseSubject, context }: RunOfC
 
   // Other cases may wait for work that a broker does once a minute, such as writing a checkpoint.
   const isAboutFailover = (definition.nodes ?? 1) > 1 && workOf(definition).length === 0;
-  const answers = async (node: number): Promise<boolean> =>
-    (await askOnce(subject, node, thresholds.stallMs).catch(() => undefined)) instanceof Uint8Array;
   return {
     grantedMs: grantedMsOf(subject.waits),
     isRecovering: () => isAboutFailover && caseSubject.hasDisturbed,
     maySkipWaits: definition.isDrawn === true,
-    // No machine slows a simulated node down, and a further request would change what happens with a seed.
-    areNodesPrompt: async () =>
-      subject.clock !== 'real' ||
-      (await Promise.all(runningNodes(watched).map(({ id }) => answers(id)))).every(Boolean),
+    areNodesPrompt: () => areNodesPrompt(watched),
     canFail: (id) =>
       requirements[id as RequirementId]?.level === 'MUST' && context.enforces(id as RequirementId),
     noteSkipped: (what, requirement) =>
