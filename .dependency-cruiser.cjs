@@ -82,6 +82,7 @@ const runnerGroups = {
     'timeline',
     'claims.ts',
     'result.ts',
+    'report.ts',
     'attempts.ts',
     'diagnosis',
     'verdict',

@@ -11,7 +11,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { waitInRealTime } from '../conformance/driver/waits.ts';
+import { waitInRealTime } from '../conformance/driver/real-time-waits.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import type { Tree } from '../conformance/wire/tree.ts';
 import { flagsOf } from '../tools/flags.ts';

@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { readReport } from '../cli/io/read-report.ts';
-import type { Report } from '../conformance/judging/result.ts';
+import type { Report } from '../conformance/judging/report.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { publish } from './lib/page.ts';
 import { table } from './lib/report.ts';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CommandError, exitCodeOfError, exitCodes, sentenceOf } from '../cli/exit.ts';
 import { runSubject } from '../cli/run/run-subject.ts';
-import type { Report } from '../conformance/judging/result.ts';
+import type { Report } from '../conformance/judging/report.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { withCommit } from '../conformance/reports/traceability/measured-commit.ts';
 import { catalogue, imageGroups } from '../conformance/testkit/corruption/catalogue.ts';

@@ -8,6 +8,7 @@
  *         does not start.
  */
 
+import { pollInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import type { Login } from '../../conformance/driver/security/access.ts';
 import {
   type NodeAddress,
@@ -17,7 +18,6 @@ import {
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
-import { pollInRealTime } from '../../conformance/driver/waits.ts';
 import { Refused, Unsupported } from '../common/subject.ts';
 import { brokersIn, isListening, metadataAt } from '../tcp/discover.ts';
 import { hostAndPort } from '../tcp/tcp-address.ts';

@@ -10,7 +10,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { coordinatorErrors } from '../../conformance/driver/client/retriable-errors.ts';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import { ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
 import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';

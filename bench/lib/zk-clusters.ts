@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import type { LinkFrame, NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { referenceCommand } from './brokers.ts';
 
 export interface ZkBenchCluster {

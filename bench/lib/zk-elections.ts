@@ -4,7 +4,7 @@
  * Units   milliseconds since the signal was sent.
  */
 
-import { pollInRealTime, waitInRealTime } from '../../conformance/driver/waits.ts';
+import { pollInRealTime, waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { type TakeSent, timeoutMs, type ZkBenchCluster } from './zk-clusters.ts';

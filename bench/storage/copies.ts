@@ -12,7 +12,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { acknowledged, produceFrame } from '../lib/frames.ts';

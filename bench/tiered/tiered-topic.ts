@@ -7,7 +7,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { BenchBroker } from '../lib/brokers.ts';

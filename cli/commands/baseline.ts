@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { isOwnCase } from '../../conformance/case.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';

@@ -12,7 +12,8 @@ import {
   readableResponse,
   withoutResponse,
 } from '../../conformance/judging/diagnosis/checks.ts';
-import type { CaseResult, CheckResult, Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
+import type { CaseResult, CheckResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { coreFaults, playsFault } from '../../conformance/judging/verdict/core-faults.ts';
 import { withGaps, withRequiredGap } from '../../conformance/judging/verdict/result-gaps.ts';

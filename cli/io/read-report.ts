@@ -9,7 +9,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../../conformance/driver/chance.ts';
 import { attemptsOf } from '../../conformance/judging/attempts.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
 

@@ -9,7 +9,7 @@
 import { appendFileSync, lstatSync, rmSync, truncateSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { type FormatName, formats } from '../../conformance/reports/formats/formats.ts';
 import { isSpecialFile, replaceFile } from '../../conformance/reports/replace-file.ts';
 import { type Screen, standardScreen } from '../../conformance/reports/terminal.ts';

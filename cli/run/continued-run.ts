@@ -11,14 +11,8 @@
 import { join } from 'node:path';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
-import {
-  type CaseResult,
-  caseName,
-  type Report,
-  type Summary,
-  type Verdict,
-  verdicts,
-} from '../../conformance/judging/result.ts';
+import type { Report, Summary } from '../../conformance/judging/report.ts';
+import { type CaseResult, caseName, type Verdict, verdicts } from '../../conformance/judging/result.ts';
 import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';

@@ -1,6 +1,6 @@
 /** The command that the summary of a run proposes. */
 
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { preventsPass } from '../../conformance/judging/verdict/gap-rules.ts';

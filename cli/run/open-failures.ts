@@ -7,7 +7,7 @@
  */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { repeatFolder, verifyCommandOf } from '../../conformance/runner/command-line.ts';
 import { writeOutputFile } from '../io/output-file.ts';

@@ -3,7 +3,8 @@
  * what has changed.
  */
 
-import { caseName, type Report, type Summary } from '../../conformance/judging/result.ts';
+import type { Report, Summary } from '../../conformance/judging/report.ts';
+import { caseName } from '../../conformance/judging/result.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { isKnownFailure } from '../../conformance/judging/verdict/exit-code.ts';

@@ -8,7 +8,8 @@
 import type { CaseOutline } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
-import type { CaseResult, Header, Report, Summary } from '../../conformance/judging/result.ts';
+import type { Header, Report, Summary } from '../../conformance/judging/report.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { compared } from '../../conformance/reports/baseline/compared-result.ts';
 import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';

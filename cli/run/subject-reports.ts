@@ -8,7 +8,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { isLoopback, parseTcpAddress } from '../../adapters/tcp/tcp-address.ts';
-import type { Header } from '../../conformance/judging/result.ts';
+import type { Header } from '../../conformance/judging/report.ts';
 
 export interface SubjectName {
   readonly address: string;

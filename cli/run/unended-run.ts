@@ -6,7 +6,8 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { digest } from '../../conformance/driver/chance.ts';
-import type { CaseResult, Header, Report } from '../../conformance/judging/result.ts';
+import type { Header, Report } from '../../conformance/judging/report.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 
 interface Event {

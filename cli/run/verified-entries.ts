@@ -6,7 +6,8 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { CaseResult, Header, Report } from '../../conformance/judging/result.ts';
+import type { Header, Report } from '../../conformance/judging/report.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';

@@ -6,7 +6,8 @@
 
 import { hasFailed } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
-import type { CaseResult, ClientCell } from '../judging/result.ts';
+import type { ClientCell } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { playedClients } from '../testkit/emulated-clients/clients.ts';
 import {
   afterBasicUse,

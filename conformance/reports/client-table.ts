@@ -3,7 +3,7 @@
  *
  * Shape   pure functions.
  */
-import type { ClientCell } from '../judging/result.ts';
+import type { ClientCell } from '../judging/report.ts';
 import { causeTitle, lacksText } from './causes.ts';
 
 export interface ShownCell {

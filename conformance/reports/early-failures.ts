@@ -8,7 +8,8 @@
 import { unreadableKey } from '../judging/acknowledged/unreadable.ts';
 import { failedChecks } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
-import { type CaseResult, caseName, type Header, type OpenWait } from '../judging/result.ts';
+import type { Header, OpenWait } from '../judging/report.ts';
+import { type CaseResult, caseName } from '../judging/result.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { reasonOf } from './attempts-text.ts';
 import { failuresOf, harmsAcknowledged } from './failures.ts';

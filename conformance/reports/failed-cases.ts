@@ -1,6 +1,7 @@
 /** The cases of a report that have to run again: all for which its exit code was not 0. */
 
-import type { CaseResult, Report, Verdict } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
+import type { CaseResult, Verdict } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { grouped } from '../driver/grouped.ts';
-import type { Report } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
 import { assess, type FeatureResult } from '../judging/verdict/assessment.ts';
 import { coreMechanisms } from '../judging/verdict/core-faults.ts';
 import { harmless } from '../wire/harmless.ts';

@@ -6,7 +6,8 @@
 import { featureNamed } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { topicPrefix } from '../judging/diagnosis/check-names.ts';
-import { type ClientCell, caseName, type Exchange } from '../judging/result.ts';
+import type { ClientCell } from '../judging/report.ts';
+import { caseName, type Exchange } from '../judging/result.ts';
 import { factNames } from '../judging/timeline/facts.ts';
 import { asTyped } from '../runner/command-line.ts';
 import type { Finding } from './findings.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import type { Header, Summary } from '../judging/result.ts';
+import type { Header, Summary } from '../judging/report.ts';
 import { afterSharedEnd } from '../judging/verdict/crashes.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';

@@ -7,7 +7,8 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
-import type { CaseResult, ClientCell, Header, Suggestion, Summary } from '../judging/result.ts';
+import type { ClientCell, Header, Suggestion, Summary } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { brokenFeatures } from '../judging/verdict/first-tests.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';

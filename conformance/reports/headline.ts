@@ -1,7 +1,7 @@
 /** The answer of a run in plain words. The terminal, the HTML report and the Markdown forms begin with it. */
 
 import { isGone } from '../judging/attempts.ts';
-import type { Report } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
 import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { durabilityOf } from './durability.ts';

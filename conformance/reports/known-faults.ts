@@ -1,5 +1,7 @@
 /** What reports say about the recorded faults of Apache Kafka. */
-import type { CaseResult, Header, KnownFault } from '../judging/result.ts';
+
+import type { Header } from '../judging/report.ts';
+import type { CaseResult, KnownFault } from '../judging/result.ts';
 import { faultsMatching } from '../judging/verdict/known-faults.ts';
 
 /** The requirements that the fault violates. */

@@ -3,7 +3,8 @@
  * of Kafka, so its result names no feature.
  */
 import { libraryMechanisms, operationsOf } from '../driver/library/mechanisms.ts';
-import type { CaseResult, Report } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { type Assessment, assess } from '../judging/verdict/assessment.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { caseIndex } from '../runner/case-index.ts';

@@ -3,7 +3,8 @@
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { grouped } from '../driver/grouped.ts';
-import type { CaseResult, Header, LeftOut, Summary } from '../judging/result.ts';
+import type { Header, LeftOut, Summary } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
 import { counted, someOf } from './phrases.ts';

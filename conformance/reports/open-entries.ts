@@ -6,7 +6,8 @@
  */
 
 import { featureOf } from '../../spec/features/index.ts';
-import type { CaseResult, ClientCell, Report } from '../judging/result.ts';
+import type { ClientCell, Report } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { assess } from '../judging/verdict/assessment.ts';
 import {
   failsCheckOf,

@@ -1,6 +1,7 @@
 /** Gives an entry to each late wait that was still open when the time of a run ended. */
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
-import { caseName, type OpenWait } from '../judging/result.ts';
+import type { OpenWait } from '../judging/report.ts';
+import { caseName } from '../judging/result.ts';
 import type { Failure } from './failures.ts';
 import { someOf } from './phrases.ts';
 

@@ -6,7 +6,8 @@
 
 import { grouped } from '../driver/grouped.ts';
 import { attemptsOf } from '../judging/attempts.ts';
-import type { CaseResult, Report } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import {
   type Assessment,
   assess,

@@ -1,5 +1,5 @@
 /** The table of clients on a terminal. */
-import type { ClientCell } from '../judging/result.ts';
+import type { ClientCell } from '../judging/report.ts';
 import { harmless } from '../wire/harmless.ts';
 import { clientTable, clientTableTitle, type ShownCell } from './client-table.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';

@@ -8,7 +8,8 @@ import { grouped } from '../driver/grouped.ts';
 import { hasFailed, isGone } from '../judging/attempts.ts';
 import { isViolation } from '../judging/diagnosis/checks.ts';
 import { failedChecksOf, isEarlyEnd, progressOf, progressText } from '../judging/diagnosis/named-checks.ts';
-import type { CaseResult, ClientCell } from '../judging/result.ts';
+import type { ClientCell } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
 import {
   failsCheckOf,

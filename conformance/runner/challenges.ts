@@ -5,7 +5,8 @@
  * Source  spec/schemas/challenge.schema.json
  */
 import filed from '../../spec/challenges.json' with { type: 'json' };
-import type { CaseResult, Challenge, CheckResult } from '../judging/result.ts';
+import type { Challenge } from '../judging/report.ts';
+import type { CaseResult, CheckResult } from '../judging/result.ts';
 
 /** The challenges about failed checks of these results. */
 export const challengesTo = (

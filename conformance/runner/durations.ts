@@ -6,7 +6,8 @@
  * Units   milliseconds for all axis values of a case together.
  */
 import type { CaseOutline } from '../case.ts';
-import type { CaseResult, Report } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
+import type { CaseResult } from '../judging/result.ts';
 import recorded from './durations.json' with { type: 'json' };
 
 export interface Durations {

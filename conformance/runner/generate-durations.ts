@@ -9,7 +9,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Report } from '../judging/result.ts';
+import type { Report } from '../judging/report.ts';
 import recorded from './durations.json' with { type: 'json' };
 import { durationsByCase } from './durations.ts';
 

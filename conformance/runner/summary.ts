@@ -1,7 +1,8 @@
 /** Summarises a run: verdicts by level and mechanism, and the state of every requirement. */
 
 import { countBy, grouped } from '../driver/grouped.ts';
-import { type CaseResult, type Summary, type Verdict, verdicts } from '../judging/result.ts';
+import type { Summary } from '../judging/report.ts';
+import { type CaseResult, type Verdict, verdicts } from '../judging/result.ts';
 import { assess, type RunFacts } from '../judging/verdict/assessment.ts';
 import { challengesTo } from './challenges.ts';
 import { mechanismOf } from './mechanisms.ts';

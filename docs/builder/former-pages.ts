@@ -104,6 +104,21 @@ const movedModules: Readonly<Record<string, string>> = {
   'reference/storage/compaction/round-tools': 'reference/storage/compaction/cleaning-tools',
 };
 
+const reportDeclarations = [
+  'Challenge',
+  'ClientCell',
+  'Footer',
+  'Header',
+  'LeftOut',
+  'NotRun',
+  'OpenWait',
+  'QuickRun',
+  'Report',
+  'RequirementState',
+  'Suggestion',
+  'Summary',
+];
+
 /** Declarations that were renamed, moved or removed, by module. Each redirects to the page of that module. */
 const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/driver/topics/case-topics': ['leaderTimeoutMs'],
@@ -115,7 +130,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/driver/security/refusals': ['policyForbids'],
   'conformance/driver/security/restrictions': ['throttled'],
   'conformance/driver/subject/session': ['stoppedServing'],
-  'conformance/driver/waits': ['hurriedText'],
+  'conformance/driver/waits': ['hurriedText', 'pollInRealTime', 'waitInRealTime'],
   'conformance/reports/traceability/collect': ['marksOf', 'readMarks'],
   'conformance/runner/acknowledged/data-checks': ['withUnreadData'],
   'conformance/runner/attempts': ['notRepeatedInTime'],
@@ -134,12 +149,13 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/runner/judging/case-result': ['Known'],
   'conformance/runner/long-waits': ['hasWaitedInVain'],
   'conformance/runner/repetitions': ['Repetitions'],
-  'conformance/runner/result': ['notAlone'],
+  'conformance/runner/result': ['notAlone', ...reportDeclarations],
   'conformance/runner/rounds': ['Round', 'roundsOf'],
   'conformance/runner/scheduling/fault-rounds': ['RoundParts', 'runInRounds'],
   'conformance/runner/scheduling/shared-faults': ['FaultRound'],
   'conformance/runner/suite': ['caseFiles'],
   'conformance/runner/verdicts': ['Claims', 'isClaimed', 'isEnforced', 'specUrlOf', 'tooLittleEvidence'],
+  'conformance/judging/result': reportDeclarations,
   'conformance/judging/verdict/comparison': ['isRandomHistory'],
   'conformance/judging/verdict/preconditions': ['without'],
   'conformance/judging/verdict/rule': ['Answer', 'answerOf', 'isPassingError'],

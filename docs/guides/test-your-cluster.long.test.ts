@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parseSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../cli/subjects/subject-settings.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { endAll, start } from '../../tests/support/children.ts';
 import { fileInGuide } from '../../tests/support/cluster-guide.ts';
 

@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { claimsOf } from '../../cli/run/run-subject.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import { type ClientCell, clientFeatures } from '../../conformance/judging/result.ts';
+import { type ClientCell, clientFeatures } from '../../conformance/judging/report.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { versionsOf } from '../../conformance/wire/schema.ts';

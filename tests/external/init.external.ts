@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { initCommand } from '../../cli/commands/init.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { packClone, run } from '../package/installed-package.ts';
 import { conclude } from '../support/external-session.ts';
 

@@ -10,7 +10,7 @@
 import type { Partner, Stop } from '../../cli/exchange/partner.ts';
 import { produceBody } from '../../conformance/driver/client/data-requests.ts';
 import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import {
   checkpointRows,
   createInSmallSegments,

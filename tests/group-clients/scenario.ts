@@ -8,7 +8,7 @@
  *         tried.
  */
 
-import { pollInRealTime } from '../../conformance/driver/waits.ts';
+import { pollInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Permits } from '../../conformance/driver/permits.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';

@@ -9,7 +9,7 @@
  */
 
 import type { Admin } from 'kafkajs';
-import { pollInRealTime } from '../../conformance/driver/waits.ts';
+import { pollInRealTime } from '../../conformance/driver/real-time-waits.ts';
 
 const topic = 'kafkajs-configured';
 /** `ConfigResourceTypes.TOPIC`, which kafkajs numbers as the wire does. */

@@ -10,8 +10,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { caseCode } from '../../tools/case-sources.ts';
 import { endAll, start } from '../support/children.ts';

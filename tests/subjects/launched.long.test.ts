@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { freePorts } from '../../adapters/common/processes.ts';
 import { connected } from '../../adapters/common/sockets.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { endAll, start } from '../support/children.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-launched-'));

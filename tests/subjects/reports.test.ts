@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { selfTestAdapter } from '../../adapters/reference/limited-adapter.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import { ReportFolder } from '../../conformance/reports/report-folder.ts';

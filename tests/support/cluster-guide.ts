@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownCommand } from '../../adapters/common/own-command.ts';
-import type { Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
 
 const pages = ['test-your-cluster.md', 'cluster-setups.md']
   .map((name) => readFileSync(join(import.meta.dirname, '../../docs/guides', name), 'utf8'))

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
 
 export interface TokenServer {
   readonly url: string;

@@ -1,6 +1,6 @@
 /** Runs the cases of some columns of the table of clients. */
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import type { ClientCell } from '../../conformance/judging/result.ts';
+import type { ClientCell } from '../../conformance/judging/report.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';

@@ -4,7 +4,8 @@
  */
 
 import type { Claims } from '../../conformance/judging/claims.ts';
-import type { CaseResult, Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { type Standing, statementOf } from '../../conformance/reports/statement.ts';

@@ -6,7 +6,8 @@
  *         verdict.
  */
 import { readReportSoFar } from '../../cli/io/read-report.ts';
-import type { CaseResult, Report } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';

@@ -5,7 +5,8 @@
  * Shape   a case gets no digest if it did not run whole, or if its result is worth a repetition.
  */
 import { join } from 'node:path';
-import type { CaseResult, Report, Verdict } from '../../conformance/judging/result.ts';
+import type { Report } from '../../conformance/judging/report.ts';
+import type { CaseResult, Verdict } from '../../conformance/judging/result.ts';
 import { type CaseOrigin, noDigest } from '../../conformance/reports/traceability/case-line.ts';
 import { isSameProduct, renewedVerdicts } from '../../conformance/reports/traceability/renewed-verdicts.ts';
 import { committedVerdicts } from '../../conformance/reports/traceability/verdict-file.ts';

@@ -6,7 +6,7 @@
  */
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
-import type { QuickRun } from '../../conformance/judging/result.ts';
+import type { QuickRun } from '../../conformance/judging/report.ts';
 import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { clusterKeyOf } from '../../conformance/runner/plan.ts';
 import { type FeatureId, featureOf, featureOfCase, features } from '../../spec/features/index.ts';

@@ -9,7 +9,7 @@
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
-import type { QuickRun } from '../../conformance/judging/result.ts';
+import type { QuickRun } from '../../conformance/judging/report.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';

@@ -8,7 +8,8 @@ import { openReportFolder, packageUrlFrom } from '../../cli/run/report-folder.ts
 import { endingText } from '../../cli/run/run-ending.ts';
 import { toolFacts } from '../../cli/tool.ts';
 import type { CaseOutline } from '../../conformance/case.ts';
-import type { CaseResult, Header, QuickRun, Summary } from '../../conformance/judging/result.ts';
+import type { Header, QuickRun, Summary } from '../../conformance/judging/report.ts';
+import type { CaseResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';

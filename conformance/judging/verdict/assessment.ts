@@ -4,7 +4,7 @@
  */
 
 import { requirementIds, requirements } from '../../../spec/requirements/index.ts';
-import type { RequirementState, Summary } from '../result.ts';
+import type { RequirementState, Summary } from '../report.ts';
 import { type CaseOutcomes, caseOutcomes } from './case-outcomes.ts';
 import { type Demands, type Exit, exitOf } from './run/exit.ts';
 import { advertisedBy, type FeatureResult, featureResults } from './run/features.ts';

@@ -8,7 +8,8 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import { countBy, grouped } from '../../driver/grouped.ts';
 import { failedChecks, isFollowUp } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
-import type { CaseResult, RequirementState } from '../result.ts';
+import type { RequirementState } from '../report.ts';
+import type { CaseResult } from '../result.ts';
 import { failsFirstTest } from './first-tests.ts';
 import { gapRules } from './gap-rules.ts';
 import { unplayedFaults } from './unplayed-faults.ts';

@@ -2,7 +2,9 @@
  * A late wait whose timeout is a known failure would not fail the run, so it does not leave the run undecided
  * either.
  */
-import { idOf, type LeftOut, type OpenWait } from '../../judging/result.ts';
+
+import type { LeftOut, OpenWait } from '../../judging/report.ts';
+import { idOf } from '../../judging/result.ts';
 import type { Baseline } from './baseline.ts';
 import { isOfVerdict } from './diagnoses.ts';
 import { wholeRowOf } from './whole-rows.ts';

@@ -4,7 +4,8 @@
  * Method  results made here.
  */
 import { expect, test } from 'vitest';
-import type { CaseResult, Report, Verdict } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
 import { differencesOf, exitCodeOfDifferences } from './differences.ts';
 import { differencesText } from './differences-text.ts';
 

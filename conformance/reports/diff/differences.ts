@@ -18,7 +18,8 @@ import {
   progressOf,
   totalProgress,
 } from '../../judging/diagnosis/named-checks.ts';
-import type { CaseResult, Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import {
   dependsOnChance,

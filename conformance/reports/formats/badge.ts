@@ -5,7 +5,7 @@
  *         nothing about the whole.
  */
 
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
 import { canonicalPretty } from '../../runner/canonical.ts';
 import { isViolatedByKnownFaults } from '../known-faults.ts';

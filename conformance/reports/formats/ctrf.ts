@@ -6,7 +6,8 @@
  * Source  version 0.0.0 of the format's JSON schema
  */
 
-import type { Report, Verdict } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import type { Verdict } from '../../judging/result.ts';
 import { canonicalPretty } from '../../runner/canonical.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { wellFormed } from './plain-text.ts';

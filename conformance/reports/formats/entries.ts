@@ -6,7 +6,8 @@
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../judging/result.ts';
+import type { Challenge, Report, Summary } from '../../judging/report.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';

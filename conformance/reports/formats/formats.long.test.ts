@@ -12,7 +12,8 @@ import { XmlDocument, type XmlElement, XsdValidator } from 'libxml2-wasm';
 import { marked, type Token } from 'marked';
 import { Parser } from 'tap-parser';
 import { describe, expect, test } from 'vitest';
-import { type CaseResult, type Report, type Verdict, verdicts } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import { type CaseResult, type Verdict, verdicts } from '../../judging/result.ts';
 import { summarise } from '../../runner/summary.ts';
 import { formats } from './formats.ts';
 

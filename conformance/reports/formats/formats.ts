@@ -1,6 +1,6 @@
 /** The formats in which `ktck run` writes its results for other tools, besides its own report. */
 
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { renderBadge } from './badge.ts';
 import { renderCtrf } from './ctrf.ts';
 import { renderJunit } from './junit.ts';

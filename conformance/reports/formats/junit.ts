@@ -6,7 +6,7 @@
  * Source  there is no official definition; spec/schemas/junit.xsd is the part that Jenkins, GitLab and GitHub
  *         actions read alike.
  */
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { byMechanism, countsOf, type Entry, entriesOf } from './entries.ts';
 import { wellFormed } from './plain-text.ts';
 

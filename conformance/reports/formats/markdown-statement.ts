@@ -3,7 +3,7 @@
  * summary.
  */
 
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { headlineOf } from '../headline.ts';
 import {
   clientHeads,

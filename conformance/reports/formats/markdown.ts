@@ -6,7 +6,7 @@
  *         spans, where Markdown, HTML and mentions do not work. GitHub refuses a summary of more than 1 MiB.
  */
 
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { linesOf, testsText } from '../finding-text.ts';

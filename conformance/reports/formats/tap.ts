@@ -5,7 +5,7 @@
  *         TAP 14, but says version 13: `prove` before 3.48 fails on any other.
  * Source  https://testanything.org/tap-version-14-specification.html
  */
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { oneLine, wellFormed } from './plain-text.ts';

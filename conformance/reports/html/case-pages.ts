@@ -2,7 +2,8 @@
 
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Attempt, CaseResult, Challenge, CheckResult, Report, Summary } from '../../judging/result.ts';
+import type { Challenge, Report, Summary } from '../../judging/report.ts';
+import type { Attempt, CaseResult, CheckResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { featureOfResult } from '../../judging/verdict/first-tests.ts';
 import { caseIndex } from '../../runner/case-index.ts';

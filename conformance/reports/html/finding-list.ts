@@ -2,7 +2,7 @@
 
 import type { VNode } from 'preact';
 import { attemptsOf } from '../../judging/attempts.ts';
-import type { Report, Suggestion } from '../../judging/result.ts';
+import type { Report, Suggestion } from '../../judging/report.ts';
 import { type FindingLine, linesOf } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { h } from './element.ts';

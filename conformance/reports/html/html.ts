@@ -8,7 +8,7 @@
 
 import type { VNode } from 'preact';
 import { renderToString } from 'preact-render-to-string';
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { withEscapes } from '../../wire/harmless.ts';
 import { caseList, casePages } from './case-pages.ts';
 import { type Attributes, h } from './element.ts';

@@ -1,6 +1,7 @@
 /** The report arranged for reading: cases with their runs and the worst verdict of each. */
 
-import type { CaseResult, Report, Verdict } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
 
 /** One case with all its runs. */
 export interface CaseView {

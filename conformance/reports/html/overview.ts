@@ -5,7 +5,8 @@
 
 import type { VNode } from 'preact';
 import { grouped } from '../../driver/grouped.ts';
-import type { Report, Verdict } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import type { Verdict } from '../../judging/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { derivationText, faultsIn } from '../known-faults.ts';

@@ -1,7 +1,8 @@
 /** Small pieces of the page that everything else is made of. */
 
 import type { ComponentChild, VNode } from 'preact';
-import type { CaseResult, Report, RequirementState, Verdict } from '../../judging/result.ts';
+import type { Report, RequirementState } from '../../judging/report.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { headlineOf } from '../headline.ts';
 import { verdictWords } from '../verdict-words.ts';

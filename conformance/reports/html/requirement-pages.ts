@@ -5,7 +5,7 @@ import { type Feature, featureOf } from '../../../spec/features/index.ts';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isEnforced } from '../../judging/claims.ts';
-import type { Challenge, Report, RequirementState, Summary } from '../../judging/result.ts';
+import type { Challenge, Report, RequirementState, Summary } from '../../judging/report.ts';
 import { challengeText } from '../../runner/challenges.ts';
 import { byRequirement } from '../../runner/summary.ts';
 import { faultsIn, violatedBy } from '../known-faults.ts';

@@ -4,7 +4,7 @@
  */
 import type { VNode } from 'preact';
 import { nameOfCapability } from '../../driver/subject/capability-names.ts';
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { faultsText } from '../../judging/timeline/fault-counts.ts';
 import { wholeRunCommand } from '../../runner/command-line.ts';
 import { h } from './element.ts';

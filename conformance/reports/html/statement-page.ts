@@ -1,7 +1,7 @@
 /** The page with the compatibility statement. */
 
 import type { VNode } from 'preact';
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { counted } from '../phrases.ts';
 import {
   clientHeads,

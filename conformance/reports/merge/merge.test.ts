@@ -3,7 +3,7 @@
  * Method  reports made here; cli/shards.long.test.ts merges real ones.
  */
 import { expect, test } from 'vitest';
-import type { Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
 import { faultIn, merged, type Part } from './merge.ts';
 
 interface Facts {

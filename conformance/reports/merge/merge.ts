@@ -6,7 +6,8 @@
  * Units   the times of a case count from the start of the earliest shard.
  */
 
-import type { CaseResult, ClientCell, Header, LeftOut, NotRun, Report } from '../../judging/result.ts';
+import type { ClientCell, Header, LeftOut, NotRun, Report } from '../../judging/report.ts';
+import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { testedRequirements } from '../../runner/scheduling/left-out.ts';
 import { parseShard, type Shard, shardText } from '../../runner/scheduling/shards.ts';

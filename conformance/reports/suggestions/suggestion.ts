@@ -2,7 +2,7 @@
 
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { type Claims, isClaimed } from '../../judging/claims.ts';
-import type { Suggestion } from '../../judging/result.ts';
+import type { Suggestion } from '../../judging/report.ts';
 import type { Failure } from '../failures.ts';
 import { type PartName, parts, withoutIsr, withZooKeeper } from './parts.ts';
 import { lastRules, type Rule, rules } from './rules.ts';

@@ -1,7 +1,7 @@
 /** Checks spec/challenges.json: its form, and that each entry is about a requirement and cases that exist. */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../spec/schemas/challenge.schema.json' with { type: 'json' };
-import type { Challenge } from '../../judging/result.ts';
+import type { Challenge } from '../../judging/report.ts';
 import type { Finding, Ledger } from './model.ts';
 
 export function soundChallenges({ challenges, requirements, cases }: Ledger): Finding[] {

@@ -7,7 +7,8 @@
 
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { ClientCell, KnownFault } from '../../judging/result.ts';
+import type { ClientCell } from '../../judging/report.ts';
+import type { KnownFault } from '../../judging/result.ts';
 import { knownFaults } from '../../judging/verdict/known-faults.ts';
 import { quoted } from '../../runner/command-line.ts';
 import { harmless } from '../../wire/harmless.ts';

@@ -4,7 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { CaseResult, Report } from '../../judging/result.ts';
+import type { Report } from '../../judging/report.ts';
+import type { CaseResult } from '../../judging/result.ts';
 import { summarise } from '../../runner/summary.ts';
 import { isSameProduct, renewedVerdicts, runsOf, staleCases } from './renewed-verdicts.ts';
 import { committedVerdicts, differences, withKnownFacts } from './verdict-file.ts';

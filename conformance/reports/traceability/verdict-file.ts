@@ -9,7 +9,8 @@
 import { grouped } from '../../driver/grouped.ts';
 import { isFollowUp, isGone } from '../../judging/attempts.ts';
 import { isViolation, readableResponse } from '../../judging/diagnosis/checks.ts';
-import type { CaseResult, CheckResult, ClientCell, Exchange, Report } from '../../judging/result.ts';
+import type { ClientCell, Report } from '../../judging/report.ts';
+import type { CaseResult, CheckResult, Exchange } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
 import { caseOutcomes } from '../../judging/verdict/case-outcomes.ts';

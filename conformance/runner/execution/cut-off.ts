@@ -5,7 +5,7 @@
  * Units   real milliseconds.
  */
 import type { Ending } from '../../driver/endings.ts';
-import { pollInRealTime } from '../../driver/waits.ts';
+import { pollInRealTime } from '../../driver/real-time-waits.ts';
 
 const graceMs = 3_000;
 /** Enough to judge the data of an attempt, but not to wait for a disturbed cluster. */

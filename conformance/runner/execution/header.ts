@@ -11,7 +11,7 @@ import { digest } from '../../driver/chance.ts';
 import { type Derivation, derivationOf } from '../../driver/subject/apache-release.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { Claims } from '../../judging/claims.ts';
-import type { Header } from '../../judging/result.ts';
+import type { Header } from '../../judging/report.ts';
 import { canonical } from '../canonical.ts';
 import { caseDigest } from '../case-result.ts';
 

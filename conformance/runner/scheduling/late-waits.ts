@@ -10,7 +10,7 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import type { CaseDefinition } from '../../case.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
 import { isEnforced } from '../../judging/claims.ts';
-import type { OpenWait } from '../../judging/result.ts';
+import type { OpenWait } from '../../judging/report.ts';
 import { usualWaitMsOf } from '../background-work.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 

@@ -1,6 +1,7 @@
 /** A run with a time limit: what it left out. */
 import type { CaseFacts } from '../../case.ts';
-import type { CaseResult, LeftOut, Verdict } from '../../judging/result.ts';
+import type { LeftOut } from '../../judging/report.ts';
+import type { CaseResult, Verdict } from '../../judging/result.ts';
 import type { RunOutcome } from './run.ts';
 import { timeIsUp } from './run-record.ts';
 

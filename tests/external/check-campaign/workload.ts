@@ -10,7 +10,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pollInRealTime } from '../../../conformance/driver/waits.ts';
+import { pollInRealTime } from '../../../conformance/driver/real-time-waits.ts';
 import type { TransactionalProducer } from '../../../conformance/testkit/producers/transactional-producer.ts';
 import { buildBatch, type RecordSpec } from '../../../conformance/wire/batch.ts';
 import { codecNames } from '../../../conformance/wire/compression.ts';

@@ -2,7 +2,7 @@
 import { loadMutants } from '../../../adapters/reference/mutant-adapter.ts';
 import { adapterFor } from '../../../cli/subjects/subjects.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
-import { type ClientFeature, clientFeatures } from '../../../conformance/judging/result.ts';
+import { type ClientFeature, clientFeatures } from '../../../conformance/judging/report.ts';
 import { drawLimitations } from '../../../conformance/mutants/messages/catalogue.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';

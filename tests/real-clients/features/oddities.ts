@@ -5,7 +5,7 @@
 
 import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
 import { zeroTopicId } from '../../../conformance/driver/topics/topics.ts';
-import type { ClientFeature } from '../../../conformance/judging/result.ts';
+import type { ClientFeature } from '../../../conformance/judging/report.ts';
 import type { StructChange } from '../../../conformance/mutants/messages/struct-changes.ts';
 import { errorsIn } from '../../../conformance/testkit/emulated-clients/player.ts';
 import {

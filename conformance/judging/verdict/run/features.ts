@@ -9,7 +9,7 @@ import { type RequirementId, requirements } from '../../../../spec/requirements/
 import { grouped } from '../../../driver/grouped.ts';
 import { failedChecks, isGone } from '../../attempts.ts';
 import { isEnforced } from '../../claims.ts';
-import type { RequirementState, Summary } from '../../result.ts';
+import type { RequirementState, Summary } from '../../report.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { coreFaults } from '../core-faults.ts';
 import { casesOfFeature, decidingCases } from '../deciding-cases.ts';

@@ -3,7 +3,8 @@
  * still violate it.
  */
 import { grouped } from '../../../driver/grouped.ts';
-import { type CaseResult, caseName, type QuickRun } from '../../result.ts';
+import type { QuickRun } from '../../report.ts';
+import { type CaseResult, caseName } from '../../result.ts';
 import { caseOutcomes, checkedState } from '../case-outcomes.ts';
 import { isSkipped } from '../first-tests.ts';
 import type { RunFacts } from './run-facts.ts';

@@ -1,6 +1,7 @@
 /** The part of a report from which everything else follows. */
 import type { Claims } from '../../claims.ts';
-import type { CaseResult, Footer, Header, Summary } from '../../result.ts';
+import type { Footer, Header, Summary } from '../../report.ts';
+import type { CaseResult } from '../../result.ts';
 
 export type Advertised = Readonly<Record<string, string>>;
 
