@@ -20,8 +20,9 @@ import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/execution/header.ts';
 import { loadCases } from '../runner/suite.ts';
 import { summarise } from '../runner/summary.ts';
-import { marked } from './baseline/baseline.ts';
+
 import { changed } from './baseline/changed-baseline.ts';
+import { marked } from './baseline/marked-result.ts';
 import { failedCases } from './failed-cases.ts';
 import { findingsOf } from './findings.ts';
 import { formats } from './formats/formats.ts';

@@ -5,8 +5,8 @@ import { marked as markdown } from 'marked';
 import { expect, test } from 'vitest';
 import { summarise } from '../runner/summary.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
-import { marked } from './baseline/baseline.ts';
 import { changed, linesOf } from './baseline/changed-baseline.ts';
+import { marked } from './baseline/marked-result.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { statementOf } from './statement.ts';
 

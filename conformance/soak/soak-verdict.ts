@@ -5,7 +5,7 @@ import { SubjectUnavailable } from '../driver/subject/operations.ts';
 import { probeAll, type Session } from '../driver/subject/session.ts';
 import { untilEnded } from '../judging/timeline/node-output.ts';
 import { countsInSoak, type Finding, soakOutcome } from '../judging/verdict/soak-outcome.ts';
-import { hasRecorded } from '../reports/baseline/baseline.ts';
+import { hasRecorded } from '../reports/baseline/covering-row.ts';
 import { Stalled } from './enduring-client.ts';
 import { findingText, type History } from './history.ts';
 import type { LoadOptions, SoakResult } from './soak-types.ts';

@@ -14,7 +14,7 @@ import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts
 import { asReal, withLateRequests, withStall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { acknowledgedFencedWrite, lostCommit } from '../../conformance/mutants/messages/wrong-data.ts';
-import { compare } from '../../conformance/reports/baseline/baseline.ts';
+import { compare } from '../../conformance/reports/baseline/result-comparison.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';

@@ -1,8 +1,8 @@
 /** Shows that nothing is decided by the words of a report. */
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { recognisedFaults } from '../../conformance/judging/verdict/known-faults.ts';
-import { marked } from '../../conformance/reports/baseline/baseline.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
+import { marked } from '../../conformance/reports/baseline/marked-result.ts';
 import { type Findable, findingsOf } from '../../conformance/reports/findings.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 

@@ -4,9 +4,9 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { marked } from '../../reports/baseline/baseline.ts';
 import { changed, linesOf } from '../../reports/baseline/changed-baseline.ts';
 import { baselineChanges } from '../../reports/baseline/comparison-text.ts';
+import { marked } from '../../reports/baseline/marked-result.ts';
 import { differencesOf, exitCodeOfDifferences } from '../../reports/diff/differences.ts';
 import { differencesText } from '../../reports/diff/differences-text.ts';
 import { findingsOf } from '../../reports/findings.ts';

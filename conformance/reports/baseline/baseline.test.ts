@@ -11,10 +11,12 @@ import { undecided } from '../../judging/verdict/changed-verdict.ts';
 import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { resultOf } from '../../judging/verdict/result-of.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
-import { type Baseline, compare, marked } from './baseline.ts';
+import type { Baseline } from './baseline.ts';
 import { changed, linesOf } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 import { upgradedBaseline } from './earlier-baselines.ts';
+import { marked } from './marked-result.ts';
+import { compare } from './result-comparison.ts';
 
 const check = (req: string, diag: string, actual?: string) => ({
   checkId: 'a/b#1',

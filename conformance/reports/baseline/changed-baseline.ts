@@ -9,17 +9,9 @@ import {
 } from '../../judging/diagnosis/named-checks.ts';
 import { type CaseResult, caseName, idOf } from '../../judging/result.ts';
 import { type Conditions, conditionsOf, needsOtherCases } from '../../judging/verdict/comparison.ts';
-import {
-  type Baseline,
-  type BaselineRow,
-  compare,
-  coveringRow,
-  isDecided,
-  mayRecur,
-  recordedFor,
-  whyOpen,
-} from './baseline.ts';
+import { type Baseline, type BaselineRow, isDecided, recordedFor } from './baseline.ts';
 import { withRepeatedChecks } from './by-chance.ts';
+import { coveringRow } from './covering-row.ts';
 import {
   type Failure,
   type FoundFailure,
@@ -31,6 +23,7 @@ import {
   keyOf,
 } from './diagnoses.ts';
 import { lossKindsIn } from './known-losses.ts';
+import { compare, mayRecur, whyOpen } from './result-comparison.ts';
 import { declinedAmong } from './tested-cases.ts';
 import { coveringWholeRow } from './whole-rows.ts';
 

@@ -7,7 +7,9 @@ import type { Claims } from '../../judging/claims.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { isSkipped, provesClaim } from '../../judging/verdict/first-tests.ts';
 import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
-import { type Baseline, compare, marked } from './baseline.ts';
+import type { Baseline } from './baseline.ts';
+import { marked } from './marked-result.ts';
+import { compare } from './result-comparison.ts';
 import { markedIfUntested } from './tested-cases.ts';
 
 export interface Expectations {

@@ -12,17 +12,11 @@ import { caseName, idOf } from '../../judging/result.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { fixedAndNewLines, fixesOf } from '../fixed-and-new.ts';
 import { someOf } from '../phrases.ts';
-import {
-  type Baseline,
-  type Comparison,
-  compare,
-  isNoLongerTested,
-  mayBeRace,
-  progressSince,
-  seenBy,
-} from './baseline.ts';
+import { type Baseline, progressSince, seenBy } from './baseline.ts';
 import { inWords, keyOf } from './diagnoses.ts';
 import { lossKindsIn, unrecordedAmong } from './known-losses.ts';
+import { isNoLongerTested } from './marked-result.ts';
+import { type Comparison, compare, mayBeRace } from './result-comparison.ts';
 import { wideRowLines } from './wide-rows.ts';
 
 const shownLines = 20;

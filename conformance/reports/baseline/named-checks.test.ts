@@ -15,10 +15,10 @@ import { differencesOf, exitCodeOfDifferences } from '../diff/differences.ts';
 import { differencesText } from '../diff/differences-text.ts';
 import { findingsOf } from '../findings.ts';
 import { verificationOf } from '../verification.ts';
-import { marked } from './baseline.ts';
 import { changed } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 import { upgradedBaseline } from './earlier-baselines.ts';
+import { marked } from './marked-result.ts';
 import { markedIfUntested, testedAfter } from './tested-cases.ts';
 
 const claims = { release: '4.3.1', profiles: ['protocol'] };

@@ -5,17 +5,11 @@ import { type CaseResult, caseName } from '../../judging/result.ts';
 import { fewestPasses, isRandomScenario } from '../../judging/verdict/comparison.ts';
 import { harmsRecords } from '../../judging/verdict/data.ts';
 import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
-import {
-  type Baseline,
-  compare,
-  isDecided,
-  isNoLongerTested,
-  mayBeRace,
-  mayRecur,
-  whyOpen,
-} from './baseline.ts';
+import { type Baseline, isDecided } from './baseline.ts';
 import { isGrave } from './by-chance.ts';
 import { type FoundFailure, failuresOf } from './diagnoses.ts';
+import { isNoLongerTested } from './marked-result.ts';
+import { compare, mayBeRace, mayRecur, whyOpen } from './result-comparison.ts';
 import { markedIfUntested } from './tested-cases.ts';
 
 /** After so many new failures the run has failed for certain, and repeats no further one. */

@@ -4,7 +4,8 @@
 import type { CaseResult } from '../../judging/result.ts';
 import { isRandomScenario } from '../../judging/verdict/comparison.ts';
 import { someOf } from '../phrases.ts';
-import { type Baseline, coveringRow } from './baseline.ts';
+import type { Baseline } from './baseline.ts';
+import { coveringRow } from './covering-row.ts';
 import { failuresOf, keyOf } from './diagnoses.ts';
 import { coversEveryKind, harmsData, lossKindsOf } from './known-losses.ts';
 import { coveringWholeRow } from './whole-rows.ts';

@@ -32,8 +32,9 @@ import {
   whyUndecided,
 } from '../../judging/verdict/comparison.ts';
 import { frequencyText } from '../attempts-text.ts';
-import { type Baseline, compare, coveringRow } from '../baseline/baseline.ts';
+import type { Baseline } from '../baseline/baseline.ts';
 import { changed } from '../baseline/changed-baseline.ts';
+import { coveringRow } from '../baseline/covering-row.ts';
 import {
   causeOfVerdict,
   type FoundFailure,
@@ -43,6 +44,7 @@ import {
 } from '../baseline/diagnoses.ts';
 import { withPattern } from '../baseline/earlier-baselines.ts';
 import { withoutKnownWaits } from '../baseline/known-waits.ts';
+import { compare } from '../baseline/result-comparison.ts';
 import { type Fixes, fixesOf, type Violation } from '../fixed-and-new.ts';
 
 /**

@@ -12,8 +12,8 @@ import { isAboutData } from '../../../conformance/driver/checks/consequences.ts'
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { smallFaults } from '../../../conformance/mutants/messages/faults.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
-import { compare } from '../../../conformance/reports/baseline/baseline.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
+import { compare } from '../../../conformance/reports/baseline/result-comparison.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
