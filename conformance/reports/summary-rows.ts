@@ -108,26 +108,35 @@ function knownBugLines({ avoidedBugs }: Assessment, cases: readonly CaseResult[]
 }
 
 /** In the order of their lines. */
-const featureWords = ['failed', 'passed', 'partly tested', 'not offered', 'not tested'] as const;
+const featureWords = [
+  'failed',
+  'with known bugs',
+  'passed',
+  'partly tested',
+  'not offered',
+  'not tested',
+] as const;
 
 /** Returns the word under which the summary lists a feature. */
 function wordOf(result: FeatureResult): (typeof featureWords)[number] {
-  const { state, isUnmetClaim } = result;
-  if (state === 'failing' || isUnmetClaim) return 'failed';
+  const { state, failed, known, isUnmetClaim } = result;
+  if (failed > known || isUnmetClaim) return 'failed';
+  if (state === 'failing') return 'with known bugs';
   if (state === 'conforming') return 'passed';
   if (state === 'not offered') return state;
   return state === 'partial' || hasEvidence(result) ? 'partly tested' : 'not tested';
 }
 
 /**
- * Returns one line for each result that features have. It stands for their table. Features that have failed
- * or passed are all named.
+ * Returns one line for each result that features have. It stands for their table. Features that have failed,
+ * have known bugs or have passed are all named.
  */
 export function featureSummary({ features }: Pick<Assessment, 'features'>): string[] {
   const byWord = grouped(coreFirst(features), wordOf);
   return featureWords.flatMap((word) => {
     const titles = byWord.get(word)?.map(({ title }) => title);
     if (titles === undefined) return [];
-    return `${word}: ${word === 'failed' || word === 'passed' ? titles.join(', ') : someOf(titles)}`;
+    const namesAll = word === 'failed' || word === 'with known bugs' || word === 'passed';
+    return `${word}: ${namesAll ? titles.join(', ') : someOf(titles)}`;
   });
 }
