@@ -122,7 +122,10 @@ export function addFlaws(findings: Findings, file: string, flaws: readonly Flaw[
     findings.add('CKP-001', 'error', file, capital(message), span, at === 0 ? {} : { follows: file });
 }
 
-/** Findings without those that another one causes. The cause says how many they are. */
+/**
+ * Returns the findings without those that another one causes. The cause says how many they are. Text and
+ * SARIF show this list, and the JSON report has all findings.
+ */
 export function folded(findings: readonly Finding[]): readonly Finding[] {
   const counts = new Map<string, number>();
   for (const { follows } of findings)

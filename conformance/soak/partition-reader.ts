@@ -1,4 +1,7 @@
-/** Reads one partition from its start as a consumer does, and records each poll in the history. */
+/**
+ * Reads one partition from its start as a consumer does, and records each poll in the history. The history
+ * needs a consumer that follows the leader and keeps its position, and `faults/workload` has none.
+ */
 import { OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-codes.ts';
 import { readFetch } from '../driver/client/data-requests.ts';
 import type { Poll } from '../judging/history/operations.ts';

@@ -1,6 +1,6 @@
 /**
- * Lets all clients of `faults/rounds/client-table.ts` take part in the faults of the load. To them, each
- * of these faults is one round.
+ * Lets all clients of `faults/rounds/client-table.ts` take part in the faults of the load. To them, each of
+ * these faults is one round. Their operations are not in the history.
  *
  * Errors  an ending goes to `noteEnding`, and stops only these clients.
  */

@@ -67,7 +67,10 @@ function traced(context: DecodeContext, read: () => Value): Value {
   return value;
 }
 
-/** Neither the order of tags nor duplicates are checked: the last one wins, as in Kafka's own reader. */
+/**
+ * Reads the tagged fields of a struct. As in Kafka's own reader, neither their order nor duplicates are
+ * checked, and the last one wins. Unlike there, a known field must fill its declared size.
+ */
 function decodeTags(
   fields: readonly Field[],
   context: DecodeContext,
@@ -126,6 +129,10 @@ function decodeArray(field: Field, context: DecodeContext): Value {
   return values;
 }
 
+/**
+ * Returns null for a negative length, and fails if the field is not nullable. As in Kafka's own reader, any
+ * negative length means null, and not only −1.
+ */
 function nullOf(field: Field, context: DecodeContext, start: number): null {
   if (!field.isNullable(context.version)) context.reader.fail('null where null is not allowed', start);
   return null;

@@ -34,6 +34,7 @@ import { conclude } from '../support/external-session.ts';
 import { faultyBroker, withFaults } from '../support/faulty-broker.ts';
 import { simRun } from '../support/sim-run.ts';
 
+/** The test fails if real applications break on more than `mostMissed` of the brokers that the cases pass. */
 const [brokers, mostMissed] = [100, 2];
 const { values } = parseArgs({
   options: { seed: { type: 'string', default: '1' }, all: { type: 'boolean' } },

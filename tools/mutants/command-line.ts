@@ -25,6 +25,11 @@ Mutants that a program makes show how many unknown bugs the cases find:
   npm run mutants -- --generated --subject-file          in the core mechanisms, with only the means of examples/cluster
   npm run mutants -- --generated --only quorum/          of the sample (100, seed 1), those with this in their path or id
 
+  The share that is found is an estimate only with a new seed. A mutant that no case finds is printed with its id.
+  If a client, a node or a file can show it, write a case, and its requirement if there is none. If nothing can reach
+  its code, delete that code. Otherwise add its id and the reason to tools/mutants/score/survivor-labels.json, or with
+  --subject-file to subject-file-labels.json.
+
 Bugs that were written without a case run with only the means of a subject file:
 
   npm run mutants -- --bugs known                        each on its recorded case, then a search for the others (hours)
@@ -50,7 +55,8 @@ Changed messages show whether the cases notice each field of a response:
 
   npm run mutants -- --fields                            one wrong field in one kind of response at a time
   npm run mutants -- --fields --only Fetch.              fields whose name contains it
-  npm run mutants -- --fields --changed                  only fields for which no case is recorded
+  npm run mutants -- --fields --changed                  only fields for which no case is recorded; after a new API or version,
+                                                         run it with --write, or list the field in spec/free-fields.ts
   npm run mutants -- --fields --own                      only on the recorded cases
   npm run mutants -- --fields --reports --seed 500       100 wrong values, refusals and headers: 90 % of the reports must
                                                          begin with the fault; takes only --sample, --only and --select

@@ -64,7 +64,10 @@ export class Preconditions {
     Object.assign(this.#ofCluster, facts);
   }
 
-  /** Records that the subject ignores small segment sizes, and starts the case again. */
+  /**
+   * Records that the subject ignores small segment sizes, and starts the case again. With large segments,
+   * most cases miss the bugs at the border of two segments.
+   */
   useLargeSegments(): never {
     this.learn({ hasLargeSegments: true });
     return this.startAgain(

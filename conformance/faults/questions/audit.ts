@@ -202,6 +202,7 @@ function checkRecords(log: KnownLog, { leader, start, batches, records }: Snapsh
     log.check(keptBy, lossLabel(log, missing), missing, [], {
       compares: 'lost-records',
       isVacuous: keptBy === 'CMP-001' ? !log.wasCleaned : log.promised.size === 0,
+      // The key is the signature of the known bug FAULT-25.
       ...(log.lostPower.has(leader) && isOneGap(missing, records) && { key: 'gap-after-power-loss' }),
     });
 }

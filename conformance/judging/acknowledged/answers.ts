@@ -53,7 +53,10 @@ const rules: Readonly<Record<Question, Rule>> = {
   },
 };
 
-/** The key of a latest offset that was wrong once in the whole test, by a high watermark that lagged. */
+/**
+ * The key of a latest offset that was wrong once in the whole test, by a high watermark that lagged. It is
+ * the signature of the known bug FAULT-32.
+ */
 const laggingKey = 'lagging-high-watermark';
 
 /** Whether a check of the journal has judged an answer, and not the acknowledged data. */

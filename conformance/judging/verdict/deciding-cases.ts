@@ -6,8 +6,9 @@ import { grouped } from '../../driver/grouped.ts';
 import table from './deciding-cases.json' with { type: 'json' };
 
 /**
- * For each mutant of a requirement, the cases that it fails. A requirement without a mutant has the case that
- * it names.
+ * For each mutant of a requirement, the cases that it fails: its `killedBy` and its `secondCase`. A
+ * requirement without a mutant has the cases of mutants/source/named-cases.ts, or else the only one that
+ * checks it.
  */
 export const decidingCases: Readonly<Record<string, readonly (readonly string[])[]>> = table.requirements;
 

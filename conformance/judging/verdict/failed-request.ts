@@ -1,6 +1,6 @@
 /**
- * Finds the valid request whose error is the cause of a failed check or wait, so that the case's own
- * requirement is not blamed.
+ * Finds the valid request whose error is the cause of a failed check or wait. The failure then violates
+ * PIPE-011, and the case's own requirement stays undecided, whether that is a MUST or a SHOULD.
  *
  * Shape   cases also provoke errors, and do without APIs that they have not declared. Neither explains a
  *         failure.

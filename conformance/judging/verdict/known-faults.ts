@@ -15,7 +15,12 @@ export const knownFaults: readonly KnownFault[] = recorded;
 
 type Faults = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
 
-/** Returns the known bugs, of any release, whose signature is among the failed checks of a case. */
+/**
+ * Returns the known bugs, of any release, whose signature is among the failed checks of a case. A bug is
+ * recognised only in its `case` and in those of `alsoIn`. Anywhere else, and in a soak, the same bug counts
+ * as an ordinary failure. `alsoIn` has generated cases too, because these avoid no bug on a release that was
+ * only recognised.
+ */
 export function faultsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownFault[] {
   // Any bug can harm acknowledged data, so those findings identify none.
   const identifying = checks.filter(
@@ -30,7 +35,8 @@ export function faultsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | '
 
 /**
  * Returns the fields of a result that name the known bugs of the subject at this address. A failure is known
- * if these bugs together explain every failed check.
+ * if these bugs together explain every failed check. A bug applies to all releases from `since` to before
+ * `until`, including those on which it was never tested.
  */
 export function recognisedFaults(
   { caseId, verdict, checks }: Pick<CaseResult, 'caseId' | 'verdict' | 'checks'>,

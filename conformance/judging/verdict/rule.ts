@@ -1,5 +1,5 @@
 /**
- * The rule for retries: which failed checks a successful retry clears. README.md shows it as a table.
+ * The rule for retries: which failed checks a successful retry clears.
  *
  * Shape   pure functions of the response that was checked, and of what the check says that it compares. The
  *         lists below are closed.
@@ -9,7 +9,18 @@ import { isRetriableName } from '../../driver/client/retriable-errors.ts';
 import type { Cause } from '../../driver/endings.ts';
 import type { CheckResult } from '../result.ts';
 
-/** The rows of the table. */
+/**
+ * What a failed check has seen. It decides whether a successful retry clears the failure.
+ *
+ * - `missing`: silence, a closed connection, a late response, a retriable error, or the error of an expired
+ *   member or transaction. A retry clears it.
+ * - `cluster-state`: another leader, ISR, coordinator or membership than the case had set up, or a stall
+ *   among prompt nodes. A retry clears it if the run has observed an election or a stall, or if the runner
+ *   has kept the case waiting.
+ * - `less-data`: fewer records, a lower offset or an unknown topic. A retry clears it if the run has observed
+ *   an election or a stall, and the log still has all acknowledged data.
+ * - `wrong`: any other answer, such as changed records, an accepted fenced write or unreadable bytes.
+ */
 export type ResponseClass = 'missing' | 'cluster-state' | 'less-data' | 'wrong';
 
 /** What the run has observed besides the checks of an attempt. */
@@ -101,8 +112,9 @@ export function classifyResponse(failure: Failure): ResponseClass {
 }
 
 /**
- * Marks the failed checks that a successful retry clears. One that follows from another failure shares its
- * fate.
+ * Marks the failed checks that a successful retry clears. One that follows from another failure is cleared
+ * with that failure. A check is also marked if the case has gone on after a retriable error without repeating
+ * the request, unless it shows corrupt data or a loss that no read of the log has ruled out.
  */
 export function withTransient(checks: readonly CheckResult[], observed: Observed): CheckResult[] {
   const { isDisturbed, isHeldUp, isLogChecked } = observed;

@@ -1,5 +1,6 @@
 /**
- * The names of limitations, and seeded combinations of them.
+ * The names of limitations, and seeded combinations of them. A limitation that has a state, or that only one
+ * test needs, has no name: the test builds it, often with struct-changes.ts or wrong-data.ts.
  *
  * Shape   a name is `kind` or `kind:what`, or `kind:what:number`; see `limitationForms`. Where requests are
  *         not served, the API `others` stands for all except ApiVersions.

@@ -79,6 +79,13 @@ const noReplicaApis: Limitation = {
   versions: Object.fromEntries(replicaApis.map((api) => [api, { min: 0, max: -1 }])),
 };
 
+/**
+ * The designs by name. `ktck run builtin:limited/design:NAME --profile protocol` tests one, and `npm run
+ * test:external -- --only designs` shows that real clients work on them.
+ *
+ * Apache Kafka's own behaviour is required only elsewhere: its batches by VAL-014 of the profile `apache`,
+ * its redirections by ISR-022 and ISR-026 of `isr`, and its lists of replicas by the SHOULD TOP-062.
+ */
 export const designs: Readonly<Record<string, Limitation>> = {
   'design:split-batches': splitBatches,
   'design:merged-batches': mergedBatches,

@@ -2,7 +2,8 @@
  * Finds out once which advertised versions get no usable response, so that no other case waits for them.
  *
  * Shape   it performs the case `metadata/usable-versions` without a result. A failure is the first attempt of
- *         that case, which runs again for its evidence. All hosts of a run share one probe.
+ *         that case, which runs again for its evidence. All hosts of a run share one probe. There is none if
+ *         `--skip` names that case.
  */
 
 import type { CaseDefinition } from '../../case.ts';

@@ -24,6 +24,10 @@ const [firstCases, mostCases, mostWholeCases] = [20, 60, 3];
 /** With these a consumer skips records, or reads none. */
 const hidesRecords = /^wrong:(ListOffsets\S*\.offset:higher|Fetch\.responses(\.partitions(\.records)?)?:)/;
 
+/**
+ * Runs one emulated client and some cases that meet the fault on one broker, and returns the entries of their
+ * report. A whole run can have more entries.
+ */
 export async function entriesOf(
   { name, cases, wholeCases = [] }: FaultDraw,
   played: string,

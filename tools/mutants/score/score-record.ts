@@ -1,5 +1,5 @@
 /**
- * The results of a sample of generated mutants, and the labels of its survivors.
+ * The results of a sample of generated mutants, and the labels of its survivors, which are model-labelled.
  *
  * Shape   the labels are a file of their own, because no command writes them. A survivor without a label
  *         counts as observable.

@@ -79,7 +79,7 @@ export class PartitionLog {
   readonly #mostOffsets: number;
   readonly #report: (contradiction: Contradiction) => void;
 
-  /** Only the last `mostOffsets` offsets are kept. */
+  /** At most the last `mostOffsets` offsets are kept. */
   constructor(
     removals: readonly Removals[],
     mostOffsets: number,

@@ -23,6 +23,7 @@ export interface ServedRecord extends ShortRecord {
 }
 
 const longestValue = 32;
+/** Keys and values are compared by so many of their first bytes, and by their length. */
 const comparedBytes = 1_024;
 
 export const batchesOf = (records: Value | undefined): readonly ParsedBatch[] =>

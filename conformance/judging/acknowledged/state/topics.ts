@@ -25,8 +25,8 @@ export class Topics {
   readonly states = new Map<string, TopicState>();
   readonly #partitions = new Map<string, Map<number, PartitionScope>>();
   /**
-   * How many offsets of a partition are remembered. Soaks and the rounds of faults write more, and lift the
-   * limit.
+   * How many offsets of a partition are remembered at most. The oldest quarter is then dropped, so only the
+   * last 15,000 are sure to be checked. Soaks and the rounds of faults write more, and lift the limit.
    */
   mostOffsets = 20_000;
 

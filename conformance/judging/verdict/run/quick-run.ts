@@ -1,6 +1,7 @@
 /**
  * The rule of `npm start`, whose header names the test that decides each requirement. Any other test can
- * still violate it.
+ * still violate it. No flag of `ktck` selects this rule, because so few tests would miss many bugs of a
+ * broker other than the reference.
  */
 import { grouped } from '../../../driver/grouped.ts';
 import type { QuickRun } from '../../report.ts';

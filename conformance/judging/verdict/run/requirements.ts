@@ -73,6 +73,10 @@ export function requirementStates(
     return unplayed.length > 0 ? unplayedText(unplayed) : undefined;
   };
 
+  /**
+   * Returns the state of one requirement. It is undecided if a case has got a wrong answer about the same
+   * behaviour, if its pass proves nothing, or if its case has violated another requirement.
+   */
   const standingOf = (id: string): Standing => {
     const own = byRequirement.get(id) ?? [];
     const violation = violations.find((each) => own.some(({ state }) => state === each));
