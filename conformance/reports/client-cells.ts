@@ -1,5 +1,6 @@
 /**
- * The cells of the table of clients, from the results of the cases `known-clients`.
+ * The cells of the table of clients, from the results of the cases `known-clients`. An emulated client uses
+ * the runner's connections, so a cell does not show that an advertised address can be reached.
  *
  * Shape   pure functions. Only clients and columns with a result are in the table.
  */

@@ -25,6 +25,10 @@ import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism
 import { leftOutCases } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
 
+/**
+ * What the statement can say about a requirement. It differs on purpose if rows with `onPurpose` cover all
+ * its failures, and is another violation if one of them has neither a row nor a known bug.
+ */
 export const standings = [
   'conforms',
   'differs on purpose',

@@ -1,7 +1,8 @@
 /**
  * The rows below the headline of a run, for the terminal, the HTML report and Markdown.
  *
- * Shape   they use only words that the README explains. Reasons and tables are in `--verbose` and the report.
+ * Shape   they use only words that the project's README explains. Reasons and tables are in `--verbose` and
+ *         the report.
  */
 
 import { grouped } from '../driver/grouped.ts';

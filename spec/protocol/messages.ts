@@ -2,8 +2,8 @@
  * The message schemas: every message of Kafka 3.9.2 and 4.3.1, every version, as data.
  *
  * Shape   `messageSchema(name)` parses one message's JSON the first time it is asked for; nothing is parsed
- *         at load. The meaning of each key is told in README.md. Version ranges stay text (`0-2, 5`, `none`):
- *         each codec reads them by itself.
+ *         at load. spec/schemas/message.schema.json explains each key. Version ranges stay text (`0-2, 5`,
+ *         `none`): each codec reads them by itself.
  * Errors  an unknown name is `undefined`.
  */
 import { messageJson } from './generated/messages.ts';

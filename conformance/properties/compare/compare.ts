@@ -1,6 +1,6 @@
 /**
  * Sends the same generated steps to two subjects, and finds for each cause of a difference a few steps that
- * show it.
+ * show it. A different default of a setting shows as a difference too.
  *
  * Shape   a difference counts once it has been repeated. No verdict is given: either subject may be right, or
  *         both.

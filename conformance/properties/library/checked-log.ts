@@ -43,7 +43,7 @@ function recordOf(label: string, length: number): RecordSpec {
 
 /**
  * Appends a batch of `count` new records to the library's log and to the model. No batch is larger than a
- * segment.
+ * segment. The batch has no timestamps or producer of its own; the fixed examples test those.
  */
 export async function append(state: State, count = 1, valueBytes = 0): Promise<void> {
   const length = Math.min(valueBytes, Math.floor((state.segmentBytes - 80) / count) - 12);

@@ -1,6 +1,6 @@
 /**
- * The rounds of `situations/rounds` as models, so that they are saved, replayed and shrunk like other
- * scenarios.
+ * The rounds of `faults/rounds` as models, so that they are saved, replayed and shrunk like other scenarios.
+ * Elections are races, so the replay of a failure may pass.
  */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -14,7 +14,11 @@ import type { Comparisons } from '../../faults/workload/comparisons.ts';
 import type { Judge } from '../../faults/workload/judge.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
-/** The context of one play on a broker. A model uses its steps in place of `random`. */
+/**
+ * The context of one play on a broker. A model uses its steps in place of `random`, which is not saved with a
+ * scenario. Say in the last argument of a check what it compares: the play then goes on after a refusal with
+ * another `error`, and a loss is not shrunk to a milder failure.
+ */
 export interface Stage extends CaseContext, Comparisons, Pick<Judge, 'eventually'> {
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;

@@ -102,7 +102,11 @@ function recordOf(
   };
 }
 
-/** Returns the rows of the baseline after these results, sorted. */
+/**
+ * Returns the rows of the baseline after these results, sorted. A row stays if its checks were not made
+ * again. One pass removes even the row of a loss, although that may be a race, so that the next loss fails
+ * the build. A new row is intermittent if its failure did not occur in every attempt, or needs other cases.
+ */
 function changedRows(
   baseline: Baseline,
   decided: ReadonlyMap<string, CaseResult>,

@@ -1,6 +1,8 @@
 /**
  * The differences between two reports: failures that are new, that have another cause, or that went away, and
- * cases without a result now.
+ * cases without a result now. Two runs with one seed send the same requests, but not at the same times. So a
+ * bug that needs a timer of the broker, or a request of another case, can be listed as new or fixed on an
+ * unchanged broker.
  *
  * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it
  *         violates on its own. The earlier report acts as a baseline: a failure that its rows do not cover

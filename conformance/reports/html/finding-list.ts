@@ -85,7 +85,10 @@ const fact =
     h('dd', { class: 'seen' }, h(tag, {}, text)),
   ];
 
-/** Renders the chapter and the source file of a suggestion as links into the kit's folder. */
+/**
+ * Renders the chapter and the source file of a suggestion as links into the kit's folder. They work only on
+ * the machine that has written the report.
+ */
 function readingView({ chapter, file }: Suggestion, packageUrl: string): VNode[] {
   const links = [chapter, file].map((path) => h('a', { href: `${packageUrl}/${path}` }, path));
   return [h('dt', {}, 'Read'), h('dd', {}, withCommas(links))];

@@ -5,7 +5,7 @@
  *         codecs are compiled from it, and the typed messages are generated from the same plan.
  * Units   versions are whole numbers; a range is inclusive.
  * Errors  an unknown message or version is `undefined`.
- * Source  spec/protocol/README.md
+ * Source  spec/schemas/message.schema.json
  */
 import { type FieldSchema, type MessageSchema, messageSchema } from '../../../spec/protocol/messages.ts';
 import { assert } from '../base/assert.ts';

@@ -1,5 +1,6 @@
 /**
- * Four brokers with one partition, and the messages between them and their controller.
+ * Four brokers with one partition, and the messages between them and their controller. The log start offset
+ * of every replica is 0.
  *
  * Shape   a broker acts on the metadata that it has last learned, so a replaced leader goes on until it
  *         learns of its successor. `leader.replicate` has no event for new metadata: a leader that learns any
