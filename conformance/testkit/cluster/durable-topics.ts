@@ -181,12 +181,25 @@ async function hasFencedBroker(brokers: Brokers): Promise<boolean> {
   return answer !== undefined && answer.brokers.length < brokers.running.length;
 }
 
+/**
+ * Repeats a creation that got TOPIC_ALREADY_EXISTS, and returns another error code, or 0 once Metadata lists
+ * the topic. A deleted topic may keep its name for a while after it has left Metadata.
+ */
+async function createUnlessListed(brokers: Brokers, topic: NewTopic): Promise<number> {
+  return await brokers.waitFor(brokers.topicChange(`the creation of ${topic.name}`), async () => {
+    if ((await viewOf(brokers, topic.name))?.partitions.length) return errorCodes.NONE;
+    const errorCode = await errorOfCreation(brokers, topic, false);
+    return errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? undefined : errorCode;
+  });
+}
+
 /** Returns the error code, and 0 if an earlier attempt has created the topic. */
 export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise<number> {
   let errorCode: number = errorCodes.INVALID_CONFIG;
   for (const optional of settingsToTry({ optionalConfigs: topic.optionalConfigs ?? {} })) {
     const asked = { ...topic, configs: { ...optional, ...topic.configs } };
     errorCode = await errorOfCreation(brokers, asked, false);
+    if (errorCode === errorCodes.TOPIC_ALREADY_EXISTS) errorCode = await createUnlessListed(brokers, asked);
     if (errorCode !== errorCodes.INVALID_CONFIG) break;
   }
   if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR && (await hasFencedBroker(brokers)))
@@ -198,7 +211,7 @@ export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise
     );
   if (errorCode === errorCodes.INVALID_CONFIG) untestable('declined', notCreated(errorCode));
   if (topic.replicationFactor >= 3) brokers.durableTopics.add(topic.name);
-  return errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? errorCodes.NONE : errorCode;
+  return errorCode;
 }
 
 /** Creates the topic, or ends the case as inconclusive. */
