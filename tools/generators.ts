@@ -27,6 +27,7 @@ import { typeFiles } from './operations/type-files.ts';
 import { libraryExamples, libraryLineSchema, requirementsJson } from './operations-page.ts';
 import { publishedLedger } from './products/published-ledger.ts';
 import { schemaFiles } from './schemas/index.ts';
+import { withTourCode } from './tour-code.ts';
 import { verdictsPath, withVerdictTables } from './verdict-tables.ts';
 
 export interface Generator {
@@ -49,7 +50,10 @@ const ledger: Generator = {
         path: buildGuidePath,
         text: withStageFacts(readFileSync(join(root, buildGuidePath), 'utf8'), collected.chapters),
       },
-      { path: toursPath, text: withChapterTable(collected.source(toursPath)!, collected) },
+      {
+        path: toursPath,
+        text: withTourCode(withChapterTable(collected.source(toursPath)!, collected), collected.source),
+      },
       ...committedResults(collected),
       ...(await derivedPages(root, collected)),
     ];

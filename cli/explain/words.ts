@@ -81,7 +81,6 @@ function chapterLines({ path, slug, title, splices }: Chapter, suite: readonly C
     '',
     wrap(plainText(purpose ?? '')),
     '',
-    ...section('State', tour ? wrap(tour.state, 98).split('\n') : []),
     ...(tour ? tourLines(tour) : section('The files that implement most of them', fileLines(ids))),
     ...section('Operations that test it without a broker', operationsOfChapter(slug)),
     ...section('Next', [

@@ -6,11 +6,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { outlineSuite } from '../../runner/suite.ts';
-import { linesOf, marksOf } from './sources.ts';
+import { marksOf } from './sources.ts';
 import { toursIn, toursPath } from './tours.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const tours = toursIn(readFileSync(join(root, toursPath), 'utf8'));
+const guide = readFileSync(join(root, toursPath), 'utf8');
+const tours = toursIn(guide);
 const suite = await outlineSuite();
 
 test('the README links to a tour for each of the eight mechanisms', () => {
@@ -19,22 +20,21 @@ test('the README links to a tour for each of the eight mechanisms', () => {
   expect(linked).toHaveLength(8);
 });
 
-test.each(tours)(
-  '$anchor: its files have the marks and lines that it names, and $caseId checks one of them',
-  (tour) => {
-    const named = tour.steps.flatMap(({ path, text, code }) => {
-      const ids = text.match(/\b[A-Z]{3,5}-\d{3}\b/g) ?? [];
-      const marked = marksOf(path, linesOf(root, path)).map(({ id }) => id);
-      expect(marked, path).toEqual(expect.arrayContaining(ids));
-      expect(ids, text).not.toEqual([]);
-      expect(code, text).not.toBe('');
-      expect(
-        linesOf(root, path).map((line) => line.split(' // ')[0].trim()),
-        path,
-      ).toContain(code);
-      return ids;
-    });
-    const { checks } = suite.find(({ id }) => id === tour.caseId);
-    expect(checks.filter((id) => named.includes(id))).not.toEqual([]);
-  },
-);
+test.each(tours)('$anchor: the code has the requirements that its paragraph names', ({ steps }) => {
+  expect(steps.length).toBeGreaterThan(1);
+  for (const { path, text, code } of steps) {
+    const marked = marksOf(path, code.split('\n')).map(({ id }) => id);
+    expect(marked, text).toEqual(expect.arrayContaining(text.match(/\b[A-Z]{3,5}-\d{3}\b/g) ?? []));
+  }
+});
+
+test.each(tours)('$anchor: $caseId checks a requirement of the code that the tour shows', (tour) => {
+  const marked = tour.steps.flatMap(({ path, code }) => marksOf(path, code.split('\n'))).map(({ id }) => id);
+  const { checks } = suite.find(({ id }) => id === tour.caseId);
+  expect(checks.filter((id) => marked.includes(id))).not.toEqual([]);
+});
+
+test('each block of code in the tours is a step, which npm run update copies from its source', () => {
+  const blocks = guide.slice(0, guide.indexOf('## Where each chapter')).match(/^```ts$/gm);
+  expect(tours.flatMap(({ steps }) => steps)).toHaveLength(blocks.length);
+});

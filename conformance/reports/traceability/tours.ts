@@ -6,40 +6,41 @@ import { anchorOf, plainText } from './glossary.ts';
 
 export const toursPath = 'docs/guides/read-the-reference.md';
 
-/**
- * A paragraph that links to its chapters and names a case, a paragraph with the state, and the numbered
- * steps.
- */
+/** A paragraph that links to its chapters and names a case, and the steps after it. */
 export interface Tour {
   readonly anchor: string;
   /** Paths from the root, as those of the steps. */
   readonly chapters: readonly string[];
-  readonly caseId: string | undefined;
-  readonly state: string;
+  readonly caseId: string;
   readonly steps: readonly { readonly path: string; readonly text: string; readonly code: string }[];
 }
 
-const tourPattern = /((?:^.+\n)+)\n\*\*State\.\*\* (.+)\n\n((?:^.+\n)+)/gm;
+/**
+ * A step is a paragraph on one line, and a block of code. The block has the declaration to which the
+ * paragraph links first. The groups are the paragraph, the name of the declaration, its file and the code.
+ */
+export const stepPattern =
+  /^(.*?\[`([\w.]+)`\]\(\.\.\/\.\.\/(reference\/[\w/-]+\.ts)\).*\n)\n```ts\n((?:(?!```).*\n)*)```\n/gm;
 
 export function toursIn(guide: string): Tour[] {
   const all = guide.split(/^## /m).find((section) => section.startsWith('The core mechanisms')) ?? '';
-  return all.split(/^### /m).flatMap((section) =>
-    [...section.matchAll(tourPattern)].map(([, lead, state, list]) => ({
-      anchor: anchorOf(section.split('\n')[0]!),
-      chapters: lead!.match(/spec\/text\/[\w-]+\.md/g) ?? [],
-      caseId: /`ktck repro (\S+)`/.exec(lead!)?.[1],
-      state: plainText(state!),
-      steps: list!.split(/^(?=\d)/m).map(stepOf),
-    })),
-  );
+  const [, ...sections] = all.split(/^### /m);
+  return sections.flatMap((section) => {
+    const [heading, ...tours] = section.split(/^(?=.*`ktck repro )/m);
+    return tours.map((tour) => tourOf(anchorOf(heading!.split('\n')[0]!), tour));
+  });
 }
 
-/** Reads an item of a list: a line with a link and a text, and a block with one line of code. */
-function stepOf(item: string): Tour['steps'][number] {
-  const [step = '', , code = ''] = item.split('\n');
+function tourOf(anchor: string, tour: string): Tour {
+  const lead = tour.slice(0, tour.indexOf('\n'));
   return {
-    path: /\(\.\.\/\.\.\/(.+?)\)/.exec(step)?.[1] ?? '',
-    text: plainText(step.slice(step.indexOf('): ') + 3)),
-    code: code.trim(),
+    anchor,
+    chapters: lead.match(/spec\/text\/[\w-]+\.md/g) ?? [],
+    caseId: /`ktck repro (\S+)`/.exec(lead)![1]!,
+    steps: [...tour.matchAll(stepPattern)].map(([, paragraph, , path, code]) => ({
+      path: path!,
+      text: plainText(paragraph!),
+      code: code!,
+    })),
   };
 }
