@@ -70,6 +70,34 @@ test('references to other schemas are absolute, since Python resolves no relativ
   expect(references.filter((target) => !target.startsWith('kafka-tck:/schemas/'))).toEqual([]);
 });
 
+/** Lists the fields without a description. A condition only narrows fields that are described elsewhere. */
+function undescribed(node: unknown, path: string): string[] {
+  if (typeof node !== 'object' || node === null) return [];
+  const { properties = {}, ...rest } = node as { properties?: Record<string, { description?: string }> };
+  const isCondition = /\/(if|then)$/.test(path);
+  return [
+    ...Object.entries(properties).flatMap(([name, field]) => [
+      ...(field.description || isCondition ? [] : [`${path}/${name}`]),
+      ...undescribed(field, `${path}/${name}`),
+    ]),
+    ...Object.entries(rest).flatMap(([key, inner]) => undescribed(inner, `${path}/${key}`)),
+  ];
+}
+
+test.each(names.filter((name) => /fixture|vector|client-requests|library-example/.test(name)))(
+  '%s describes each of its fields',
+  (name) => {
+    expect(undescribed(json(`schemas/${name}`), '')).toEqual([]);
+  },
+);
+
+test('a field without a description is found at any depth', () => {
+  const items = { anyOf: [{ properties: { b: { type: 'string' } } }] };
+  expect(undescribed({ properties: { a: { description: 'A list.', items } } }, '')).toEqual([
+    '/a/items/anyOf/0/b',
+  ]);
+});
+
 test('message files are valid, and invalid ones are rejected', () => {
   const validate = schema('message.schema.json');
   const fetch = json('protocol/messages/FetchRequest.json');

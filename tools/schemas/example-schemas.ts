@@ -3,6 +3,8 @@
  * that of recordings.
  */
 import { decisionOperations } from '../../conformance/driver/library/decisions.ts';
+import { meaningOfField } from '../../conformance/driver/library/fields.ts';
+import { libraryMeanings } from '../../conformance/driver/library/meanings.ts';
 import { libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { int64, list, oneOf, type Shape, text, tree } from '../../conformance/driver/library/shapes.ts';
 import {
@@ -16,9 +18,29 @@ import {
   schemaFile,
   some,
   when,
+  withDescriptions,
 } from './schema-file.ts';
+import { describedVector } from './vector-meanings.ts';
 
 const anything: Shape<unknown> = { schema: {} };
+
+/** The objects that only group fields, and have no entry in `libraryMeanings`. */
+const groupMeanings: Readonly<Record<string, string>> = {
+  config: 'The values that the decision reads, but does not change.',
+  'args.state': 'The state before the decision.',
+  'ok.state': 'The state after the decision.',
+  input: 'The request or event.',
+  response: 'The response to the input.',
+  partition: 'The state of the partition.',
+  segment: 'The active segment.',
+  batch: 'The batch that is to be appended.',
+};
+
+/** Describes the fields of the arguments or of the answer of an operation. */
+const describedSide = (operation: string, side: 'args' | 'ok', shape: Shape<unknown>): Shape<unknown> =>
+  withDescriptions(shape, (path, { properties }) =>
+    meaningOfField(operation, side, path, properties ? groupMeanings : libraryMeanings),
+  );
 
 export function decisionVectorSchema(): [path: string, text: string] {
   const row = fields({
@@ -38,7 +60,10 @@ export function decisionVectorSchema(): [path: string, text: string] {
   });
   const operations = Object.entries(decisionOperations);
   const ofOperations = operations.map(([name, { args, ok }]) => {
-    const properties = { ...(args.schema.properties as Schema), expected: ok.schema };
+    const properties = {
+      ...(describedSide(name, 'args', args).schema.properties as Schema),
+      expected: { description: 'The result of Apache Kafka.', ...describedSide(name, 'ok', ok).schema },
+    };
     return [name, { schema: { type: 'object', properties } }] as const;
   });
   const allOf = operations.map(([operation]) => when({ operation }, { $ref: `#/$defs/${operation}` }));
@@ -47,8 +72,8 @@ export function decisionVectorSchema(): [path: string, text: string] {
     description: 'A file of spec/vectors/decisions. $defs has the fields of each operation.',
   };
   const root = fields({ note: text, rows: some(reference('#/$defs/row')) });
-  return schemaFile('decision-vector', head, root.schema, {
-    row: { schema: { ...row.schema, allOf } },
+  return schemaFile('decision-vector', head, describedVector('decisions', root).schema, {
+    row: { schema: { ...describedVector('decisions', row).schema, allOf } },
     ...Object.fromEntries(ofOperations),
   });
 }
@@ -67,16 +92,24 @@ export function libraryExampleSchema(): [path: string, text: string] {
     { ok: tree, error: { schema: { const: true } } },
   );
   const root = {
-    ...example.schema,
+    ...describedVector('library', example).schema,
     oneOf: [{ required: ['ok'] }, { required: ['error'] }],
-    allOf: operations.map(([operation, { args, ok }]) => when({ operation }, having({ args, ok }))),
+    allOf: operations.map(([operation, { args, ok }]) =>
+      when(
+        { operation },
+        having({ args: describedSide(operation, 'args', args), ok: describedSide(operation, 'ok', ok) }),
+      ),
+    ),
   };
   const head = {
     title: 'Library example',
     description: 'A line of spec/vectors/library.ndjson. $defs/runner-check is a file of spec/runner-checks.',
   };
   return schemaFile('library-example', head, root, {
-    'runner-check': fields({ why: text, example: reference('#'), line: text }),
+    'runner-check': describedVector(
+      'runner-check',
+      fields({ why: text, example: reference('#'), line: text }),
+    ),
   });
 }
 

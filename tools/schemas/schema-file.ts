@@ -53,8 +53,37 @@ export function when(values: Readonly<Record<string, unknown>>, then: Schema): S
 
 export const having = (shapes: Shapes): Schema => ({ properties: schemasOf(shapes) });
 
+/** Gives each field, at any depth, the description that `describe` returns for its path, such as `a.b`. */
+export function withDescriptions(
+  { schema }: Shape<unknown>,
+  describe: (path: string, field: Schema) => string,
+  parent: readonly string[] = [],
+): Shape<unknown> {
+  const inner = (one: unknown, path = parent): Schema =>
+    withDescriptions({ schema: one as Schema }, describe, path).schema;
+  const { properties, items, anyOf, additionalProperties } = schema;
+  const described = { ...schema };
+  if (items) described.items = inner(items);
+  if (Array.isArray(anyOf)) described.anyOf = anyOf.map((each) => inner(each));
+  if (additionalProperties) described.additionalProperties = inner(additionalProperties);
+  if (properties) {
+    const entries = Object.entries(properties as Record<string, Schema>).map(([name, field]) => {
+      const path = [...parent, name];
+      return [name, { description: describe(path.join('.'), field), ...inner(field, path) }];
+    });
+    described.properties = Object.fromEntries(entries);
+  }
+  return { schema: described };
+}
+
 /** Shapes that many fields have. A file that uses one has it once, below `$defs`. */
-const common: Shapes = { int64, bytes, uuid, hex, requirementId };
+const common: Readonly<Record<string, Schema>> = {
+  int64: { description: 'An int64 as a decimal string.', ...int64.schema },
+  bytes: { description: 'Bytes in base64.', ...bytes.schema },
+  uuid: { description: 'A UUID as 22 characters of URL-safe base64.', ...uuid.schema },
+  hex: { description: 'Bytes in hex.', ...hex.schema },
+  requirementId: { description: 'The id of a requirement.', ...requirementId.schema },
+};
 
 /** The text of spec/schemas/NAME.schema.json, with one line for each definition and each condition. */
 export function schemaFile(
@@ -65,11 +94,11 @@ export function schemaFile(
 ): [path: string, text: string] {
   const used = new Set<string>();
   const line = (value: unknown): string =>
-    JSON.stringify(value, (_, inner: unknown) => {
-      const known = Object.keys(common).find((each) => common[each]!.schema === inner);
+    JSON.stringify(value, (_, inner: Schema | undefined) => {
+      const known = Object.keys(common).find((each) => common[each]!.pattern === inner?.pattern);
       if (known === undefined) return inner;
       used.add(known);
-      return { $ref: `#/$defs/${known}` };
+      return { description: inner!.description, $ref: `#/$defs/${known}` };
     });
   const listed = (value: unknown): string =>
     Array.isArray(value) && typeof value[0] === 'object'
@@ -83,7 +112,7 @@ export function schemaFile(
   };
   const members = Object.entries(top).map(([key, value]) => `  "${key}": ${listed(value)}`);
   const defined = Object.entries(definitions).map(([key, { schema }]) => `    "${key}": ${line(schema)}`);
-  const shared = [...used].map((key) => `    "${key}": ${JSON.stringify(common[key]!.schema)}`);
+  const shared = [...used].map((key) => `    "${key}": ${JSON.stringify(common[key])}`);
   const all = [...shared, ...defined];
   if (all.length > 0) members.push(`  "$defs": {\n${all.join(',\n')}\n  }`);
   return [`spec/schemas/${name}.schema.json`, `{\n${members.join(',\n')}\n}\n`];

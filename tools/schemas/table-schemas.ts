@@ -22,6 +22,7 @@ import {
   schemaFile,
   some,
 } from './schema-file.ts';
+import { describedVector } from './vector-meanings.ts';
 
 const count = whole(0);
 const names = list(text);
@@ -165,7 +166,10 @@ const requirements: Shapes = {
   features: list(feature),
   requirements: mapOf(requirement, requirementId),
   lock: mapOf(matching('^[0-9a-f]{16}$'), requirementId),
-  evidence: list(fields({ path: text, requirements: some(requirementId), shows: text })),
+  evidence: describedVector(
+    'evidence',
+    list(fields({ path: text, requirements: some(requirementId), shows: text })),
+  ),
 };
 
 export function tableSchema(): [path: string, text: string] {

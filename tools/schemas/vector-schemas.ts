@@ -27,6 +27,7 @@ import {
   schemaFile,
   some,
 } from './schema-file.ts';
+import { describedVector } from './vector-meanings.ts';
 
 const fileOf = (row: Shape<unknown>): Shape<unknown> =>
   fields({ rows: some(row) }, { seed: text, release, note: text, requirements: some(requirementId) });
@@ -197,6 +198,6 @@ export function vectorSchema(): [path: string, text: string] {
     'vector',
     head,
     anyKind.schema,
-    Object.fromEntries(rows.map(([kind, row]) => [kind, fileOf(row)])),
+    Object.fromEntries(rows.map(([kind, row]) => [kind, describedVector(kind, fileOf(row))])),
   );
 }
