@@ -2,8 +2,8 @@
  * Reads the golden vectors of spec/fixtures and spec/vectors. The published package has copies beside the
  * bundle.
  *
- * Shape   one row per line of a compressed NDJSON file; what the fields mean is told in
- *         spec/fixtures/README.md.
+ * Shape   one row per line of a compressed NDJSON file; the schemas in spec/schemas describe the
+ *         fields.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
