@@ -8,6 +8,7 @@ import { escaped } from './listing.ts';
 import { codeFolder } from './navigation.ts';
 import { apiHeading, isApiUrl } from './package-api.ts';
 import { entryOfCode, type SitePage } from './site-page.ts';
+import { withListTables } from './tables.ts';
 
 const LONGEST_DESCRIPTION = 300;
 
@@ -50,7 +51,7 @@ const withSiteConventions = (html: string): string =>
 export function completed(written: string, url: string, page: SitePage | undefined): string {
   const ofCode = isApiUrl(url) ? [apiHeading] : [entryOfCode(url), codeFolder];
   const place = page ? [page.entry, page.folder] : ofCode;
-  const html = withBreadcrumb(withSiteConventions(written), place.filter(Boolean).join(': '));
+  const html = withBreadcrumb(withListTables(withSiteConventions(written)), place.filter(Boolean).join(': '));
   const description = page && descriptionOf(page.text);
   const assets = relative(dirname(url), 'assets');
   const shared = `<link rel="icon" href="data:,"/><link rel="stylesheet" href="${assets}/player.css"/><script defer src="${assets}/site.js"></script>`;

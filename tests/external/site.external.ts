@@ -40,6 +40,7 @@ const otherKinds = [
   'errors/NOT_COORDINATOR',
   'requirements/PRD-002',
   'glossary',
+  'subject-file',
   'api',
   'api/startCluster',
   'guides/test-your-cluster',

@@ -58,13 +58,19 @@ export async function openPage(
   return page;
 }
 
-/** The serious findings of axe, and a page that is wider than its window. */
+/**
+ * The serious findings of axe, a page that is wider than its window, and a list that is cut off on a phone.
+ */
 export async function faultsOfPage(page: Page): Promise<string[]> {
   await page.evaluate(axe);
   const { violations } = await page.evaluate<AxeResults>("axe.run({ resultTypes: ['violations'] })");
   const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
   const excess = await page.evaluate<number>('document.documentElement.scrollWidth - innerWidth');
+  const isCutOff = await page.evaluate<boolean>(
+    "innerWidth <= 600 && [...document.querySelectorAll('.list-table table')].some((one) => one.scrollWidth > one.clientWidth)",
+  );
   return [
+    ...(isCutOff ? [`${page.url()} has a table of keys that is cut off`] : []),
     ...serious.map(
       ({ id, nodes }) =>
         `${page.url()}: ${id} at ${nodes
