@@ -14,7 +14,9 @@ import { protocolRetriableErrors } from '../driver/client/retriable-errors.ts';
 import { type RecentExchanges, Transcript } from '../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { Restrictions } from '../driver/security/restrictions.ts';
+import { grantedMsOf, type StallRule } from '../driver/stall-rule.ts';
 import { runningNodes, type Session } from '../driver/subject/session.ts';
+import { areNodesPrompt } from '../driver/subject/stalls.ts';
 import type { WaitLimits } from '../driver/waits.ts';
 import type { MetadataPartition } from '../testkit/cluster/metadata.ts';
 import type { Partition } from '../testkit/cluster/partition-requests.ts';
@@ -55,6 +57,16 @@ export class LeaderEpochs {
   }
 }
 
+/** Returns the rule for stalls in a soak, which goes on after a failure and so gives up no wait. */
+const stallRuleOf = (session: Session): StallRule => ({
+  grantedMs: grantedMsOf(session.subject.waits),
+  isRecovering: () => false,
+  maySkipWaits: false,
+  areNodesPrompt: () => areNodesPrompt(session),
+  canFail: () => false,
+  noteSkipped: () => undefined,
+});
+
 export class EnduringClient extends FailoverClient {
   readonly #session: Session;
   readonly #transcript = new Transcript();
@@ -70,7 +82,9 @@ export class EnduringClient extends FailoverClient {
   };
 
   constructor(session: Session) {
-    super(new KafkaClient(session, new Transcript()), limits);
+    const client = new KafkaClient(session, new Transcript());
+    client.waits.stallRule = stallRuleOf(session);
+    super(client, limits);
     this.#session = session;
   }
 

@@ -1,7 +1,8 @@
 /**
  * Makes the situations of a soak under its load, with the states and questions of the cases `situations/*`.
  *
- * Shape   the questions read whole partitions, so these are replaced after a few situations.
+ * Shape   the questions read whole partitions, so these are replaced after a few situations. Their
+ *         operations are not in the history of the soak.
  * Errors  `Stalled` when the cluster does not recover. Any other wrong response is noted, and the soak goes
  *         on.
  */
@@ -10,10 +11,8 @@ import { requirements } from '../../spec/requirements/index.ts';
 import { show } from '../driver/checks/values.ts';
 import type { Connection } from '../driver/client/client.ts';
 import type { CaseEnded } from '../driver/endings.ts';
-import { grantedMsOf, type StallRule } from '../driver/stall-rule.ts';
 import { makeCluster } from '../driver/subject/node-control.ts';
 import type { Session } from '../driver/subject/session.ts';
-import { areNodesPrompt } from '../driver/subject/stalls.ts';
 import { fillStates } from '../faults/filling.ts';
 import { isHealthy, play, type Questions } from '../faults/play.ts';
 import { readBack } from '../faults/questions/audit.ts';
@@ -69,16 +68,6 @@ const questionsAtRest: Questions = Object.fromEntries(
   ),
 );
 
-/** Returns the rule for stalls in a soak, which goes on after a failure and so gives up no wait. */
-const stallRuleOf = (session: Session): StallRule => ({
-  grantedMs: grantedMsOf(session.subject.waits),
-  isRecovering: () => false,
-  maySkipWaits: false,
-  areNodesPrompt: () => areNodesPrompt(session),
-  canFail: () => false,
-  noteSkipped: () => undefined,
-});
-
 class SoakedBrokers extends Brokers {
   readonly #enduring: EnduringClient;
 
@@ -113,7 +102,6 @@ export class SoakSituations {
 
   constructor(parts: SoakSituationsParts) {
     this.#parts = parts;
-    parts.client.client.waits.stallRule = stallRuleOf(parts.session);
     this.judge = this.#newJudge();
     this.#brokers = new SoakedBrokers(this.judge, parts.client);
   }
