@@ -62,7 +62,7 @@ test('cases pass, or say why they cannot run, where the cluster chooses the lead
     .filter((definition) => isInSample(definition, 'placement', 4));
   const subject = withLimitations(await open(''), [refusedAssignments], 3);
   const excused =
-    /the subject has put|the subject does not support|tiered storage|manual assignments|protocol of their own|on one broker/;
+    /the subject has put|the subject does not support|tiered storage|manual assignment|protocol of their own|on one broker/;
   expect(await faultsOf(subject, cases, excused), command).toEqual([]);
 });
 
