@@ -55,7 +55,20 @@ const usualJobs = 8;
 /** A faulty coordinator keeps the members of a group waiting for their timeouts. */
 const rebalanceMs = 60_000;
 
-/** Returns the list for these cases. With the scope `quick` it ends after the quick tests. */
+/**
+ * Returns the list for these cases, in this order:
+ *
+ * 1. A failover, and the first tests of the claimed features. A run cannot pass without them.
+ * 2. The first sequence of steps.
+ * 3. The short tests, each with its best values, and then the other sequences of the first steps.
+ * 4. The core faults that are no steps.
+ * 5. The rounds of faults.
+ * 6. The aimed tests and the user's own cases. With the scope `quick` the list ends here.
+ * 7. The further steps.
+ * 8. All other tests, by the bugs that they find in a second, and grouped by their kind of cluster.
+ *
+ * Without a scope, as under `--select`, each case runs in full at the place of its first test.
+ */
 export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entry[] {
   const { claims, scope, subject } = facts;
   const originals = cases.map((each) => originalOf(each) as CaseDefinition);
