@@ -44,7 +44,7 @@ export default defineCase({
     await produceAged(context, topic, [dayMs / 2n, 0n]);
     const before = contents(await client.fetchAll(topic, 0, 2n));
     const twoBatches = await withOldFirstBatch(context);
-    await afterRetention(context);
+    await afterRetention(context, 'age');
 
     const found = await earliest(context, topic);
     // A broker that deletes single records has also removed the old one at offset 2.
