@@ -18,6 +18,7 @@ import { replaceOnce } from '../conformance/mutants/source/replace-when-loaded.t
 
 const entryPoints = [
   'adapters/reference/reference-adapter.ts',
+  'reference/hosts/node/launch/run-node.ts',
   'conformance/other-subjects/client-cases/example/adapter.ts',
 ];
 

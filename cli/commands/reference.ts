@@ -69,7 +69,7 @@ controller follows the log until kafka-metadata-quorum add-controller makes it a
 In ZooKeeper mode every broker is a process. Without --zookeeper there is also a ZooKeeper server with its files in <dir>/zookeeper, and
 the line names its address: "zookeeper":"127.0.0.1:2181". Only a ZooKeeper on this machine can be used. With --config broker.id=-1 it
 gives the broker an id. A killed broker cannot register again until its ZooKeeper session expires.
-The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/operate-the-reference.md has all steps.
+The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/run-the-reference.md has all steps.
 Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes, also while it starts.
 
 Exit codes:
@@ -140,6 +140,7 @@ export function referenceCommand(): Command {
       'port at which other brokers reach this one, if it is behind a proxy',
       portNumber,
     )
+    .option('--mutant <id>', 'give the node one deliberate bug; ktck list mutants has their ids')
     .optionsGroup('Configuration:')
     .option('--config <k=v>', 'broker configuration of Kafka (repeatable)', setting, {})
     .option(
@@ -215,9 +216,15 @@ async function runAsAsked(flags: ReferenceFlags): Promise<void> {
   }
 }
 
+/**
+ * Whether a node has refused to start. It goes by the name, because a mutant has its own copy of the class.
+ */
+const isRefusal = (error: unknown): error is StartRefused =>
+  error instanceof Error && error.name === 'StartRefused';
+
 /** Rethrows an error, and gives a refused start its exit code. */
 function refused(error: unknown): never {
-  throw error instanceof StartRefused ? new CommandError(EXIT_CODES[error.kind], error.message) : error;
+  throw isRefusal(error) ? new CommandError(EXIT_CODES[error.kind], error.message) : error;
 }
 
 /**

@@ -103,6 +103,8 @@ set -- "$@" --config controller.listener.names=CONTROLLER \\
 set -- "$@" --config broker.heartbeat.interval.ms=250 --config broker.session.timeout.ms=4000 \\
   --config replica.lag.time.max.ms=5000 --config group.initial.rebalance.delay.ms=0 \\
   --config offsets.topic.num.partitions=3 --config transaction.state.log.num.partitions=3
+# To see a failure, remove the # from the next line. It gives each node a bug that loses records.
+# set -- "$@" --mutant GUA-014-a
 exec ${reference} \\
   --combined --node-id "$KTCK_NODE_ID" --port "$KTCK_PORT_CLIENT" --data "$KTCK_DATA_DIR" \\
   --cluster-id "$KTCK_CLUSTER_ID" "$@"

@@ -25,6 +25,7 @@ export interface ReferenceFlags {
   controller?: readonly ControllerAddress[];
   standalone?: boolean;
   peerPort?: number;
+  mutant?: string;
 }
 
 export const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers';

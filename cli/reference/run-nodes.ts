@@ -46,7 +46,10 @@ export async function runNodes(asked: ReferenceFlags): Promise<End> {
 
 /** Runs one node in this process. */
 async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void): Promise<End> {
-  const { runNode } = await import('../../reference/hosts/node/launch/run-node.ts');
+  const { runNode } =
+    flags.mutant === undefined
+      ? await import('../../reference/hosts/node/launch/run-node.ts')
+      : await (await import('./mutant-node.ts')).importMutantNode(flags.mutant);
   const { nodeId, clusterId, port, peerPort, zookeeper, config, release = newestRelease } = flags;
   const isZk = flags.mode === 'zk';
   const options: HostedNodeOptions = {

@@ -7,7 +7,23 @@ const MOST_BROKERS = 9;
 
 /** Says why the flags of `ktck reference` do not fit together, if they do not. */
 export const usageFault = (flags: ReferenceFlags): string | undefined =>
-  flags.mode === 'zk' ? zkUsageFault(flags) : kraftUsageFault(flags);
+  mutantFault(flags) ?? (flags.mode === 'zk' ? zkUsageFault(flags) : kraftUsageFault(flags));
+
+/** Refuses `--mutant` where the nodes may be child processes, which would run without the bug. */
+function mutantFault({
+  mutant,
+  mode,
+  brokers,
+  controllers,
+  combined,
+  controller,
+}: ReferenceFlags): string | undefined {
+  const isOneNode =
+    mode !== 'zk' && brokers === 1 && controllers === 1 && (!combined || controller !== undefined);
+  return mutant === undefined || isOneNode
+    ? undefined
+    : '--mutant changes one node in KRaft mode: start each node by itself, as the script of ktck init cluster does.';
+}
 
 /** Says which flags do not fit together in KRaft mode. */
 function kraftUsageFault(flags: ReferenceFlags): string | undefined {

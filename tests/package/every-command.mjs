@@ -81,6 +81,7 @@ const results = await Promise.allSettled([
   inOrder(['soak', oneNode, ...'--kills 1 --records 100 --seed 1 --history h.ndjson'.split(' ')], 'history check h.ndjson'),
   run('record reference-process killed-leader'),
   run('run builtin:mutant/PRD-002-a --select produce/invalid-acks --select records/codecs --out mutant', [1]),
+  run(['run', `${oneNode} --mutant PRD-002-a`, '--select', 'produce/invalid-acks[version=9]', '--out', 'node'], [1]),
   withReference(),
   withAdapter(),
 ]);
