@@ -16,7 +16,7 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
 import { guardStandardStreams } from './io/standard-streams.ts';
 import { completeOptions, withCasesFlags } from './options.ts';
 import { shortenHelp } from './short-help.ts';
-import { guidesFolder, toolVersion } from './tool.ts';
+import { guidesFolder, toolVersion, tutorialFile } from './tool.ts';
 
 type Loader = () => Promise<Command>;
 
@@ -77,10 +77,7 @@ export async function program(argv: readonly string[]): Promise<Command> {
       "A conformance kit for Apache Kafka's protocol, storage, clusters, groups and transactions. Not affiliated with the Apache Software Foundation.",
     )
     .version(toolVersion())
-    .addHelpText(
-      'after',
-      `\nThe guides are in ${guidesFolder()}\nBegin with test-your-cluster.md, write-an-adapter.md, test-your-client.md or embed-the-broker.md.`,
-    )
+    .addHelpText('after', `\nThe guides are in ${guidesFolder()}\nBegin with ${tutorialFile()}`)
     .showHelpAfterError('(use --help for usage)');
   const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>
     Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),

@@ -5,7 +5,7 @@
 import type { Command } from 'commander';
 import { asTyped } from '../conformance/runner/command-line.ts';
 import { helpText } from './help.ts';
-import { guidesFolder } from './tool.ts';
+import { guidesFolder, tutorialFile } from './tool.ts';
 
 /** The short help of `ktck`. */
 const ofKtck = (): string => `Usage: ktck <command> [options]
@@ -24,6 +24,7 @@ Try:
   ktck run tcp:127.0.0.1:9092
   ktck explain "epoch fencing"
 
+Begin with ${tutorialFile()}
 The guides are in ${guidesFolder()}
 Fuzzing, CI and file tools: ${asTyped('ktck --help --all')}
 `;

@@ -74,8 +74,7 @@ function finalReadOf({ finalRead: { read, unread }, durability }: SoakResult): s
 /** Says how many faults of each kind the soak has injected, and whether they are too few. */
 function faultsOf({ faults, rounds, counts: { lostBytes } }: SoakResult): string {
   const total = Object.values(faults).reduce((sum, count) => sum + count, 0);
-  if (total === 0)
-    return 'ktck caused no fault. The guide "Test your cluster" shows how a subject offers them.';
+  if (total === 0) return 'ktck caused no fault. The tutorial shows how a subject offers them.';
   return [
     `Faults${rounds > 0 ? `, with ${withSeparators(rounds)} quick ${rounds === 1 ? 'round' : 'rounds'}` : ''}: ${faultsText(faults)}`,
     ...(lostBytes > 0 ? [`${withSeparators(lostBytes)} unflushed bytes were removed.`] : []),

@@ -15,6 +15,9 @@ export const isClone: boolean = import.meta.url.endsWith('.ts');
 /** The folder of the guides, in a clone and in the installed package. */
 export const guidesFolder = (): string => fileURLToPath(new URL('docs/guides', root));
 
+/** The path of the tutorial, in a clone and in the installed package. */
+export const tutorialFile = (): string => fileURLToPath(new URL('docs/tutorial.md', root));
+
 /** Reads package.json beside the sources or the bundle. */
 export function toolVersion(): string {
   return (JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as { version: string }).version;

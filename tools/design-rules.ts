@@ -17,7 +17,7 @@ const formerSection = new RegExp(`^${heading}\\n.*?(?=^## )`, 'ms');
 const afterPurpose = /^## Purpose\n.*?(?=^## )/ms;
 
 const introduction = `<!-- Generated from the field designRule of the requirements. -->
-A port needs these rules whatever its protocol between nodes and its files are. Run a test with \`ktck run --select TEST\`, on [a cluster](../../docs/guides/test-your-cluster.md) or on [single functions](../../docs/guides/write-an-adapter.md). A rule without a test here is tested only on a broker that copies the internals of Apache Kafka.`;
+A port needs these rules whatever its protocol between nodes and its files are. Run a test with \`ktck run --select TEST\`, on [a cluster](../../docs/tutorial.md) or on [single functions](../../docs/guides/write-an-adapter.md). A rule without a test here is tested only on a broker that copies the internals of Apache Kafka.`;
 
 const mostTests = 3;
 const knownBugs = bugsOfList('known');

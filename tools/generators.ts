@@ -19,6 +19,7 @@ import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { caseIndexFile } from './case-index.ts';
 import { withChapterTable } from './chapter-table.ts';
+import { commandsPage, commandsPath } from './commands-page.ts';
 import { committedResults, derivedPages } from './derived-pages.ts';
 import { withDesignRules } from './design-rules.ts';
 import { buildGuidePath, featuresJson, withStageFacts } from './feature-files.ts';
@@ -81,6 +82,11 @@ const verdictTables: Generator = {
     new Map([[verdictsPath, withVerdictTables(readFileSync(join(root, verdictsPath), 'utf8'))]]),
 };
 
+const commands: Generator = {
+  name: 'commands',
+  generate: async () => new Map([[commandsPath, await commandsPage()]]),
+};
+
 /** Sequence diagrams in chapters. */
 const recordings: Generator = {
   name: 'recordings',
@@ -122,6 +128,7 @@ export const generators: readonly Generator[] = [
   finds,
   pictures,
   verdictTables,
+  commands,
 ];
 
 /**

@@ -18,6 +18,7 @@ import { currentFaults, faultsPage, olderFaults } from '../../tools/products/fau
 import { chapterPages, withCounterexamples } from './chapters.ts';
 import { inColour, matrixPages } from './matrix-pages.ts';
 import { protocolPages } from './protocol-pages.ts';
+import { withReadmeSections } from './readme-sections.ts';
 import { settingPages } from './setting-pages.ts';
 import { type Entry, requirementPath, type SitePage } from './site-page.ts';
 
@@ -125,7 +126,7 @@ function withFigures(page: SitePage, { requirements, cases, mutants, products }:
   const figures = [
     `[**${current.length.toLocaleString('en')}** requirements](generated/ledger.md)`,
     `**${cases.length.toLocaleString('en')}** test cases`,
-    `[**${mutants.length.toLocaleString('en')}** deliberate bugs that the cases must find](guides/write-a-case.md#5-the-mutant)`,
+    `[**${mutants.length.toLocaleString('en')}** deliberate bugs that the cases must find](../CONTRIBUTING.md#5-the-mutant)`,
     `[results of Apache Kafka, the reference, ${compared.slice(0, -1).join(', ')} and ${compared.at(-1)}](generated/matrix.md)`,
     `[**${currentFaults.length}** bugs in current releases of Apache Kafka, and ${olderFaults.length} only in older ones](generated/faults.md)`,
   ];
@@ -148,11 +149,12 @@ function guidesByTask(reader: PageReader, landing: string): SitePage[] {
 export async function sitePages(root: string, ledger: Ledger): Promise<SitePage[]> {
   const reader = new PageReader(root);
   const landing = withFigures(reader.page(landingPath, 'Start'), ledger);
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
   const decisions = reader.pages('Contributing', ['docs/decisions/*.md']);
   const pages = [
-    { ...landing, title: 'Overview' },
-    { ...reader.page('README.md', 'Start'), title: 'README' },
-    ...reader.pages('Start', ['docs/commands.md', 'docs/kafka-in-ten-minutes.md', 'docs/misconceptions.md']),
+    { ...landing, title: 'Overview', text: withReadmeSections(landing.text, readme) },
+    { ...reader.page('docs/tutorial.md', 'Start'), names: ['tutorial', 'install', 'getting started'] },
+    ...reader.pages('Start', ['docs/kafka-in-ten-minutes.md', 'docs/misconceptions.md']),
     { ...reader.page('docs/simulator.md', 'Start'), names: ['simulator', 'scenario'] },
     reader.page('docs/glossary.md', 'Start'),
 
@@ -166,7 +168,6 @@ export async function sitePages(root: string, ledger: Ledger): Promise<SitePage[
       'reference/README.md',
       toursPath,
       'docs/guides/run-the-reference.md',
-      'docs/guides/operate-the-reference.md',
       'reference/**/README.md',
     ]),
     ...reader.pages('Fixtures', ['docs/guides/use-the-fixtures.md', 'spec/**/README.md']),

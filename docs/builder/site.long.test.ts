@@ -133,7 +133,26 @@ describe('the navigation', async () => {
   it('has every guide below a task of the start page', () => {
     const guides = pages.filter(({ entry }) => entry === 'Guides');
     expect(guides.filter(({ folder }) => !folder).map(({ path }) => path)).toEqual([]);
-    expect(guides[0].slug).toBe('guides/test-your-cluster');
+    expect(guides[0].slug).toBe('guides/build-a-broker');
+  });
+
+  it('begins with one start page, which has the limits of the README, and then the tutorial', () => {
+    expect(pages.slice(0, 2).map(({ slug }) => slug)).toEqual(['index', 'tutorial']);
+    expect(pages.map(({ path }) => path)).not.toContain('README.md');
+    expect(pages[0].text).toMatch(
+      /^## Limits\n.*\]\(guides\/run-the-reference\.md#.*\]\(\.\.\/spec\/text\//ms,
+    );
+  });
+
+  it('has no guide that links into a README for maintainers', () => {
+    const manual = pages.filter(({ path }) =>
+      /^docs\/(guides\/.*|tutorial|commands|subject-file|test-kit|verdicts)\.md$/.test(path),
+    );
+    const linking = manual.filter(({ text }) =>
+      /\]\([./]*(adapters|bench|conformance|reference)\/[^)]*README\.md/.test(text),
+    );
+    expect(manual.length).toBeGreaterThan(10);
+    expect(linking.map(({ path }) => path)).toEqual([]);
   });
 
   it('has eight entries, with the code of the reference below its own', () => {

@@ -1,5 +1,5 @@
 /**
- * Goal    the shell lines of the CI snippets in run-in-ci.md work as they are printed.
+ * Goal    the shell lines of the CI snippets in the tutorial and in run-in-ci.md work as they are printed.
  * Method  each snippet is read as YAML, and its lines run in a project whose `ktck` is this clone with one
  *         case selected.
  */
@@ -50,7 +50,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each([
-  ['run-in-ci.md', github, 'summary.md', /^## kafka-tck/],
+  ['../tutorial.md', github, 'summary.md', /^## kafka-tck/],
   ['run-in-ci.md', gitlab, 'ktck.xml', /<testsuites .* failures="0"/],
 ] as const)('%s: %s', { timeout: 180_000 }, (page, name, file, content) => {
   const env = { ...process.env, GITHUB_STEP_SUMMARY: join(folder, 'summary.md'), TESTS: '--quick' };
@@ -65,37 +65,22 @@ test.each([
   expect(addressIn('ktck')).toBe('file:ktck.subject.yaml');
 });
 
-test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }, () => {
-  const { shard, merge } = snippet('run-in-ci.md', '.github/workflows/kafka-shards.yml').jobs;
-  const summary = join(folder, 'merged.md');
-  const env = { ...process.env, GITHUB_STEP_SUMMARY: summary };
-  const perform = ({ steps }, more = {}): void => {
-    const line = steps.findLast(({ run }) => run).run;
-    const ran = spawnSync('bash', ['-e', '-c', line], {
-      cwd: folder,
-      encoding: 'utf8',
-      env: { ...env, ...more },
-    });
-    expect(ran.status, `${line}\n${ran.stderr}`).toBe(0);
-  };
-  expect(spawnSync('npm', ['ci'], { cwd: folder }).status).toBe(0);
-  for (const index of shard.strategy.matrix.shard) perform(shard, { SHARD: `${index}` });
-  perform(merge);
+test('run-in-ci.md: three shards, and their merge', { timeout: 180_000 }, () => {
+  const page = readFileSync(join(import.meta.dirname, 'run-in-ci.md'), 'utf8');
+  const [, shard, merge] = /^(npx ktck run .*--shard .*)\n(npx ktck merge .*)/m.exec(page)!;
+  const script = `npm ci\nfor SHARD in 1 2 3; do\n${shard}\ndone\n${merge}`;
+  for (const name of ['ktck', 'ktck.xml']) rmSync(join(folder, name), { recursive: true, force: true });
+  const ran = spawnSync('bash', ['-e', '-c', script], { cwd: folder, encoding: 'utf8' });
+  expect(ran.status, ran.stderr).toBe(0);
   expect(addressIn('ktck')).toBe('file:ktck.subject.yaml');
-  expect(readFileSync(summary, 'utf8')).toMatch(/^## kafka-tck/);
+  expect(readFileSync(join(folder, 'ktck.xml'), 'utf8')).toMatch(/<testsuites .* failures="0"/);
 });
 
 test('the workflows have time limits, run the quick tests for each change, and all tests at night', () => {
-  const [each, shards] = [github, '.github/workflows/kafka-shards.yml'].map((name) =>
-    snippet('run-in-ci.md', name),
-  );
-  expect(Object.keys(each.on)).toEqual(['push', 'pull_request', 'schedule']);
-  expect(each.jobs.kafka.env.TESTS).toContain("!= 'schedule' && '--quick'");
+  const { on, jobs } = snippet('../tutorial.md', github);
+  expect(Object.keys(on)).toEqual(['push', 'pull_request', 'schedule']);
+  expect(jobs.kafka.env.TESTS).toContain("!= 'schedule' && '--quick'");
+  expect(jobs.kafka).toHaveProperty('timeout-minutes');
+  expect(JSON.stringify(jobs)).not.toContain('--budget');
   expect(snippet('run-in-ci.md', gitlab).kafka.rules.at(-1).variables.TESTS).toBe('--quick');
-
-  for (const { on, jobs } of [each, shards]) {
-    expect(on).toHaveProperty('schedule');
-    for (const job of Object.values(jobs)) expect(job).toHaveProperty('timeout-minutes');
-    expect(JSON.stringify(jobs)).not.toContain('--budget');
-  }
 });

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
 
-test.each(['write-an-adapter.md', 'use-the-fixtures.md', 'write-a-property.md'])(
+test.each(['write-an-adapter.md', 'use-the-fixtures.md'])(
   '%s shows whole files of the example project',
   (guide) => {
     const files = [...read(guide).matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)];

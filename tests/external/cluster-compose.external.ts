@@ -1,7 +1,7 @@
 /**
- * Tests the files for Docker Compose in cluster-setups.md. The real Docker Compose from conda-forge reads
- * each Compose file and each command line; cluster-compose/docker.ts performs the commands, with the
- * reference as image.
+ * Tests the files that `ktck init compose` writes, and the hand-written ones in cluster-compose/. The real
+ * Docker Compose from conda-forge reads each Compose file and each command line; cluster-compose/docker.ts
+ * performs the commands, with the reference as image.
  */
 
 import assert from 'node:assert/strict';
@@ -13,7 +13,7 @@ import { ownCommand } from '../../adapters/common/own-command.ts';
 import { freePorts } from '../../adapters/common/processes.ts';
 import type { SubjectFile } from '../../cli/subjects/subject-keys.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
-import { expectVerdict, fileInGuide, reference, writeScript } from '../support/cluster-guide.ts';
+import { expectVerdict, reference, writeScript } from '../support/cluster-guide.ts';
 import { composeExamples, outcomeOf } from '../support/compose-files.ts';
 import { fromCondaForge } from '../support/conda-forge.ts';
 import { conclude } from '../support/external-session.ts';
@@ -24,16 +24,17 @@ const [zookeeperPort, ...ports] = await freePorts(7);
 const three = [1, 2, 3];
 const inKraft = `${three.map((id) => `--controller ${id}@127.0.0.1:${ports[id + 2]}`).join(' ')} --cluster-id bXktY2x1c3Rlci1pbi10Yw`;
 
-/** A file of the guide, with free ports in place of its fixed ones. */
-function subjectPart(title: string, free: readonly number[] = ports): SubjectFile {
+const handWritten = (name: string): string =>
+  readFileSync(join(import.meta.dirname, 'cluster-compose', name), 'utf8');
+
+/** A hand-written file, with free ports in place of its fixed ones. */
+function subjectPart(name: string, free: readonly number[] = ports): SubjectFile {
   let used = 0;
-  return parse(
-    fileInGuide(`ktck.subject.yaml, ${title}`).replace(/(?<=127\.0\.0\.1:)\d+/g, () => String(free[used++])),
-  );
+  return parse(handWritten(name).replace(/(?<=127\.0\.0\.1:)\d+/g, () => String(free[used++])));
 }
 
-const guide = subjectPart('beside');
-const commands = guide.commands!;
+const ownCommands = subjectPart('own-commands.yaml');
+const commands = ownCommands.commands!;
 
 /** `images`: each service with the arguments of its `ktck reference`. */
 function writeProject(compose: string, images: readonly (readonly [string, string])[]): void {
@@ -58,7 +59,7 @@ function writeChain(images: readonly (readonly [string, string])[]): void {
 }
 
 async function run(changes: object, cases: readonly string[], verdict: string): Promise<string> {
-  writeFileSync(join(cwd, 'ktck.subject.yaml'), stringify({ ...guide, ...changes }));
+  writeFileSync(join(cwd, 'ktck.subject.yaml'), stringify({ ...ownCommands, ...changes }));
   const output = await expectVerdict(cwd, cases, verdict);
   assert.deepEqual(readdirSync(join(cwd, 'state')), [], 'containers or volumes are left');
   return output;
@@ -82,9 +83,9 @@ function checkIsolation({ isolate, rejoin }: typeof commands): void {
   assert.deepEqual(networksOf(1), before);
 }
 
-async function checkFilesOfGuide(): Promise<void> {
+async function checkHandWrittenFiles(): Promise<void> {
   writeProject(
-    fileInGuide('compose.yaml'),
+    handWritten('three-nodes.yaml'),
     three.map((id) => [`node-${id}`, `${inKraft} --combined --node-id ${id} --port ${ports[id - 1]}`]),
   );
   checkIsolation(commands);
@@ -176,7 +177,7 @@ async function checkOtherIds(): Promise<void> {
     ...three.map((id) => [`controller-${id}`, `${inKraft} --node-id ${id}`] as const),
   ]);
   const named = {
-    ...subjectPart('the part for other'),
+    ...subjectPart('other-ids.yaml'),
     commands: { ...commands, addresses: undefined, isolate: undefined, rejoin: undefined },
     claims: { profiles: ['protocol', 'isr'] },
   };
@@ -194,11 +195,7 @@ async function checkZooKeeper(): Promise<void> {
     ...three.map((n) => [`node-${n}`, `${inZkMode} --node-id ${n + 1} --port ${ports[n - 1]}`] as const),
     ['zookeeper', `--mode zk --brokers 0 --port ${zookeeperPort}`],
   ]);
-  await run(
-    subjectPart('the part for ZooKeeper', [zookeeperPort!]),
-    ['committed-offsets/after-a-kill'],
-    'pass',
-  );
+  await run(subjectPart('zookeeper.yaml', [zookeeperPort!]), ['committed-offsets/after-a-kill'], 'pass');
 }
 
 await conclude(async () => {
@@ -216,9 +213,9 @@ await conclude(async () => {
     DOCKER_CONFIG: join(cwd, 'no-config'),
   });
   for (const example of composeExamples) assert.match(outcomeOf(example, cwd), example.expected);
-  await checkFilesOfGuide();
+  await checkHandWrittenFiles();
   await checkFilesOfInit();
   await checkOtherIds();
   await checkZooKeeper();
-  return 'the Compose files are valid, and the commands of the guide work on the stand-in';
+  return 'the Compose files are valid, and their commands work on the stand-in';
 });

@@ -1,5 +1,5 @@
 /**
- * Runs the smallest subject file of test-your-cluster.md, and the one with services of cluster-setups.md:
+ * Runs a subject file without a start script, and the one with services of cluster-setups.md:
  * with etcd, the AWS CLI and `rclone serve s3` from conda-forge.
  *
  * Shape   `my-broker` is the reference. It finds its peers in etcd, and has its remote tier in the bucket.
@@ -30,11 +30,25 @@ for peer in $(echo "$my_peers" | tr , ' '); do set -- "$@" --controller "$peer";
 exec ${reference} "$@" --combined --node-id "$my_id" --port "\${my_listen##*:}" --data "$my_data" \\
   --cluster-id "$KTCK_CLUSTER_ID"`;
 
+const withoutScript = `schemaVersion: 1
+name: my-cluster
+version: 0.3.0
+kind: broker
+launch:
+  argv:
+    - sh
+    - -c
+    - exec ./my-broker --id "$KTCK_NODE_ID" --listen "$KTCK_LISTEN" --data "$KTCK_DATA_DIR" --peers "$KTCK_NODES_PEER"
+  ports: [peer]
+topology:
+  nodes: [3]
+`;
+
 await conclude(async () => {
   const { path: folder } = temporaryDirectory('ktck-services-');
   const subjectFile = join(folder, 'ktck.subject.yaml');
   writeScript(join(folder, 'my-broker'), myBroker);
-  writeFileSync(subjectFile, fileInGuide('ktck.subject.yaml, for three brokers'));
+  writeFileSync(subjectFile, withoutScript);
   await expectVerdict(folder, ['committed-offsets/after-a-kill'], 'pass');
 
   const PATH = [fromCondaForge('etcd'), fromCondaForge('awscli'), process.env.PATH].join(delimiter);

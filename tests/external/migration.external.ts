@@ -1,6 +1,6 @@
 /**
  * Reference brokers on sockets go from ZooKeeper to KRaft by the commands of
- * docs/guides/operate-the-reference.md. Clients find all topics and records after each step.
+ * docs/guides/run-the-reference.md. Clients find all topics and records after each step.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 sound, 1
  *         something is lost.

@@ -43,7 +43,7 @@ const otherKinds = [
   'subject-file',
   'api',
   'api/startCluster',
-  'guides/test-your-cluster',
+  'tutorial',
 ];
 
 if (chromiumPath === undefined) {

@@ -449,6 +449,6 @@ test('every requirement for clients has a case, and the Java client meets all bu
   expect([...new Set(clientCases.flatMap(({ checks }) => checks))].sort()).toEqual(ids);
   const java = JSON.parse(readFileSync(join(root, 'docs/generated/client-verdicts/java.json'), 'utf8'));
   const unmet = ids.filter((id) => java.requirements[id] !== 'covered-pass');
-  // In some runs a record expires after the fault (docs/guides/test-your-client.md).
+  // In some runs a record expires after the fault.
   expect(unmet.filter((id) => id !== 'CLT-002' || java.requirements[id] !== 'unconfirmed')).toEqual([]);
 });

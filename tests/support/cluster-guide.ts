@@ -1,16 +1,14 @@
-/** Reads the files that the two guides for clusters show, and runs cases with them. */
+/** Reads the files that the guide "Cluster setups" shows, and runs cases with them. */
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownCommand } from '../../adapters/common/own-command.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 
-const pages = ['test-your-cluster.md', 'cluster-setups.md']
-  .map((name) => readFileSync(join(import.meta.dirname, '../../docs/guides', name), 'utf8'))
-  .join('');
+const page = readFileSync(join(import.meta.dirname, '../../docs/guides/cluster-setups.md'), 'utf8');
 
 /** The block whose first line is a comment that begins with this title. */
-export const fileInGuide = (title: string): string => new RegExp(`^# ${title}[^\`]*`, 'm').exec(pages)![0];
+export const fileInGuide = (title: string): string => new RegExp(`^# ${title}[^\`]*`, 'm').exec(page)![0];
 
 export const writeScript = (path: string, text: string): void =>
   writeFileSync(path, `#!/bin/sh\n${text}\n`, { mode: 0o755 });

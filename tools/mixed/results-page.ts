@@ -28,7 +28,8 @@ const sections: Readonly<Record<Mode, Section>> = {
   zk: {
     heading: '# Mixed cluster\n',
     text: `Two brokers of Apache Kafka ${zkRelease} and two of the reference under one Apache ZooKeeper, with replicas of every partition on all four.
-[Test a mixed cluster](../guides/operate-the-reference.md#test-a-mixed-cluster) describes a round. *Lost* counts acknowledged records that a replica lacks.`,
+Each round writes to a new topic with acks=all, while leaders move, nodes are paused or cut off, and a leader or the active controller is killed.
+At the end the logs of all replicas must be equal. *Lost* counts acknowledged records that a replica lacks.`,
     names: ['controller'],
     columns: [rounds, acknowledged, moves, kills, lost],
   },

@@ -1,5 +1,5 @@
 /**
- * A stand-in for the `docker` commands of cluster-setups.md. It contacts no daemon.
+ * A stand-in for the `docker` commands of subject files. It contacts no daemon.
  *
  * Shape   config.json is the output of `docker-compose config`. A container is the script images/SERVICE,
  *         with its volume and its published port as arguments. Containers and volumes are entries of state/.

@@ -1,5 +1,5 @@
 /**
- * Starts Kroxylicious as docs/guides/test-your-proxy.md describes. The first start downloads and compiles it.
+ * Starts Kroxylicious as a proxy of docs/guides/cluster-setups.md. The first start downloads and compiles it.
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests that cluster-setups.md shows the subject file of examples/cluster, that a run kills a node of it, and
- * that its other forms are read or run.
+ * Tests that cluster-setups.md shows the subject file of examples/cluster, and that its other forms are read
+ * or run.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,14 +43,4 @@ test('in the form with ZooKeeper a case plays the controller', async () => {
   const subject = join(out, 'ktck.subject.yaml');
   writeFileSync(subject, formOf('with ZooKeeper').replace('exec ktck', `exec ${ktck}`));
   expect(await verdictsOn(subject, 'leader-and-isr/stale-epochs')).toEqual(['pass', 'pass', 'pass']);
-}, 180_000);
-
-test('the form for Compose offers every fault of its commands', () => {
-  const options = launchOf('/srv/ktck.subject.yaml', parseSubjectFile('f', formOf('beside')));
-  expect(options).toMatchObject({ sizes: [3], control: ['kill', 'restart', 'pause', 'wipe'] });
-});
-
-test('a run starts the nodes of the example and kills one', async () => {
-  const subject = join(example, 'ktck.subject.yaml');
-  expect(await verdictsOn(subject, 'committed-offsets/after-a-kill')).toEqual(['pass']);
 }, 180_000);
