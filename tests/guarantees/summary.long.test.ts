@@ -28,9 +28,7 @@ import { isrClaims } from '../support/equal-nodes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-summary-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const manual = ['tutorial.md', 'guides/read-a-report.md']
-  .map((page) => readFileSync(join(import.meta.dirname, '../../docs', page), 'utf8'))
-  .join('');
+const readme = readFileSync(join(import.meta.dirname, '../../README.md'), 'utf8');
 let runs = 0;
 
 /** Runs as `ktck run` does. With `until`, a budget ends as soon as a test of that case has its result. */
@@ -90,7 +88,7 @@ function expectReadable({ text, report, overview }, answer) {
 
   const summary = text.slice(text.indexOf(headline.answer));
   for (const [, label] of summary.matchAll(/^ {2}([A-Z]\w+(?: out)?) {2}/gm))
-    expect(manual).toMatch(new RegExp(`\`${label}\`|^ {2}${label} {2}`, 'm'));
+    expect(readme).toMatch(new RegExp(`\`${label}\`|^ {2}${label} {2}`, 'm'));
   expect(summary).not.toMatch(/~|\(\d+ in part\)|requirements? met|Offered, but/);
 }
 
@@ -116,7 +114,7 @@ describe('a correct cluster whose time ends after its first fault', () => {
       expect(text).toMatch(/[1-8] of 9 core faults passed: isolated leader.*no time for: /s);
       for (const { name } of coreFaults) expect(text).toContain(name);
     }
-    for (const { name } of coreFaults) expect(manual).toContain(name);
+    for (const { name } of coreFaults) expect(readme).toContain(name);
   });
 
   test('has the names of the summary in its progress', () => {
