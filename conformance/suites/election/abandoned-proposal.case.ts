@@ -1,12 +1,9 @@
 import { INELIGIBLE_REPLICA } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { partitionState } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOn, currentState, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 /** The first version with the broker epochs of the new ISR. */
 const version = 3;
-/** Enough for a broker to learn of a change. */
-const metadataMs = 500;
 
 export default defineCase({
   id: 'election/abandoned-proposal',
@@ -42,10 +39,8 @@ export default defineCase({
       brokerEpoch: leader.epoch,
       topics,
     });
-    const isInIsr = async () => (await partitionState(client, topic)).isr.includes(follower.id);
+    const { isr } = await currentState(context, topic);
     const what = 'the delayed copy of a refused proposal has added the follower to the ISR';
-    expect('FEN-005', await client.within(metadataMs, isInIsr, Boolean), what, { key: 'added' }).equals(
-      false,
-    );
+    expect('FEN-005', isr.includes(follower.id), what, { key: 'added' }).equals(false);
   },
 });

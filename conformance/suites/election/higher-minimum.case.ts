@@ -4,8 +4,13 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { type RolesAroundController, rolesAroundController } from '../../testkit/cluster/controller-links.ts';
-import { cutAndProve } from '../../testkit/cluster/held-followers.ts';
+import {
+  controllersOf,
+  type LaggingRoles,
+  requireSingleCuts,
+  rolesBesideController,
+  shortLag,
+} from '../../testkit/cluster/lagging-follower.ts';
 import {
   hasIsr,
   type PartitionState,
@@ -26,9 +31,10 @@ const writeTimeoutMs = 3_000;
 /** A broker repeats an unanswered request for metadata within this time. */
 const metadataRetryMs = 5_000;
 
-interface Roles extends RolesAroundController {
+interface Roles extends LaggingRoles {
+  readonly controllers: readonly number[];
   readonly topic: string;
-  /** The partition in the Metadata of the observer. */
+  /** The partition in the Metadata of the third broker. */
   state(): Promise<PartitionState>;
 }
 
@@ -40,7 +46,7 @@ export default defineCase({
   needs: ['isolate', 'kill', 'pause', 'lifecycle'],
   apis: { IncrementalAlterConfigs: 0 },
   axes: { removedBy: ['leader', 'controller'] },
-  optionalConfig: { 'replica.lag.time.max.ms': '2000' },
+  optionalConfig: shortLag,
   destructive: true,
   mayDamage: true,
 
@@ -49,23 +55,23 @@ export default defineCase({
     const { settings } = await client.createTopic(topicName('probe'), { configs: { [minimum]: '2' } });
     if (!settings.includes(minimum)) untestable(`the subject does not apply ${minimum} of a topic`);
 
-    const around = await rolesAroundController(context);
-    const { controllers, observer, leader, follower } = around;
-    await cutAndProve(context, leader, [follower]);
-    await cluster.mend(leader, follower);
+    await requireSingleCuts(context);
+    const roles = await rolesBesideController(context);
+    const { leader, follower, other } = roles;
+    const controllers = controllersOf(context, roles);
     const topic = topicName();
     const configs = { [minimum]: '1', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [leader, follower], configs });
     await untilInSync(client, topic, [leader, follower]);
     await client.store(topic, 0, await recordOf(context, 'before'));
 
-    const connection = await client.connect(observer);
+    const connection = await client.connect(other);
     const state = async () => await partitionState(client, topic, { connection });
     for (const controller of controllers) await cluster.holdResponses(controller, leader, apiKeys.Fetch);
-    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '2']]]], { node: observer });
+    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [[minimum, SET, '2']]]], { node: other });
     if (errorCode !== NONE) untestable(`${minimum} of a topic cannot be changed`);
     const write = axis.removedBy === 'leader' ? writeAfterLag : writeAfterFencing;
-    const isAcknowledged = await write(context, { ...around, topic, state });
+    const isAcknowledged = await write(context, { ...roles, controllers, topic, state });
 
     // The follower is active before the leader returns, so the controller elects it if it is eligible.
     await untilListed(client, follower);

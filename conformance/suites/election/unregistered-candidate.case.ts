@@ -1,9 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-
-/** Enough for a broker to learn of an election. */
-const metadataMs = 500;
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, currentState, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/unregistered-candidate',
@@ -27,11 +24,7 @@ export default defineCase({
     await replaced.request('UnregisterBroker', { brokerId: replaced.id });
     await replaced.register('on another machine');
     await replaced.untilUnfenced();
-    const { leader } = await client.within(
-      metadataMs,
-      async () => await partitionState(client, topic),
-      (state) => state.leader !== -1,
-    );
+    const { leader } = await currentState(context, topic);
     expect('ELE-039', leader, 'leader while the last leader is away', 'cluster-state').equals(-1);
   },
 });

@@ -1,14 +1,20 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { defineCase } from '../../case.ts';
+import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { rolesAroundController } from '../../testkit/cluster/controller-links.ts';
-import { cutAndProve } from '../../testkit/cluster/held-followers.ts';
+import {
+  controllersOf,
+  cutOffFollower,
+  type LaggingRoles,
+  requireSingleCuts,
+  rolesBesideController,
+  shortLag,
+} from '../../testkit/cluster/lagging-follower.ts';
 import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
-/** For the follower's next fetches, after which the leader asks to add it. No response shows that. */
-const fetchMs = 1_500;
+/** Enough for a follower to catch up. */
+const joinMs = 5_000;
+const writeMs = 300;
 
 export default defineCase({
   id: 'isr/refused-change',
@@ -18,34 +24,35 @@ export default defineCase({
   needs: ['isolate', 'lifecycle'],
   // The leader sends no heartbeats while it is cut off. Apache Kafka refuses the follower
   // until its former session has ended.
-  optionalConfig: { 'replica.lag.time.max.ms': '2000', 'broker.session.timeout.ms': '15000' },
+  optionalConfig: { ...shortLag, 'broker.session.timeout.ms': '15000' },
   destructive: true,
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
-    const { controllers, observer, leader, follower } = await rolesAroundController(context);
+    await requireSingleCuts(context);
+    const roles = await rolesBesideController(context);
+    const { leader, follower, other } = roles;
+    const controllers = controllersOf(context, roles);
     const replicas = [leader, follower];
     const [topic, witness] = [topicName(), topicName('witness')];
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '1' } });
-    await client.createTopic(witness, { replicas: [observer, follower] });
-    await untilInSync(client, witness, [observer, follower]);
-    await untilInSync(client, topic, replicas);
-    const connection = await client.connect(observer);
+    await client.createTopic(witness, { replicas: [other, follower] });
+    await untilInSync(client, witness, [other, follower]);
+    const connection = await client.connect(other);
     const isInSync = async (name: string): Promise<boolean> =>
       (await partitionState(client, name, { connection })).isr.includes(follower);
 
-    await cutAndProve(context, leader, [follower]);
-    await storeAtLeader(client, topic, 1);
+    await cutOffFollower(context, topic, roles);
     await client.waitFor(
-      promised('ISR-001', 'an ISR without the follower'),
-      () => isInSync(topic),
-      (is) => !is,
+      preparation('a record that is acknowledged without the follower'),
+      async () => await write(context, topic),
+      (errorCode) => errorCode === NONE,
     );
-
     for (const controller of controllers) await cluster.cut(leader, controller);
-    await cluster.mend(leader, follower);
-    await client.sleep(fetchMs);
+    if (!(await isAwaitedAfterCatchingUp(context, topic, roles)))
+      untestable('the leader does not wait for the follower that has caught up');
     if (await isInSync(topic)) untestable('links: the ISR has changed although the leader is cut off');
+
     // A clean stop may wait for the leader, which returns once the controller knows of the stop.
     const reconnect = async (): Promise<void> => {
       await client.waitFor(
@@ -56,11 +63,12 @@ export default defineCase({
       for (const controller of controllers) await cluster.mend(leader, controller);
     };
     await Promise.all([cluster.stop(follower, 'clean'), reconnect()]);
+    await cluster.mend(leader, follower);
 
     await client.waitFor(
       promised('ISR-009', 'an acknowledged record without the stopped follower'),
-      async () => await client.produce(topic, 0, await aBatch(client), { timeoutMs: 1_000 }),
-      ({ errorCode }) => errorCode === NONE,
+      async () => await write(context, topic),
+      (errorCode) => errorCode === NONE,
       { intervalMs: 1_000, timeoutMs: 45_000 },
     );
     await cluster.start(follower);
@@ -68,3 +76,26 @@ export default defineCase({
     expect('ISR-009', isr, 'ISR after the follower has returned', 'cluster-state').equals(sorted(replicas));
   },
 });
+
+/** Writes one record with acks=−1, and returns the error code. */
+const write = async ({ client }: CaseContext, topic: string): Promise<number> =>
+  (await client.produce(topic, 0, await aBatch(client), { timeoutMs: writeMs })).errorCode;
+
+/**
+ * Lets the follower fetch until a write waits for it, which shows that the leader counts it again. The link
+ * stays cut.
+ */
+async function isAwaitedAfterCatchingUp(
+  context: CaseContext,
+  topic: string,
+  { leader, follower }: LaggingRoles,
+): Promise<boolean> {
+  const { client, cluster } = context;
+  const letFetch = async (ms: number): Promise<void> => {
+    await cluster.mend(leader, follower);
+    await client.sleep(ms);
+    await cluster.cut(leader, follower);
+  };
+  const isAwaited = async (): Promise<boolean> => (await write(context, topic)) === REQUEST_TIMED_OUT;
+  return await client.within(joinMs, isAwaited, Boolean, { intervalMs: writeMs, pause: letFetch });
+}

@@ -3,6 +3,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { lagTimeOf } from '../../testkit/cluster/held-followers.ts';
 import {
+  controllersOf,
   cutOffFollower,
   type LaggingRoles,
   requireSingleCuts,
@@ -41,6 +42,7 @@ export default defineCase({
 async function joinUnnoticed(context: CaseContext, roles: LaggingRoles, attempt: number): Promise<boolean> {
   const { client, cluster, expect, evidence } = context;
   const { leader, follower, other } = roles;
+  const controllers = controllersOf(context, roles);
   const topic = context.topicName(`attempt-${attempt}`);
   const configs = { 'min.insync.replicas': '1' };
   await client.createTopic(topic, { replicas: [leader, follower], configs });
@@ -58,7 +60,6 @@ async function joinUnnoticed(context: CaseContext, roles: LaggingRoles, attempt:
   const lagMs = await lagTimeOf(context);
   const watchMs = lagMs <= joinMs ? 1.5 * lagMs : writeMs;
 
-  const controllers = cluster.controllers.length > 0 ? cluster.controllers : [other];
   for (const controller of controllers) await cluster.cut(controller, leader);
   await cluster.mend(leader, follower);
   const hasJoined = await client.within(joinMs, async () => await isInIsr(), Boolean, { intervalMs: 20 });

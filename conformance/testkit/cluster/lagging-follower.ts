@@ -44,7 +44,15 @@ export interface LaggingRoles {
 export async function rolesBesideController({ client, cluster }: CaseContext): Promise<LaggingRoles> {
   const controller = await controllerOf(client);
   const [leader, follower] = cluster.nodes.filter((node) => node !== controller) as [number, number];
-  return { leader, follower, other: cluster.nodes.find((node) => node !== leader && node !== follower)! };
+  const others = cluster.nodes.filter((node) => node !== leader && node !== follower);
+  return { leader, follower, other: others.find((node) => node === controller) ?? others[0]! };
+}
+
+/** Returns the nodes through which the leader reaches the controller. Without any, the case is untestable. */
+export function controllersOf({ cluster }: CaseContext, { other }: LaggingRoles): readonly number[] {
+  if (cluster.controllers.length > 0) return cluster.controllers;
+  if (cluster.linksCarryMetadata) return [other];
+  return untestable('capability', 'no node of the cluster is known to be its controller');
 }
 
 /** Ends the case as untestable unless cutting one link stops a follower. It leaves no link cut. */

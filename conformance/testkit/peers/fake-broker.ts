@@ -24,7 +24,14 @@ import { preparation } from '../../driver/waits.ts';
 import type { Api, Draft, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, metadataFetch, untilLed } from '../cluster/controllers.ts';
-import { awaitedAs, hasIsr, type PartitionState, untilPartition } from '../cluster/replicas.ts';
+import {
+  awaitedAs,
+  hasIsr,
+  type PartitionState,
+  partitionState,
+  untilLeaderKnown,
+  untilPartition,
+} from '../cluster/replicas.ts';
 
 /** A UUID in Kafka's notation, always the same for the same text. */
 export const uuidOf = (text: string): string =>
@@ -276,4 +283,17 @@ export async function createOn(
       ({ errorCode }) => errorCode === NONE,
     );
   return created;
+}
+
+/**
+ * Returns partition 0 with every change that the controller has made so far. A broker applies the metadata
+ * log in order, so it has these changes once it lists a topic that was created after them.
+ */
+export async function currentState(context: CaseContext, topic: string): Promise<PartitionState> {
+  const { client, cluster, random, topicName } = context;
+  const connection = await client.connect(cluster.nodes[0]);
+  const later = topicName(`later-${random(1_000_000_000)}`);
+  await client.createTopic(later, { replicas: [cluster.nodes[0]!] });
+  await untilLeaderKnown(client, connection, later);
+  return await partitionState(client, topic, { connection });
 }
