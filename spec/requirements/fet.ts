@@ -355,6 +355,9 @@ export const fet = area('FET', {
       'kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/storage/log/FetchParams.java',
       'KIP-392',
     ],
+    observed: [
+      'kafkajs 2.2.4 and kcat 1.7.1 with a rack read every record across three elections while followers refuse all consumers',
+    ],
   }),
   'FET-043': must({
     title: 'A follower answers a waiting Fetch when its high watermark rises',

@@ -30,7 +30,10 @@ export const ret = area('RET', {
     applies: both,
     seenBy: ['wire'],
     source: [`${log}#deleteRetentionMsBreachedSegments`],
-    observed: ['4.3.1, 3.9.2: a segment stays whole while one of its records is within the retention time'],
+    observed: [
+      '4.3.1, 3.9.2: a segment stays whole while one of its records is within the retention time',
+      'kafkajs 2.2.4 and kcat 1.7.1 read all remaining records of a broker that deletes single records of a batch',
+    ],
   }),
   'RET-002': must({
     title: 'Size-based retention deletes down to retention.bytes, never below',
@@ -45,6 +48,9 @@ export const ret = area('RET', {
     applies: both,
     seenBy: ['wire', 'disk'],
     source: [`${log}#deleteRetentionSizeBreachedSegments`],
+    observed: [
+      'kafkajs 2.2.4 and kcat 1.7.1 read all remaining records of a broker that deletes single records of a batch',
+    ],
   }),
   'RET-003': must({
     title: 'Retention keeps segments above the high watermark',
