@@ -192,6 +192,9 @@ export const cmp = area('CMP', {
     applies: { modes: ['zk', 'kraft'], since: '2.3' },
     seenBy: ['wire'],
     source: [`${manager}#maxCompactionDelay`, 'KIP-354'],
+    observed: [
+      'kafkajs 2.2.4 and kcat 1.7.1 read every record of a broker that neither rolls nor cleans a log because of this lag',
+    ],
   }),
   'CMP-013': must({
     title: 'A log with more dirty keys than the offset map holds is cleaned in several rounds',
@@ -525,5 +528,21 @@ export const cmp = area('CMP', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'lifecycle'],
     source: [`${manager}#maybeTruncateCheckpoint`],
+  }),
+  'CMP-037': must({
+    title: 'A power loss after a cleaning loses no flushed record',
+    text: `If a record was flushed before a cleaning that keeps it, the broker MUST still serve it after a power loss that
+      follows the cleaning.`,
+    why: 'The cleaned segment is the only copy of its records once the old segments are gone.',
+    designRule: 'A cleaned segment is flushed before it replaces the old ones.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['RCV-001'],
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/Cleaner.java#cleanSegments',
+    ],
   }),
 });

@@ -527,4 +527,18 @@ export const ele = area('ELE', {
       'KIP-966',
     ],
   }),
+  'ELE-040': must({
+    title: 'Switching eligible leader replicas off leaves no stale candidate',
+    text: `After eligible leader replicas were switched off, the controller MUST NOT cleanly elect a replica that was eligible
+      before, if the ISR has since had the effective minimum without it.`,
+    why: 'The leader has committed records that this replica lacks.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: eligible,
+    seenBy: ['wire'],
+    source: [
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#maybeUpdateRecordElr',
+    ],
+  }),
 });

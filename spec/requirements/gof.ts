@@ -251,9 +251,10 @@ export const gof = area('GOF', {
   }),
   'GOF-018': must({
     title: 'Offsets and assignments take effect when they are replicated',
-    text: `Until the in-sync replicas of \`__consumer_offsets\` have their records, OffsetCommit and the SyncGroup of a leader MUST NOT
-      succeed, and OffsetFetch MUST NOT return the new offset. After offsets.commit.timeout.ms the commit MUST get
-      COORDINATOR_NOT_AVAILABLE (15) or REQUEST_TIMED_OUT (7).`,
+    text: `Until their records are replicated, which in \`__consumer_offsets\` means to all in-sync replicas, OffsetCommit and the
+      SyncGroup of a leader MUST NOT succeed, and OffsetFetch MUST NOT return the new offset. After
+      offsets.commit.timeout.ms the commit MUST get COORDINATOR_NOT_AVAILABLE (15) or REQUEST_TIMED_OUT (7), or
+      NOT_COORDINATOR (16) if the broker has given up the group.`,
     why: 'The next coordinator may not have these records.',
     profile: 'isr',
     harm: 'data',

@@ -69,6 +69,7 @@ export const isr = area('ISR', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#maybeIncrementLeaderHW`, 'KIP-497'],
+    observed: ['3.9.2 in ZooKeeper mode: a member that has left the assignment does not count (FAULT-35)'],
   }),
   'ISR-005': must({
     title: 'The high watermark does not advance while the ISR is smaller than min.insync.replicas',
@@ -92,7 +93,8 @@ export const isr = area('ISR', {
     text: `Until a proposed change of the ISR is accepted, refused or replaced by newer metadata, the leader MUST NOT
       propose another one for this partition. After INELIGIBLE_REPLICA (107) or OPERATION_NOT_ATTEMPTED (55) it MUST
       drop the proposal, and the ISR is as before. After any other error, and without a response, the proposal MUST
-      stay open. The leader MUST send it again, unless the error says that the leader's metadata is out of date.`,
+      stay open. The leader MUST send it again, unless the error says that the leader's metadata is out of date.
+      The response to a proposal that newer metadata has replaced MUST NOT affect a later one.`,
     why: 'With two ISR changes in flight, the leader would not know which replicas the high watermark has to count.',
     designRule:
       'A leader has one open proposal at a time. It gives that up only when it knows that the controller has not accepted it.',

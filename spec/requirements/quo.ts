@@ -752,4 +752,16 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleDescribeQuorumRequest`, 'KIP-595', 'KIP-836'],
     splitFrom: ['QUO-070'],
   }),
+  'QUO-095': must({
+    title: 'A follower flushes the metadata records that it confirms',
+    text: 'A voter that follows MUST flush its log before it sends a Fetch whose offset is above the new records.',
+    why: 'The leader counts these records for the majority. Voters that lost them could elect a leader without an acknowledged change.',
+    designRule: 'A change of the metadata counts for a voter only when it is on its disk.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${RAFT}#appendAsFollower`, 'KIP-595'],
+  }),
 });

@@ -199,9 +199,10 @@ export const rep = area('REP', {
     source: [`${serverPackage}/ReplicaFetcherThread.scala#processPartitionData`],
   }),
   'REP-013': must({
-    title: 'A follower ignores Fetch responses from an earlier leader epoch',
+    title: 'A follower ignores responses from an earlier leader epoch',
     text: `A follower MUST NOT append, truncate or move its high watermark based on the response to a Fetch
-      that it sent in an earlier leader epoch of the partition.`,
+      that it sent in an earlier leader epoch of the partition. It MUST NOT truncate its log based on the response to
+      such a ListOffsets either.`,
     why: 'The former leader may have had other records.',
     designRule: 'A follower ignores every response to a request that it has sent in an earlier leader epoch.',
     profile: 'internal',
@@ -424,5 +425,19 @@ export const rep = area('REP', {
     observed: [
       '4.3.1, 3.9.2: the follower keeps its records below that offset, and does not rejoin (FAULT-12)',
     ],
+  }),
+  'REP-031': must({
+    title: 'Truncated records do not return after a power loss',
+    text: `If a follower loses power after it has truncated its log and appended records of its leader, it MUST NOT have the
+      removed records when it is in the ISR again.`,
+    why: 'Its stored leader epochs say that these offsets hold records of the new leader, so the leader sees no divergence.',
+    designRule: 'A truncation is on disk before the next append.',
+    profile: 'isr',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['REP-001'],
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KIP-101'],
   }),
 });

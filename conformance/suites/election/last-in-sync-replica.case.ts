@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { disableEligibleLeaders } from '../../testkit/admin/features.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
@@ -15,13 +16,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     // A release without the feature refuses this, or has it switched off already.
-    const featureUpdates = [
-      { feature: 'eligible.leader.replicas.version', maxVersionLevel: 0, upgradeType: 2 },
-    ];
-    await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), {
-      timeoutMs: 30_000,
-      featureUpdates,
-    });
+    await disableEligibleLeaders(client);
     const [last, other] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
     await createOn(context, topic, [other.id, last.id]);

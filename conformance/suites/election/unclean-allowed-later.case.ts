@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import { startStaleReplica } from './last-replica.ts';
 
 const interval = 'unclean.leader.election.interval.ms';
@@ -12,7 +12,7 @@ const longestIntervalMs = 40_000;
 export default defineCase({
   id: 'election/unclean-allowed-later',
   why: 'An operator who gives up the records of a lost broker wants the partition back.',
-  checks: ['ELE-023'],
+  checks: ['ELE-023', 'ELE-002'],
   nodes: 3,
   apis: { IncrementalAlterConfigs: 0 },
   needs: ['crash'],
@@ -25,16 +25,19 @@ export default defineCase({
     if (Number(intervalMs) > longestIntervalMs)
       untestable(`${interval} is ${intervalMs}, and the case needs at most ${longestIntervalMs}`);
     const [, behind, last] = cluster.nodes as [number, number, number];
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: [last, behind], configs: { 'min.insync.replicas': '1' } });
-    const producer = await IdempotentProducer.open(client, topic);
+    const [waiting, topic] = [topicName('waiting'), topicName()];
+    const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false' };
+    for (const name of [waiting, topic])
+      await client.createTopic(name, { replicas: [last, behind], configs });
     await cluster.stop(behind, 'clean');
-    await untilInSync(client, topic, [last]);
-    await producer.write(1, 'lost');
+    for (const name of [waiting, topic]) {
+      await untilInSync(client, name, [last]);
+      await client.store(name, 0, await aBatch(client, 'lost'));
+    }
     await cluster.stop(last, 'kill');
     await startStaleReplica(context, topic, { behind, last });
     const still = await eventualPartition(client, topic, () => true);
-    expect('ELE-023', still.leader, 'leader before unclean elections are allowed', 'cluster-state')
+    expect('ELE-002', still.leader, 'leader before unclean elections are allowed', 'cluster-state')
       .equals(-1)
       .orStop();
 
@@ -47,5 +50,8 @@ export default defineCase({
     if (elected.leader === -1 && intervalMs === undefined)
       untestable(`no leader was elected yet, and the subject does not describe ${interval}`);
     expect('ELE-023', elected.leader, 'leader afterwards', 'cluster-state').equals(behind);
+    // The controller has now looked for partitions without a leader.
+    const { leader } = await partitionState(client, waiting);
+    expect('ELE-002', leader, 'leader of a topic without unclean elections', 'cluster-state').equals(-1);
   },
 });

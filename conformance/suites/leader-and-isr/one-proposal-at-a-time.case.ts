@@ -11,6 +11,8 @@ import { isApi } from '../../testkit/peers/own-requests.ts';
 import type { Draft } from '../../wire/messages.ts';
 
 const [first, second] = [901, 902];
+/** A leader that has queued a proposal sends it within this time. */
+const queuedMs = 500;
 
 /** The partition epoch and the ISR of a proposal. */
 function proposed(request: NodeRequest | undefined): unknown {
@@ -55,13 +57,16 @@ export default defineCase({
     };
     const catchUp = async ({ id }: FakeZkBroker): Promise<unknown> =>
       await fetchAsFollower(context, { id, epoch: -1n }, { node, topic });
+    const waitingProposal = async (): Promise<NodeRequest | undefined> => {
+      await controller.serve();
+      return controller.waiting;
+    };
     /** The next proposal, while this follower shows that it is in sync. */
     const proposalFor = async (follower?: FakeZkBroker): Promise<NodeRequest | undefined> =>
       await client.eventually(
         async () => {
           if (follower) await catchUp(follower);
-          await controller.serve();
-          return controller.waiting;
+          return await waitingProposal();
         },
         (request) => request !== undefined,
       );
@@ -73,20 +78,23 @@ export default defineCase({
         errorCode: NONE,
         topics: [{ topicId, partitions: [{ partitionIndex: 0, ...result }] }],
       });
+    /** Accepts a proposal that adds the first follower. */
+    const accept = async (request: NodeRequest, leaderEpoch: number, partitionEpoch: number): Promise<void> =>
+      await answer(request, {
+        errorCode: NONE,
+        leaderId: node,
+        leaderEpoch,
+        isr: [node, first],
+        leaderRecoveryState: 0,
+        partitionEpoch,
+      });
 
     const one = await proposalFor(controller);
     expect('ISR-006', proposed(one), 'partition epoch and ISR of the first proposal')
       .equals([7, [node, first]])
       .orStop();
     await catchUp(other);
-    await answer(one!, {
-      errorCode: NONE,
-      leaderId: node,
-      leaderEpoch: 5,
-      isr: [node, first],
-      leaderRecoveryState: 0,
-      partitionEpoch: 8,
-    });
+    await accept(one!, 5, 8);
     const two = await proposalFor(other);
     expect('ISR-006', proposed(two), 'the proposal after the response')
       .equals([8, [node, first, second]])
@@ -99,8 +107,24 @@ export default defineCase({
 
     // No follower fetches, so only a proposal that is still open can be sent.
     await answer(three!, { errorCode: REQUEST_TIMED_OUT });
-    expect('ISR-006', proposed(await proposalFor()), 'the proposal after REQUEST_TIMED_OUT').equals(
-      proposed(two),
-    );
+    const four = await proposalFor();
+    expect('ISR-006', proposed(four), 'the proposal after REQUEST_TIMED_OUT').equals(proposed(two)).orStop();
+
+    // A new leader epoch replaces the open proposal, whose refusal arrives after the first follower's Fetch.
+    const next = { ...state, leaderEpoch: 6, partitionEpoch: 9 };
+    await fakeController.leaderAndIsr(topic, next, { controllerId: first });
+    await catchUp(controller);
+    await answer(four!, { errorCode: INELIGIBLE_REPLICA });
+    // Another Fetch would make a leader that has dropped the new proposal open it again.
+    const five = (await client.within(queuedMs, waitingProposal, Boolean)) ?? (await proposalFor(controller));
+    expect('ISR-006', proposed(five), 'the proposal after a late refusal of the one before')
+      .equals([9, [node, first]])
+      .orStop();
+    await catchUp(other);
+    await accept(five!, 6, 10);
+    expect('ISR-006', proposed(await proposalFor(other)), 'the proposal after that one is accepted').equals([
+      10,
+      [node, first, second],
+    ]);
   },
 });

@@ -1,7 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
-import { followersOf, leaderOfLaterEpoch, patient } from '../../testkit/peers/voters.ts';
+import { afterEmptyEpoch, followersOf, patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
@@ -14,11 +15,12 @@ export default defineCase({
   controllers: 3,
   config: patient,
   destructive: true,
-  minEvidence: { diverging: 2, redirected: 1 },
+  minEvidence: { diverging: 3, redirected: 1 },
 
   async run(context) {
     const { client, expect, evidence } = context;
-    const { leader, epoch, highWatermark } = await leaderOfLaterEpoch(context);
+    const first = await untilLed(context);
+    const { leader, epoch, highWatermark } = await afterEmptyEpoch(context, first);
     const atLeader = await FakeVoter.open(context, { id: observer, node: leader });
     const current = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch };
 
@@ -37,7 +39,12 @@ export default defineCase({
       `below ${epoch}`,
     );
     expect('QUO-057', old.endOffset, 'end offset of that epoch').atMost(highWatermark - 1n);
-    evidence('diverging', 2);
+
+    // The leader has a record before this offset, but none of this epoch.
+    const missing = { ...current, lastFetchedEpoch: first.epoch + 1, fetchOffset: first.highWatermark };
+    const lower = (await atLeader.fetch(missing)).partition.divergingEpoch as Tree;
+    expect('QUO-057', lower.epoch, 'diverging epoch for an epoch without records').equals(first.epoch);
+    evidence('diverging', 3);
 
     const [follower] = followersOf(context, { leader });
     const atFollower = await FakeVoter.open(context, { id: observer, node: follower });

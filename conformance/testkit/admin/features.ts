@@ -21,3 +21,17 @@ export async function requireRaisedEpochs({ client, untestable }: CaseContext): 
   if (((await finalizedFeatures(client)).get('transaction.version') ?? 0) < 2)
     untestable('the feature transaction.version is below level 2');
 }
+
+/** Switches the feature of eligible leader replicas off, and returns the error code. */
+export async function disableEligibleLeaders(client: Client): Promise<number> {
+  const featureUpdates = [
+    { feature: 'eligible.leader.replicas.version', maxVersionLevel: 0, upgradeType: 2 },
+  ];
+  const body = { timeoutMs: 30_000, featureUpdates };
+  const { errorCode, results } = await client.call(
+    'UpdateFeatures',
+    client.version('UpdateFeatures', 2),
+    body,
+  );
+  return errorCode || (results?.[0]?.errorCode ?? errorCode);
+}

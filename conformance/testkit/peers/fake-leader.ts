@@ -22,7 +22,7 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import type { Awaited } from '../../driver/waits.ts';
-import { promised } from '../../driver/waits.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { lastOffset, parseBatches } from '../../wire/batch.ts';
 import type { Draft } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -151,6 +151,16 @@ export class FakeLeader {
     return await this.#context.client.waitFor(
       awaited,
       read,
+      Boolean,
+      whileServing(async () => await this.#serve()),
+    );
+  }
+
+  /** Serves until the follower sends ListOffsets, which the next wait answers from the log as it is now. */
+  async untilListOffsets(): Promise<void> {
+    await this.#context.client.waitFor(
+      preparation('a ListOffsets request of the follower'),
+      async () => this.#answers.some(([request]) => request.api === 'ListOffsets'),
       Boolean,
       whileServing(async () => await this.#serve()),
     );

@@ -56,7 +56,13 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
  */
 export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> {
   const quorum = await untilLed(context);
-  if (quorum.epoch > 1) return quorum;
+  return quorum.epoch > 1 ? quorum : await afterEmptyEpoch(context, quorum);
+}
+
+/**
+ * Lets an unfit candidate begin the next epoch, in which nobody is elected, and returns the quorum after it.
+ */
+export async function afterEmptyEpoch(context: CaseContext, quorum: Quorum): Promise<Quorum> {
   const voter = await voterAt(context, quorum, true);
   await voter.vote({ replicaEpoch: quorum.epoch + 1 });
   return await untilLed(context);

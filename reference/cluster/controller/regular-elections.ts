@@ -95,7 +95,7 @@ export class RegularElections implements Actor {
 export function electionRecords(kind: Kind, view: ClusterView): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of view.image.topics.values()) {
-    if (kind === 'unclean' && !view.allowsUncleanElection(topic.name)) continue;
+    if (kind === 'unclean' && !view.allowsUncleanElection(topic.name)) continue; // ELE-002
     for (const partition of topic.partitions.values()) {
       const { leader, replicas } = partition;
       if (kind === 'preferred' ? leader === replicas[0] : leader >= 0) continue;

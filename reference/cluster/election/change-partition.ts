@@ -133,7 +133,7 @@ function withEligibleLeaders(
 ): Draft {
   if (!keepsEligibleLeaders) {
     const eligibleLeaders =
-      draft.isr.length > 0 ? [] : draft.eligibleLeaders.filter((id) => !unclean.includes(id));
+      draft.isr.length > 0 ? [] : draft.eligibleLeaders.filter((id) => !unclean.includes(id)); // ELE-040
     return { ...draft, eligibleLeaders };
   }
 

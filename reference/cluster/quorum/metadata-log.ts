@@ -219,7 +219,7 @@ export class MetadataLog {
     if (end === 0 && this.logStartOffset === 0) return undefined;
     if (end === this.#start?.endOffset && epoch === this.#start.epoch) return undefined;
     const known = this.endOfEpoch(epoch);
-    return known.epoch !== epoch || known.endOffset < end ? known : undefined;
+    return known.epoch !== epoch || known.endOffset < end ? known : undefined; // QUO-057
   }
 
   /** The offset to truncate to, if the leader's log diverges at `diverging` or earlier. */
@@ -279,7 +279,7 @@ export class MetadataLog {
     }
 
     // The next Fetch names the log end offset, and the leader counts all records below it as durable.
-    if (position > 0) this.flush();
+    if (position > 0) this.flush(); // QUO-095
     return isValid && (position > 0 || bytes.length === 0);
   }
 

@@ -79,7 +79,7 @@ export class IsrChanges implements Actor, IsrPort {
         const key = keyOf({ topic: topicName || (names.get(topicId) ?? ''), partition: partitionIndex });
         const proposal = bySender.get(key);
         if (proposal === undefined) continue;
-        if (this.#proposals.get(key) === proposal) this.#proposals.delete(key);
+        if (this.#proposals.get(key) === proposal) this.#proposals.delete(key); // ISR-006
         const answer = { errorCode, leader: leaderId, leaderEpoch, isr, partitionEpoch };
         this.#options.answered(proposal, answer, now);
       }

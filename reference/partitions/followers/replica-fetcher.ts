@@ -269,7 +269,7 @@ export class ReplicaFetcher {
           for (const found of partitions) {
             const followed = waiting.get(`${name}-${found.partitionIndex}`);
             waiting.delete(`${name}-${found.partitionIndex}`);
-            if (followed === undefined || !this.#isCurrent(followed)) continue;
+            if (followed === undefined || !this.#isCurrent(followed)) continue; // REP-013
             effects.set(
               followed,
               this.#remoteStarts.foundOffset(followed, found) ?? followed.foundEnd(found, then),

@@ -155,7 +155,7 @@ export class PartitionLeader {
     if (this.#context.isKRaftMode && isAccepted) return false; // ELE-035
 
     // Otherwise the metadata has arrived first, or the proposal is from an earlier leader epoch.
-    if (proposal === this.#pending) this.#applyAnswer(proposal, answer, now);
+    if (proposal === this.#pending) this.#applyAnswer(proposal, answer, now); // ISR-006
     return true;
   }
 
@@ -189,7 +189,7 @@ export class PartitionLeader {
 
     // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new
     // controller could still elect it.
-    if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false;
+    if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false; // ISR-004
     if (this.partitionEpoch < this.#awaitedEpoch) return false; // ELE-017
 
     const next = nextHighWatermark({

@@ -52,7 +52,7 @@ export function replace(
   const fresh = [...cleaned].sort((a, b) => a.baseOffset - b.baseOffset);
   const replaced = old.filter((segment) => segments.includes(segment));
 
-  for (const segment of fresh) segment.flush();
+  for (const segment of fresh) segment.flush(); // CMP-037
   for (const segment of fresh.toReversed()) segment.moveTo('swap'); // RCV-004
 
   const at = segments.findIndex((segment) => replaced.includes(segment));

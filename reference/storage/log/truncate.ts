@@ -26,7 +26,8 @@ import { retire } from './segment-replacement.ts';
 export function truncateTo(state: LogState, target: Offset, now: Now): undefined {
   const { segments, logStartOffset, logEndOffset } = state;
   if (target >= logEndOffset) {
-    state.epochs.truncateFromEnd(logEndOffset); // The leader may lack an epoch without records, too.
+    // The leader may lack an epoch without records, too.
+    state.epochs.truncateFromEnd(logEndOffset); // GUA-064
     return;
   }
 
@@ -51,7 +52,7 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
 
   last.truncateFile(cut?.position ?? last.sizeBytes);
   last.rebuildIndexes();
-  last.flush();
+  last.flush(); // REP-031
   endAt(state, end, [last], now);
 }
 

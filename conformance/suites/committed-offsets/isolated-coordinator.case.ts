@@ -1,0 +1,121 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { lagTimeOf } from '../../testkit/cluster/held-followers.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { bytes, findGroup, type Group, groupApis } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import type { ResponseOf } from '../../wire/messages.ts';
+
+/** Long enough for a coordinator that does not wait for its followers to answer. */
+const watchMs = 500;
+/** Several times the default of offsets.commit.timeout.ms. */
+const refusalMs = 30_000;
+const mostGroups = 50;
+const stored = 10n;
+
+export default defineCase({
+  id: 'committed-offsets/isolated-coordinator',
+  why: 'A coordinator that reaches no other broker cannot replicate anything, so it must confirm nothing.',
+  checks: ['GOF-018'],
+  nodes: 3,
+  needs: ['isolate'],
+  apis: { ...groupApis, ...offsetApis },
+  optionalConfig: { 'offsets.topic.replication.factor': '3', 'replica.lag.time.max.ms': '300000' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, offers, topicName, untestable } = context;
+    if (!offers('links')) untestable('the case cuts single links; add partition under control');
+    const topic = topicName();
+    await client.createTopic(topic);
+    const joining = await findGroup(context, 'joining');
+    const leader = await joining.member({ sessionTimeoutMs: 60_000 });
+    await leader.mustJoin();
+    const node = await client.coordinatorOf('group', joining.id);
+    const group = await groupAt(context, node);
+    await storeOffsets(client, group.id, [{ topic, offset: stored }]);
+    const hasFollowers = await hasOffsetFollowers(context, node);
+    const [first, second, reading] = [
+      await client.connect(node),
+      await client.connect(node),
+      await client.connect(node),
+    ];
+
+    // Only the followers' place in the ISR makes a success wrong, and they keep it for most of the lag time.
+    const nowMs = async (): Promise<number> => (await client.now()).monotonicMs;
+    const inSyncUntilMs = (await nowMs()) + (await lagTimeOf(context)) / 2;
+    const expectUnconfirmed = async (isConfirmed: boolean, what: string): Promise<void> => {
+      if (isConfirmed && (!hasFollowers || (await nowMs()) > inSyncUntilMs))
+        untestable('the coordinator goes on alone, and Metadata shows no follower that it must wait for');
+      expect('GOF-018.1', isConfirmed, what).equals(false).orStop();
+    };
+    const others = cluster.nodes.filter((other) => other !== node);
+    for (const other of others) await cluster.cut(node, other);
+    await sendCommit(context, first, group, topic, stored + 1n);
+    await sendCommit(context, second, group, topic, stored + 2n);
+    await leader.sendSync({ [leader.id]: bytes('all') });
+
+    const synced = await leader.poll(watchMs);
+    await expectUnconfirmed(synced?.errorCode === NONE, 'the SyncGroup of a leader has succeeded');
+    const offset = await offsetAt(context, reading, group, topic);
+    await expectUnconfirmed(offset > stored, 'OffsetFetch returns an offset that no follower has');
+    const reply = await first.receive(refusalMs);
+    const { topics } = expectResponse<'OffsetCommit'>(expect, 'GOF-018', reply, 'reply to OffsetCommit');
+    const errorCode = topics[0]?.partitions[0]?.errorCode;
+    await expectUnconfirmed(errorCode === NONE, 'OffsetCommit has succeeded');
+    expect('GOF-018.2', errorCode, 'error code of OffsetCommit').isOneOfErrors([
+      'COORDINATOR_NOT_AVAILABLE',
+      'REQUEST_TIMED_OUT',
+      'NOT_COORDINATOR',
+    ]);
+    for (const other of others) await cluster.mend(node, other);
+  },
+});
+
+/** Finds a new group whose coordinator is this broker. */
+async function groupAt(context: CaseContext, node: number): Promise<Group> {
+  for (let count = 0; count < mostGroups; count++) {
+    const group = await findGroup(context, `committing-${count}`);
+    if ((await context.client.coordinatorOf('group', group.id)) === node) return group;
+  }
+  return context.untestable(`broker ${node} coordinates no second group`);
+}
+
+/** Whether the broker leads partitions of `__consumer_offsets`, and each has a follower in its ISR. */
+async function hasOffsetFollowers({ client }: CaseContext, node: number): Promise<boolean> {
+  const version = client.version('Metadata', 12);
+  const all = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
+  const led =
+    topicNamed(all, '__consumer_offsets')?.partitions.filter(({ leaderId }) => leaderId === node) ?? [];
+  return led.length > 0 && led.every(({ isrNodes }) => isrNodes.length > 1);
+}
+
+async function sendCommit(
+  { client }: CaseContext,
+  connection: Connection,
+  { id: groupId }: Group,
+  topic: string,
+  committedOffset: bigint,
+): Promise<void> {
+  const topics = [
+    { name: topic, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] },
+  ];
+  const body = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics };
+  await connection.send('OffsetCommit', client.version('OffsetCommit', 9), body);
+}
+
+/** Returns the offset that this broker gives, or −1 if it gives none in time. */
+async function offsetAt(
+  { client }: CaseContext,
+  connection: Connection,
+  { id: groupId }: Group,
+  topic: string,
+): Promise<bigint> {
+  const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }] };
+  await connection.send('OffsetFetch', client.version('OffsetFetch', 7), body);
+  const reply = await connection.receive(watchMs);
+  if (reply.kind !== 'answer') return -1n;
+  return (reply.body as ResponseOf<'OffsetFetch'>).topics?.[0]?.partitions[0]?.committedOffset ?? -1n;
+}

@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import { powerLosses } from '../../driver/subject/operations.ts';
+import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+
+/** A power loss takes whole blocks of 4 KiB, so the remaining records fill several. */
+const segmentBytes = 40_000;
+const grown = ([key, value]: Row): Row => [key, value!.padEnd(1_000, '.')];
+
+export default defineCase({
+  id: 'compaction/lost-power',
+  why: 'A kill keeps the page cache, so only a power loss shows whether a cleaned segment is flushed before it replaces the old ones.',
+  checks: ['CMP-037', 'CMP-019'],
+  needs: ['lifecycle', 'crash', 'powerLoss'],
+  waitsFor: ['compaction'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const table = await Table.create(context, topicName(), { 'flush.messages': '1' }, segmentBytes);
+    for (const how of powerLosses) {
+      await table.cleanRound('CMP-019', rowsOf(30, 20, how, `${how}-`).map(grown), 'remaining offsets');
+      const leader = await client.leaderOf(table.topic);
+      await cluster.stop(leader, 'kill', how);
+      await cluster.start(leader);
+      await untilServed(client, table.topic);
+
+      const found = new Set(dataOf(await table.read()).map(({ offset }) => offset));
+      const lost = table.survivingOffsets.filter((offset) => !found.has(offset));
+      expect('CMP-037', lost, 'offsets that the power loss has taken from the cleaned log', 'lost-records')
+        .equals([])
+        .orStop();
+    }
+  },
+});
