@@ -48,9 +48,16 @@ export class Transcript {
   note(frame: Omit<TranscriptFrame, 'ordinal'>): TranscriptFrame {
     this.#frames.push({ ...frame, ordinal: this.#count++ });
     this.#heldBytes += frame.bytes.byteLength;
-    while (this.#heldBytes > budgetBytes && this.#frames.length > 2)
-      this.#heldBytes -= this.#frames.shift()!.bytes.byteLength;
+    if (this.#heldBytes > budgetBytes) this.#dropOldest();
     return this.#frames.at(-1)!;
+  }
+
+  /** Drops an eighth of the budget at once, because removing a frame moves all the later ones. */
+  #dropOldest(): void {
+    let count = 0;
+    while (this.#heldBytes > (budgetBytes * 7) / 8 && this.#frames.length - count > 2)
+      this.#heldBytes -= this.#frames[count++]!.bytes.byteLength;
+    this.#frames.splice(0, count);
   }
 
   /** The number of frames so far, used as a position in the transcript. */
