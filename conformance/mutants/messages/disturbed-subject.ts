@@ -9,7 +9,15 @@ import { withRows } from './limitation.ts';
 import { withLimitations } from './limited-subject.ts';
 
 /** The runner then treats it like processes: it repeats cases, and looks for stalls. */
-export const asReal = (subject: Subject): Subject => ({ ...subject, clock: 'real' });
+export const asReal = (subject: Subject): Subject => ({
+  ...subject,
+  clock: 'real',
+  // A case may rely on real time to pass while it sends requests without a pause.
+  call(operation, args) {
+    const isEmptyPause = operation === 'time.advance' && 'ms' in args && args.ms === 0;
+    return subject.call(operation, isEmptyPause ? { ...args, ms: 10 } : args);
+  },
+});
 
 /** The API of a request that is sent, or else the operation. */
 export const nameOfCall = (
