@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { lagTimeOf } from '../../testkit/cluster/held-followers.ts';
-import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { isolateCoordinator } from '../../testkit/cluster/isolated-coordinator.ts';
+import { requireSingleCuts } from '../../testkit/cluster/lagging-follower.ts';
 import { bytes, findGroup, type Group, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -26,8 +26,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, cluster, expect, offers, topicName, untestable } = context;
-    if (!offers('links')) untestable('the case cuts single links; add partition under control');
+    const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
     const joining = await findGroup(context, 'joining');
@@ -36,23 +35,19 @@ export default defineCase({
     const node = await client.coordinatorOf('group', joining.id);
     const group = await groupAt(context, node);
     await storeOffsets(client, group.id, [{ topic, offset: stored }]);
-    const hasFollowers = await hasOffsetFollowers(context, node);
+    await requireSingleCuts(context);
     const [first, second, reading] = [
       await client.connect(node),
       await client.connect(node),
       await client.connect(node),
     ];
 
-    // Only the followers' place in the ISR makes a success wrong, and they keep it for most of the lag time.
-    const nowMs = async (): Promise<number> => (await client.now()).monotonicMs;
-    const inSyncUntilMs = (await nowMs()) + (await lagTimeOf(context)) / 2;
+    const isolation = await isolateCoordinator(context, node, '__consumer_offsets');
     const expectUnconfirmed = async (isConfirmed: boolean, what: string): Promise<void> => {
-      if (isConfirmed && (!hasFollowers || (await nowMs()) > inSyncUntilMs))
-        untestable('the coordinator goes on alone, and Metadata shows no follower that it must wait for');
-      expect('GOF-018.1', isConfirmed, what).equals(false).orStop();
+      expect('GOF-018.1', await isolation.judged(isConfirmed), what)
+        .equals(false)
+        .orStop();
     };
-    const others = cluster.nodes.filter((other) => other !== node);
-    for (const other of others) await cluster.cut(node, other);
     await sendCommit(context, first, group, topic, stored + 1n);
     await sendCommit(context, second, group, topic, stored + 2n);
     await leader.sendSync({ [leader.id]: bytes('all') });
@@ -70,7 +65,7 @@ export default defineCase({
       'REQUEST_TIMED_OUT',
       'NOT_COORDINATOR',
     ]);
-    for (const other of others) await cluster.mend(node, other);
+    await isolation.end();
   },
 });
 
@@ -81,15 +76,6 @@ async function groupAt(context: CaseContext, node: number): Promise<Group> {
     if ((await context.client.coordinatorOf('group', group.id)) === node) return group;
   }
   return context.untestable(`broker ${node} coordinates no second group`);
-}
-
-/** Whether the broker leads partitions of `__consumer_offsets`, and each has a follower in its ISR. */
-async function hasOffsetFollowers({ client }: CaseContext, node: number): Promise<boolean> {
-  const version = client.version('Metadata', 12);
-  const all = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
-  const led =
-    topicNamed(all, '__consumer_offsets')?.partitions.filter(({ leaderId }) => leaderId === node) ?? [];
-  return led.length > 0 && led.every(({ isrNodes }) => isrNodes.length > 1);
 }
 
 async function sendCommit(

@@ -1,6 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
+import { isolateCoordinator } from '../../testkit/cluster/isolated-coordinator.ts';
+import { requireSingleCuts } from '../../testkit/cluster/lagging-follower.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
@@ -150,5 +152,36 @@ export default defineCase({
       'committed records when the followers are back',
       'log',
     ).equals(['a0']);
+  },
+
+  // committed-offsets/isolated-coordinator has the offsets.
+  fallback: {
+    checks: ['TXN-034'],
+    cannotMeet: ['TXN-034'],
+    nodes: 3,
+    needs: ['isolate'],
+    apis: transactionApis,
+    destructive: true,
+
+    async run(context) {
+      const { client, expect, topicName } = context;
+      const producer = await openProducer(context);
+      const { transactionalId, producerId, producerEpoch } = producer;
+      const topic = topicName();
+      await client.createTopic(topic);
+      await requireSingleCuts(context);
+      await producer.add(topic);
+      await producer.write(topic, 'a');
+      const coordinator = await client.coordinatorOf('transaction', transactionalId);
+      const ending = await client.connect(coordinator);
+
+      const isolation = await isolateCoordinator(context, coordinator, '__transaction_state');
+      const commit = { transactionalId, producerId, producerEpoch, committed: true };
+      await ending.send('EndTxn', client.version('EndTxn', classic.EndTxn), commit);
+      const reply = await ending.receive(watchMs);
+      const hasSucceeded = await isolation.judged(reply.kind === 'answer' && reply.body.errorCode === 0);
+      expect('TXN-034.1', hasSucceeded, 'EndTxn has succeeded').equals(false);
+      await isolation.end();
+    },
   },
 });

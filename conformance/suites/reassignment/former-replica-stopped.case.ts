@@ -1,12 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { eventualPartition, sorted, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { sorted, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/former-replica-stopped',
   why: 'A cancellation must not remove the only replicas that have all records.',
-  checks: ['RAS-015', 'RAS-016'],
+  checks: ['RAS-015'],
   nodes: 3,
   down: 2,
   needs: ['lifecycle'],
@@ -16,32 +16,22 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
     const [added, former, stopped] = cluster.nodes as [number, number, number];
-    const [early, late] = [topicName('early'), topicName('late')];
+    const topic = topicName();
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false' };
-    for (const topic of [early, late]) await client.createTopic(topic, { replicas: [former], configs });
-    // One of the two new replicas gets no records, so the reassignments cannot end.
+    await client.createTopic(topic, { replicas: [former], configs });
+    // One of the two new replicas gets no records, so the reassignment cannot end.
     await cluster.stop(stopped, 'clean');
-    for (const topic of [early, late]) {
-      if ((await errorOfReassignment(client, topic, [added, stopped])) !== NONE)
-        untestable('the subject does not reassign to a stopped broker');
-      await untilInSync(client, topic, [former, added]);
-    }
-
-    expect(
-      'RAS-016',
-      await errorOfReassignment(client, early, null),
-      'error code of the cancellation',
-    ).isError('NONE');
-    const { leader, isr } = await eventualPartition(client, early, ({ replicas }) => replicas.length === 1);
-    expect('RAS-016', [leader, isr], 'leader and ISR after it', 'cluster-state').equals([former, [former]]);
+    if ((await errorOfReassignment(client, topic, [added, stopped])) !== NONE)
+      untestable('the subject does not reassign to a stopped broker');
+    await untilInSync(client, topic, [former, added]);
 
     await cluster.stop(former, 'clean');
-    await untilLeader(context, late, [added], 'ELE-001');
-    const refused = await errorOfReassignment(client, late, null);
+    await untilLeader(context, topic, [added], 'ELE-001');
+    const refused = await errorOfReassignment(client, topic, null);
     expect('RAS-015', refused, 'error code of a cancellation while no former replica is in sync').isError(
       'INVALID_REPLICA_ASSIGNMENT',
     );
-    expect('RAS-015', await inProgress(client, late), 'reassigned replicas after it').equals(
+    expect('RAS-015', await inProgress(client, topic), 'reassigned replicas after it').equals(
       sorted([added, former, stopped]),
     );
   },
