@@ -84,7 +84,8 @@ export const cfg = area('CFG', {
       named entries and ignore those that the list does not contain. When the resource has no value of its
       own, both MUST start from Kafka's default. For a configuration that is not a list, both MUST get
       INVALID_CONFIG (40).`,
-    why: 'Several tools edit the list of throttled replicas at the same time.',
+    why: `Several tools edit the list of throttled replicas at the same time. According to its documentation
+      or source, Redpanda refuses APPEND and SUBTRACT.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',

@@ -184,7 +184,8 @@ export const cmp = area('CMP', {
     text: `In a compacted log, a record MUST be removed, whatever the dirty ratio, once a later record with its key,
       below the last stable offset, is older than max.compaction.lag.ms.
       This MUST also apply to the newest records of a log, at the latest after the next append.`,
-    why: 'Some data has to be deleted within a fixed time, even in a log that changes little.',
+    why: `Some data has to be deleted within a fixed time, even in a log that changes little. According to its
+      documentation or source, WarpStream gives a weaker guarantee.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -278,7 +279,9 @@ export const cmp = area('CMP', {
     title: 'Compaction removes older records of a key',
     text: `A log with cleanup.policy=compact whose dirty ratio is above min.cleanable.dirty.ratio MUST be cleaned. A
       cleanable record is removed if a later cleanable record has the same key.`,
-    why: `Otherwise the topic grows without limit, and reading a table costs as much as reading its history.`,
+    why: `Otherwise the topic grows without limit, and reading a table costs as much as reading its history.
+      According to its documentation or source, WarpStream gives a weaker guarantee of when old values are
+      removed.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -544,5 +547,17 @@ export const cmp = area('CMP', {
     source: [
       'kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/Cleaner.java#cleanSegments',
     ],
+  }),
+  'CMP-038': should({
+    title: 'Compaction does not give a damaged batch a valid checksum',
+    text: `The cleaner SHOULD verify the checksum of each batch that it rewrites, also in the clean part, and SHOULD treat a
+      log with a wrong checksum as one that cannot be cleaned (CMP-022).`,
+    why: 'A rewritten batch gets a new checksum, so consumers and followers could no longer detect the damage.',
+    profile: 'disk',
+    harm: 'data',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['disk', 'lifecycle'],
+    source: [`${cleaner}#cleanInto`],
   }),
 });

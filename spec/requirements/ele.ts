@@ -340,11 +340,11 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#alterPartition`],
   }),
   'ELE-026': must({
-    title: 'A requested unclean election elects any unfenced replica',
-    text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose broker is not
-      fenced, and MUST make it the whole ISR. The partition MUST be recovering until this leader reports that it has
-      recovered. Without such a replica it MUST return ELIGIBLE_LEADERS_NOT_AVAILABLE (83). Every other unclean
-      election MUST also begin a recovery, and other changes MUST NOT.`,
+    title: 'A requested unclean election elects any replica that is neither fenced nor stopping',
+    text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose broker is
+      neither fenced nor stopping, and MUST make it the whole ISR. The partition MUST be recovering until this leader
+      reports that it has recovered. Without such a replica it MUST return ELIGIBLE_LEADERS_NOT_AVAILABLE (83). Every
+      other unclean election MUST also begin a recovery, and other changes MUST NOT.`,
     why: 'The replicas that had all records may never return.',
     profile: 'internal',
     harm: 'client',

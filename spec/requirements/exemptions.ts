@@ -124,6 +124,15 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'REG-012': notSetUp(
     'It requires starting a node on the directory of a node with another role. A unit test covers it.',
   ),
+  'REG-046': notSetUp(
+    'A case cannot hold a node between its registration and the arrival of that record in its metadata.',
+  ),
+  'LEC-003': notSetUp(
+    'No adapter operation crashes a broker between a truncation or a flush and its next write of the epochs.',
+  ),
+  'RET-017': notSetUp(
+    'Only a power failure between two disk operations shows it, on a file system that reorders the changes of a directory.',
+  ),
   'MEM-002': {
     missing: ['case', 'mutant'],
     reason: 'environment',

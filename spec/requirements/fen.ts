@@ -16,8 +16,8 @@ const replicationControl =
 export const fen = area('FEN', {
   'FEN-001': must({
     title: 'A Fetch from an earlier registration of a follower is rejected',
-    text: `If the replica epoch in a Fetch is not −1 and lower than the broker epoch that the leader knows for this
-      follower, the leader MUST answer NOT_LEADER_OR_FOLLOWER (6) without records.`,
+    text: `If the replica epoch in a Fetch is not −1 and lower than the broker epoch of this follower in the
+      leader's metadata, the leader MUST answer NOT_LEADER_OR_FOLLOWER (6) without records.`,
     why: 'A follower may have lost records when it restarted, so the fetch offsets of its former process must not count.',
     designRule: 'The leader ignores the position that an earlier process of a follower reports.',
     profile: 'internal',

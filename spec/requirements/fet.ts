@@ -65,7 +65,8 @@ export const fet = area('FET', {
     title: 'max_bytes and partition_max_bytes limit everything after the first batch',
     text: `Beyond the first batch that FET-004 allows, the records in a response MUST NOT exceed max_bytes, and
       those of a partition MUST NOT exceed its partition_max_bytes.`,
-    why: 'Clients limit their memory with these settings.',
+    why: `Clients limit their memory with these settings. According to its documentation or source, WarpStream
+      changes these sizes unless it has -autoTuneFetchLimits=false.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',

@@ -39,4 +39,19 @@ export const lec = area('LEC', {
     seenBy: ['disk', 'lifecycle'],
     source: [`${cache}#truncateFromEnd`, 'KIP-279'],
   }),
+  'LEC-003': must({
+    title: 'A crash leaves no record with a wrong leader epoch',
+    text: `If a replica crashes after it has truncated its log and appended other records, it MUST NOT assign these records
+      to a removed epoch when it starts again. If it crashes after a flush, it MUST still have the entries that CKP-006
+      requires for the flushed records.`,
+    why: `Recovery adds only the epochs that begin above the recovery point, and removes none that begins below the log
+      end offset. With a wrong epoch, a replica truncates at the wrong offset.`,
+    profile: 'disk',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['LEC-002', 'CKP-006'],
+    applies: kraft,
+    seenBy: ['disk', 'lifecycle'],
+    source: ['KIP-101'],
+  }),
 });

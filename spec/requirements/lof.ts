@@ -87,7 +87,9 @@ export const lof = area('LOF', {
     title: 'Special timestamps need a minimum version',
     text: `ListOffsets SHOULD return UNSUPPORTED_VERSION (35), for that partition only, for timestamp −3 below version 7,
       −4 below version 8, −5 below version 9, and any other undefined negative timestamp.`,
-    why: 'This error tells the application that the broker lacks the feature. LOF-022 says what every broker has to do.',
+    why: `This error tells the application that the broker lacks the feature. LOF-022 says what every broker
+      has to do. According to its documentation or source, Redpanda treats such a timestamp as an ordinary
+      time.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'invalid',

@@ -54,7 +54,8 @@ export const old = area('OLD', {
     title: 'Compressed messages of formats 0 and 1 are accepted',
     text: `The messages inside a gzip, snappy or lz4 wrapper MUST be appended like uncompressed ones. In format 0 a broker
       MUST accept an LZ4 frame whose header checksum includes the magic number.`,
-    why: 'The first LZ4 clients computed that checksum wrongly, and librdkafka still writes it in format 0.',
+    why: `The first LZ4 clients computed that checksum wrongly, and librdkafka still writes it in format 0.
+      According to its documentation or source, Redpanda refuses LZ4 in format 0.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -446,8 +447,8 @@ export const old = area('OLD', {
     title: 'The error code says why a message of format 0 or 1 is refused',
     text: `For a message of format 0 or 1 the error SHOULD be CORRUPT_MESSAGE (2) if its CRC-32 is wrong, and
       INVALID_RECORD (87) if it has no key and its topic is compacted.`,
-    why: `After any error the producer knows that its messages were not stored. INVALID_RECORD is newer than these
-      formats.`,
+    why: `After any error the producer knows that its messages were not stored. INVALID_RECORD is newer than
+      these formats. According to its documentation or source, Redpanda refuses with another error code.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',

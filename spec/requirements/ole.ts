@@ -107,8 +107,9 @@ export const ole = area('OLE', {
     text: `For an epoch between two that the leader has recorded, OffsetForLeaderEpoch MUST return the lower one and its
       end offset. For an epoch higher than any, and for −1, it MUST return epoch −1 and offset −1 with error code
       NONE.`,
-    why: `A follower looks up the end of the returned epoch in its own log, and truncates to the lower of the two offsets.
-      Consumers compare only the offset.`,
+    why: `A follower looks up the end of the returned epoch in its own log, and truncates to the lower of the
+      two offsets. Consumers compare only the offset. According to its documentation or source, Redpanda
+      repeats the requested epoch.`,
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',

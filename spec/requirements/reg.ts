@@ -489,4 +489,16 @@ export const reg = area('REG', {
     seenBy: ['wire'],
     source: [`${CLUSTER}#isActive`],
   }),
+  'REG-046': must({
+    title: 'A new process serves no partition from metadata that is older than its registration',
+    text: `A broker that has started MUST NOT accept or serve records as a leader until it has applied the metadata up to
+      its own registration.`,
+    why: 'Older metadata may still name it as the leader, in an epoch whose last records it has lost in a crash.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: ['kafka@4.3.1:core/src/main/scala/kafka/server/BrokerServer.scala#startup', 'KIP-631'],
+  }),
 });

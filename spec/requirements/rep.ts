@@ -142,9 +142,10 @@ export const rep = area('REP', {
   'REP-010': must({
     title: 'A follower whose log diverges gets the diverging epoch and no records',
     text: `If the last fetched epoch in a Fetch of version 12 or later ended in the log of the leader below the fetch
-      offset, or is missing there, the leader MUST answer with the diverging epoch and its end offset and without
-      records, and MUST NOT regard the fetch offset as the log end offset of the follower. For an epoch above its own
-      it MUST answer OFFSET_OUT_OF_RANGE (1) instead.`,
+      offset, or is missing there although a lower one is not, the leader MUST answer with the diverging epoch and its
+      end offset and without records, and MUST NOT regard the fetch offset as the log end offset of the follower. An
+      epoch below all those of the leader ends where the first of them begins. For an epoch above its own the leader
+      MUST answer OFFSET_OUT_OF_RANGE (1) instead.`,
     why: "A diverged follower has different records below its fetch offset, so the leader's records would wrongly count as replicated.",
     designRule:
       'The leader compares the last epoch of a follower, and the end of that epoch, with its own log. The position of a follower that diverges does not count.',
@@ -159,8 +160,9 @@ export const rep = area('REP', {
   'REP-028': must({
     title: 'A consumer gets the right diverging epoch',
     text: `A leader that returns diverging epochs to consumers MUST return one exactly if the last fetched
-      epoch of the Fetch ends below the fetch offset or is missing in its log: the largest epoch of its
-      log that is not above the requested one, with its end offset.`,
+      epoch of the Fetch ends below the fetch offset, or is missing in its log although a lower one is not:
+      the largest epoch of its log that is not above the requested one, with its end offset. An epoch below all
+      those of the leader ends where the first of them begins, and is itself the diverging epoch.`,
     why: 'A reader whose last records are not in the log would otherwise continue after records that it has never seen.',
     profile: 'isr',
     harm: 'data',

@@ -217,4 +217,17 @@ export const ret = area('RET', {
     seenBy: ['wire'],
     source: [`${log}#deleteOldSegments`],
   }),
+  'RET-017': must({
+    title: 'A power loss during the deletion of all segments repeats no offset',
+    text: `If a broker loses power while retention deletes all segments of a log, it MUST NOT give a later record the
+      offset of a record that was flushed.`,
+    why: 'A directory without segments is an empty log, which may begin at offset 0 again.',
+    profile: 'disk',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['RET-006'],
+    applies: both,
+    seenBy: ['disk', 'lifecycle'],
+    source: [`${log}#deleteSegments`],
+  }),
 });

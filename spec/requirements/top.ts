@@ -795,8 +795,8 @@ export const top = area('TOP', {
   'TOP-065': must({
     title: 'A partition that CreatePartitions adds has leader epoch 0',
     text: 'A partition that CreatePartitions adds MUST begin with leader epoch 0.',
-    why: `Clients only compare epochs. On a broker that replicates with Raft, the epoch may be the term of the first
-      election.`,
+    why: `Clients only compare epochs. On a broker that replicates with Raft, the epoch may be the term of the
+      first election. According to its documentation or source, Redpanda uses its term.`,
     profile: 'apache',
     harm: 'other',
     trigger: 'ordinary',

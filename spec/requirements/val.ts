@@ -263,7 +263,8 @@ export const val = area('VAL', {
     text: `A broker MUST NOT store unchanged a compressed batch whose records do not have the offset deltas 0, 1, 2
       and so on. It returns an error, or stores the batch with corrected offset deltas.`,
     why: `The next batch begins after the last offset in the header. Consumers would otherwise see an offset
-      twice.`,
+      twice. According to its documentation or source, Redpanda unpacks all batches only with
+      kafka_produce_batch_validation=strict.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'invalid',

@@ -162,7 +162,7 @@ export class BrokerLifecycle implements Actor {
     if (this.#isRequestInFlight || this.#state === 'NOT_RUNNING' || this.#state === 'SHUTTING_DOWN') return;
     if (this.#state === 'STARTING') this.#register();
     else if (this.#state === 'RECOVERY' && this.#options.metadataOffset() < this.#epoch)
-      this.#wakeAt = later(now.monotonicMs, SOON_MS);
+      this.#wakeAt = later(now.monotonicMs, SOON_MS); // REG-046
     else this.#sendHeartbeat(now);
   }
 

@@ -109,7 +109,7 @@ export class Fetchers implements Actor {
     const partition = this.#options.replicas.find(topic, number);
     const key = `${topic}-${number}`;
     if (!(partition instanceof Partition) || partition.isLeader || partition.leader < 0) {
-      this.#forget(key);
+      this.#forget(key); // REP-013
       return;
     }
     if (partition.log.offline) {

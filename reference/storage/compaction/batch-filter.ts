@@ -91,6 +91,7 @@ export class BatchFilter {
     const { bytes, at, sizeBytes } = batch;
     if (header.magic(bytes, at) < 2) return filterLegacy(batch, this.#ports, this.#legacyRules);
     if (!isIntact(bytes, at, sizeBytes, this.#ports.digest)) {
+      // CMP-038
       throw new CannotClean(`the batch at offset ${header.baseOffset(bytes, at)} has a wrong checksum`);
     }
 

@@ -79,7 +79,7 @@ export function applyRetention(state: LogState, now: Now): number {
     roll(state, state.logEndOffset, now); // RET-006: the active segment may be deleted too.
     // OURS: the new segment is durable before the old ones are deleted. A directory without segments would
     // restart at offset 0.
-    flushAll(state, now.wallMs);
+    flushAll(state, now.wallMs); // RET-017
   }
 
   const refused = raiseLogStart(state, segments[count]!.baseOffset); // RET-016

@@ -32,7 +32,7 @@ export function roll(state: LogState, base: Offset, now: Now): void {
 
 /** Makes the leader epochs and all records below the log end offset durable. @requirement RCV-001 */
 export function flushAll(state: LogState, nowMs: number): undefined {
-  state.epochs.write(); // Recovery does not look for epochs below the recovery point.
+  state.epochs.write(); // LEC-003: recovery does not look for epochs below the recovery point.
   state.durability.flush(activeSegment(state), state.logEndOffset, nowMs);
 }
 

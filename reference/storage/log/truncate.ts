@@ -100,7 +100,7 @@ export function endAt(state: LogState, end: Offset, changed: readonly LogSegment
   removeStraySnapshots(logDir, bases, end);
   ports.disk.syncDirectory(directory);
   state.epochs.truncateFromEnd(end); // LEC-002
-  // Recovery adds epochs to the file, and removes none that began before the end of the log.
+  // LEC-003: recovery adds epochs to the file, and removes none that began before the end of the log.
   state.epochs.write();
 
   const loaded = loadProducers(logDir, {
