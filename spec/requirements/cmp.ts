@@ -552,7 +552,8 @@ export const cmp = area('CMP', {
     title: 'Compaction does not give a damaged batch a valid checksum',
     text: `The cleaner SHOULD verify the checksum of each batch that it rewrites, also in the clean part, and SHOULD treat a
       log with a wrong checksum as one that cannot be cleaned (CMP-022).`,
-    why: 'A rewritten batch gets a new checksum, so consumers and followers could no longer detect the damage.',
+    why: `A rewritten batch gets a new checksum, so consumers and followers could no longer detect the damage. The
+      reference broker verifies it; whether Apache Kafka does has not been tested.`,
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
