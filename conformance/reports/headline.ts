@@ -97,7 +97,7 @@ function scopeOf(report: Report, quote: Quote): string {
   const limits = [...selectingFlags(report), ...(summary.leftOut ? [summary.leftOut.reason] : [])];
 
   if (!footer.complete)
-    return `This run was stopped early (${quote(`${footer.stoppedEarly}`)}), and ${coverage}.`;
+    return `This run ${coverage}, and was stopped early: ${quote(`${footer.stoppedEarly}`)}.`;
   if (header.invocation.quickRun) return `This run had one test for each requirement, and ${coverage}.`;
   if (header.invocation.quick && limits.length === 1)
     return `This run had all tests of --quick, and ${coverage}.`;
