@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { commandOf, withRows, withSections } from './page.ts';
+import { commandOf, haveSameColumns, withRows, withSections } from './page.ts';
 import { table } from './report.ts';
 
 test('a benchmark replaces its own section, keeps the others, and the order is fixed', () => {
@@ -26,6 +26,12 @@ const tableOf = (figures) =>
     ]),
   );
 const sectionOf = (figures, ...runs) => `${['## Security\ntext', tableOf(figures), ...runs].join('\n\n')}\n`;
+
+test('rows that compare with another commit do not fit into the earlier table', () => {
+  const against = (commit) => table(['work', `commit ${commit}`], [['a run', '1']]);
+  expect(haveSameColumns(against('9abf902b'), against('9abf902b'))).toBe(true);
+  expect(haveSameColumns(against('9abf902b'), against('eb5d28219'))).toBe(false);
+});
 
 test('a partial run replaces its own rows, and only runs that still have a row are described', () => {
   const whole = 'Made by `first`.\n\nMeasured at commit 0123abcd.';

@@ -37,7 +37,7 @@ const titles = [
 export interface Section {
   readonly title: (typeof titles)[number];
   readonly text: string;
-  /** The run has measured only some rows of the section's table. The page keeps the others. */
+  /** The run has measured only some rows of the section's table. The page keeps the others, unless the columns have changed. */
   readonly isPartial?: boolean;
 }
 
@@ -112,6 +112,10 @@ export function withRows(section: string, partial: string, how: string): string 
   return `${[...paragraphs, ...(kept.length === 0 ? [how] : noteOn(renewed, how))].join('\n\n')}\n`;
 }
 
+/** Whether the tables have the same heading. Rows that compare with another commit do not fit together. */
+export const haveSameColumns = (section: string, other: string): boolean =>
+  String(rowsOf(section)[0]) === String(rowsOf(other)[0]);
+
 /** The command of a benchmark, without the directories of this machine. */
 export const commandOf = (name: string, args: readonly string[]): string =>
   ['npm run bench --', name, ...args.map((arg) => (isAbsolute(arg) ? basename(arg) : arg))].join(' ');
@@ -126,7 +130,7 @@ export function publish(name: string, sections: readonly Section[], write: boole
   const page = readFileSync(file, 'utf8');
   const written = sections.map(({ title, text, isPartial }, at) => {
     const earlier = isPartial ? sectionIn(page.split(/\n(?=## )/), title) : undefined;
-    return earlier === undefined
+    return earlier === undefined || !haveSameColumns(earlier, text)
       ? texts[at]!
       : withRows(earlier, text, `${how} Measured at commit ${currentCommit()}.`);
   });
