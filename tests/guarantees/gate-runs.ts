@@ -16,7 +16,7 @@ import { brokerWith, type SwitchableBug } from './switchable-bugs.ts';
 
 type Bugs = readonly Omit<SwitchableBug, 'name' | 'cases'>[];
 
-interface RunSettings extends Pick<RunRequest, 'seed' | 'strict'> {
+interface RunSettings extends Pick<RunRequest, 'seed' | 'strict' | 'profiles'> {
   readonly select: readonly string[];
   readonly briefly?: boolean;
   /** The budget ends after so many requests, so that the speed of the machine does not matter. */
@@ -62,7 +62,7 @@ export async function ktck(...words: string[]): Promise<{ exitCode: number; text
 
 /** Describes a run on a broker with these bugs. */
 export function requestFor(bugs: Bugs, out: string, settings: RunSettings): RunRequest {
-  const { select, briefly = false, requests, isReal, seed = 1, strict = false } = settings;
+  const { select, briefly = false, requests, isReal, seed = 1, strict = false, profiles } = settings;
   const limit = new AbortController();
   const open = async (): Promise<Subject> => {
     const broker = await brokerWith(bugs);
@@ -80,6 +80,7 @@ export function requestFor(bugs: Bugs, out: string, settings: RunSettings): RunR
     selection: { select, skip: ['metadata/usable-versions'], reqs: [], levels: [] },
     ...(requests && { budget: 36_000_000, signal: limit.signal }),
     ...(isReal && { jobs: 1 }),
+    ...(profiles && { profiles }),
     ...{ briefly, out, seed, strict },
     isPart: true,
     progress: new Progress(screen),

@@ -84,3 +84,12 @@ test.each([
   expect([exitCode, cases[0].verdict]).toEqual([0, 'fail']);
   expect(Object.keys(cases[0].held)).toContain(lastCheck);
 });
+
+test('a refused TxnOffsetCommit does not hide what EndTxn does with a raised epoch', async () => {
+  const bug = changing('TxnOffsetCommit', () => ({ producerEpoch: 99 }));
+  const select = ['transactions/results-with-raised-epochs'];
+  const { run } = await recordedGate([bug], { select, profiles: ['protocol', 'apache'] });
+  const { exitCode, cases } = await run([bug]);
+  expect([exitCode, cases[0].verdict]).toEqual([0, 'fail']);
+  expect(Object.keys(cases[0].held)).toContain('TXN-035 committed records of the next transaction');
+});

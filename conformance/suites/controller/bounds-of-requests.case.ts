@@ -22,17 +22,19 @@ async function expectMostRecords(context: CaseContext, name: string): Promise<vo
   ];
   const validation = { validateOnly: true, timeoutMs: 60_000 };
   const codesOf = (results: unknown): unknown[] => rowsOf(results).map(({ errorCode }) => errorCode);
-  const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
-  expect(
-    'TOP-048',
-    codesOf(accepted),
-    'error codes of two topics with as many records as the limit',
-    'error',
-  ).equals([NONE, NONE]);
+  await independently(context, async () => {
+    const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
+    expect(
+      'TOP-048',
+      codesOf(accepted),
+      'error codes of two topics with as many records as the limit',
+      'error',
+    ).equals([NONE, NONE]);
+  });
 
-  const connection = await client.connect();
   // The client would take POLICY_VIOLATION for a rule of the operator.
   const validate = async (api: string, version: number, topics: readonly Tree[]): Promise<Tree> => {
+    const connection = await client.connect();
     await connection.send(api, version, { topics, ...validation });
     const reply = await connection.receiveFrame(validation.timeoutMs);
     if (reply.kind === 'frame') return decodeResponse(api, version, reply.frame).body;

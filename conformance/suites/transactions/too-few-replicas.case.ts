@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { promised } from '../../driver/waits.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { expectRefusal, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
@@ -38,12 +38,9 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const begin = async (name: string): Promise<TransactionalProducer> =>
       await openProducer(context, { name, timeoutMs: 600_000 });
-    const [ending, open, replaced, idle] = [
-      await begin('ending'),
-      await begin('open'),
-      await begin('replaced'),
-      await begin('idle'),
-    ];
+    // A state cannot be prepared again without the replicas, so each request has its own transaction.
+    const open = [await begin('partitions'), await begin('offsets'), await begin('aborting')] as const;
+    const [ending, replaced, idle] = [await begin('ending'), await begin('replaced'), await begin('idle')];
     const unknown = await newProducer(context, { name: 'unknown' });
     const { leader: coordinator, replicas } = await untilPartition(
       client,
@@ -54,25 +51,24 @@ export default defineCase({
     const follower = replicas.find((node) => node !== coordinator)!;
     const third = cluster.nodes.find((node) => !replicas.includes(node))!;
     const [topic, strict] = [topicName(), topicName('strict')];
-    await client.createTopic(topic, { partitions: 2, replicas: [coordinator] });
+    await client.createTopic(topic, { partitions: open.length + 1, replicas: [coordinator] });
     await client.createTopic(strict, {
       replicas: [coordinator, third],
       configs: { 'min.insync.replicas': '2' },
     });
     await untilInSync(client, strict, [coordinator, third]);
-    for (const [producer, to] of [
-      [ending, strict],
-      [open, topic],
-    ] as const) {
-      await producer.add(to);
-      await producer.write(to, 'a');
+    await ending.add(strict);
+    await ending.write(strict, 'a');
+    for (const [partition, producer] of open.entries()) {
+      await producer.add(topic, partition);
+      await producer.write(topic, 'a', { partition });
     }
-    await replaced.add(topic, 1);
+    await replaced.add(topic, open.length);
     const stop = async (node: number, of: string): Promise<void> => {
       await cluster.stop(node, 'clean');
       await client.waitFor(
         promised('ISR-001', `broker ${node} to leave the ISR`),
-        async () => await partitionState(client, of, { connection: open.connection }),
+        async () => await partitionState(client, of, { connection: idle.connection }),
         ({ isr }) => !isr.includes(node),
       );
       await client.sleep(applyMs);
@@ -83,17 +79,32 @@ export default defineCase({
     await stop(follower, internal);
 
     const [id, error] = ['TXN-043', 'COORDINATOR_NOT_AVAILABLE'] as const;
-    await expectNoEffect(context, async () => await describeTransaction(client, open.transactionalId), [
-      { id, what: 'AddPartitionsToTxn', error, send: async () => await open.tryAddOne(topic, 1) },
-      { id, what: 'AddOffsetsToTxn', error, send: async () => await open.tryAddOffsets(nonAsciiId(topic)) },
-      { id, what: 'EndTxn', error, send: async () => (await open.tryEnd(false)).errorCode },
-    ]);
+    const refusals: readonly Refusal[] = [
+      {
+        id,
+        what: 'AddPartitionsToTxn',
+        error,
+        send: async () => await open[0].tryAddOne(topic, open.length),
+      },
+      {
+        id,
+        what: 'AddOffsetsToTxn',
+        error,
+        send: async () => await open[1].tryAddOffsets(nonAsciiId(topic)),
+      },
+      { id, what: 'EndTxn', error, send: async () => (await open[2].tryEnd(false)).errorCode },
+    ];
+    const unchanged: number[] = [];
+    await context.eachExample(refusals.entries(), async ([at, refusal]) => {
+      const read = async (): Promise<unknown> => await describeTransaction(client, open[at]!.transactionalId);
+      if (await expectRefusal(context, refusal, read)) unchanged.push(at);
+    });
     const starting = Object.entries({
       'a new id': unknown,
       'an idle id': idle,
       'an id with an open transaction': replaced,
     });
-    await context.eachRequiredExample(starting, async ([what, producer]) => {
+    await context.eachExample(starting, async ([what, producer]) => {
       // A broker may still have to get producer ids.
       const { errorCode } = await client.eventually(
         async () => await producer.tryInit(),
@@ -107,11 +118,15 @@ export default defineCase({
     await client.sleep(applyMs);
     await cluster.start(follower);
     await untilInSync(client, internal, replicas);
-    expect(id, await endedWith(client, open, true), 'error code of EndTxn when the follower is back')
-      .isError('NONE')
-      .orStop();
-    expect(id, await committedValues(client, topic, 1), 'committed records', 'log').equals(['a0']);
-    await context.eachRequiredExample(starting, async ([what, producer]) => {
+    await context.eachExample(unchanged, async (at) => {
+      const after = `after the refused ${refusals[at]!.what}`;
+      const errorCode = await endedWith(client, open[at]!, true);
+      const label = `error code of EndTxn ${after}, when the follower is back`;
+      if (!expect(id, errorCode, label).isError('NONE').passed) return;
+      const values = await committedValues(client, topic, 1, at);
+      expect(id, values, `committed records ${after}`, 'log').equals(['a0']);
+    });
+    await context.eachExample(starting, async ([what, producer]) => {
       const { errorCode } = await settled(client, async () => await producer.tryInit());
       expect(id, errorCode, `error code of InitProducerId for ${what} when the follower is back`).isError(
         'NONE',

@@ -1,15 +1,94 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { preparation } from '../../driver/waits.ts';
-import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
-import { classic } from '../../testkit/producers/transactional-producer.ts';
-import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import {
+  endedWith,
+  findCoordinator,
+  openProducer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+
+const error = 'CONCURRENT_TRANSACTIONS';
+
+/** A committed transaction of one record, whose marker the follower has not confirmed. */
+interface WaitingCommit {
+  readonly producer: TransactionalProducer;
+  readonly topic: string;
+  /** Fetches as the follower at this offset, and returns the number of batches. */
+  confirm(offset: bigint): Promise<number>;
+  /** Writes a batch of the transaction, and waits only for the leader. */
+  write(baseSequence: number): Promise<{ readonly errorCode: number }>;
+  /** Returns the high watermark and the last stable offset. */
+  ends(): Promise<unknown>;
+}
+
+async function commitWithoutFollower(context: CaseContext, follower: FakeBroker): Promise<WaitingCommit> {
+  const { client, cluster, expect, topicName } = context;
+  const [node] = cluster.nodes as [number];
+  const producer = await openProducer(context, { timeoutMs: 600_000 });
+  const { producerId, producerEpoch, transactionalId } = producer;
+  const topic = topicName();
+  await createOn(context, topic, [node, follower.id]);
+
+  const confirm: WaitingCommit['confirm'] = async (offset) =>
+    (await fetchAsFollower(context, follower, { node, topic, offset })).batches.length;
+  const write: WaitingCommit['write'] = async (baseSequence) => {
+    const header = { producerId, producerEpoch, baseSequence, transactional: true };
+    const options = { acks: 1, transactionalId, version: client.version('Produce', classic.Produce) };
+    return await client.produce(topic, 0, batch(records(1, await wallClock(client)), header), options);
+  };
+  const ends: WaitingCommit['ends'] = async () => {
+    const options = { isolationLevel: 1, maxWaitMs: 0 };
+    const { highWatermark, lastStableOffset } = await client.fetch(topic, 0, 0n, options);
+    return [highWatermark, lastStableOffset];
+  };
+
+  await producer.add(topic);
+  await untilDone(client, 'a transactional Produce', async () => await write(0));
+  await producer.end(true);
+
+  // The follower confirms the record, and not the marker behind it.
+  await client.eventually(
+    async () => await confirm(1n),
+    (batches) => batches > 0,
+  );
+  expect('TXN-033', await ends(), 'high watermark and last stable offset').equals([1n, 0n]);
+  expect('TXN-033', (await describeTransaction(client, transactionalId)).transactionState, 'state').equals(
+    'PrepareCommit',
+  );
+  return { producer, topic, confirm, write, ends };
+}
+
+const refusalsOf = ({ producer, topic }: WaitingCommit): Refusal[] => [
+  { id: 'TXN-023', what: 'AddPartitionsToTxn', error, send: async () => await producer.tryAddOne(topic) },
+  {
+    id: 'TXN-023',
+    what: 'AddOffsetsToTxn',
+    error,
+    send: async () => await producer.tryAddOffsets(nonAsciiId(topic)),
+  },
+  { id: 'TXN-023', what: 'InitProducerId', error, send: async () => (await producer.tryInit()).errorCode },
+  {
+    id: 'TXN-006',
+    what: 'the same EndTxn',
+    error,
+    send: async () => (await producer.tryEnd(true)).errorCode,
+  },
+  {
+    id: 'TXN-006',
+    what: 'EndTxn with the other result',
+    error: ['INVALID_TXN_STATE', error],
+    send: async () => (await producer.tryEnd(false)).errorCode,
+  },
+];
 
 export default defineCase({
   id: 'transactions/unreplicated-marker',
@@ -24,84 +103,19 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const producer = await openProducer(context, { timeoutMs: 600_000 });
+    await findCoordinator(client, topicName('producer'));
     const follower = await FakeBroker.join(context, unusedId(context));
-    const topic = topicName();
-    await createOn(context, topic, [node, follower.id]);
-    const confirm = async (offset: bigint): Promise<number> =>
-      (await fetchAsFollower(context, follower, { node, topic, offset })).batches.length;
-    const ends = async (): Promise<unknown> => {
-      const { highWatermark, lastStableOffset } = await client.fetch(topic, 0, 0n, {
-        isolationLevel: 1,
-        maxWaitMs: 0,
-      });
-      return [highWatermark, lastStableOffset];
-    };
-    await producer.add(topic);
-    const { producerId, producerEpoch, transactionalId } = producer;
-    const batchAt = async (baseSequence: number): Promise<Uint8Array> =>
-      batch(records(1, await wallClock(client)), {
-        producerId,
-        producerEpoch,
-        baseSequence,
-        transactional: true,
-      });
-    const written = { acks: 1, transactionalId, version: client.version('Produce', classic.Produce) };
-    await untilDone(
-      client,
-      'a transactional Produce',
-      async () => await client.produce(topic, 0, await batchAt(0), written),
-    );
-    await producer.end(true);
-
-    // The follower confirms the record, and not the marker behind it.
-    await client.eventually(
-      async () => await confirm(1n),
-      (batches) => batches > 0,
-    );
-    expect('TXN-033', await ends(), 'high watermark and last stable offset').equals([1n, 0n]);
-    const look = async (): Promise<unknown> => await describeTransaction(client, transactionalId);
-    expect('TXN-033', (await describeTransaction(client, transactionalId)).transactionState, 'state').equals(
-      'PrepareCommit',
-    );
-    const error = 'CONCURRENT_TRANSACTIONS';
-    await expectNoEffect(context, look, [
-      {
-        id: 'TXN-023',
-        what: 'AddPartitionsToTxn',
-        error,
-        send: async () => await producer.tryAddOne(topic),
-      },
-      {
-        id: 'TXN-023',
-        what: 'AddOffsetsToTxn',
-        error,
-        send: async () => await producer.tryAddOffsets(nonAsciiId(topic)),
-      },
-      {
-        id: 'TXN-023',
-        what: 'InitProducerId',
-        error,
-        send: async () => (await producer.tryInit()).errorCode,
-      },
-      {
-        id: 'TXN-006',
-        what: 'the same EndTxn',
-        error,
-        send: async () => (await producer.tryEnd(true)).errorCode,
-      },
-      {
-        id: 'TXN-006',
-        what: 'EndTxn with the other result',
-        error: ['INVALID_TXN_STATE', error],
-        send: async () => (await producer.tryEnd(false)).errorCode,
-      },
-    ]);
+    const { producer, topic, confirm, write, ends } = await expectRefusals(context, async (named) => {
+      const commit = await commitWithoutFollower(named, follower);
+      const read = async (): Promise<unknown> =>
+        await describeTransaction(client, commit.producer.transactionalId);
+      return { ...commit, read, refusals: refusalsOf(commit) };
+    });
 
     const other = topicName('other');
     await createOn(context, other, [node]);
     await context.eachExample(
-      new Set([written.version, client.version('Produce', classic.Produce + 1)]),
+      new Set([client.version('Produce', classic.Produce), client.version('Produce', classic.Produce + 1)]),
       async (version) => {
         const { errorCode } = await producer.tryWrite(other, 'early', { version });
         expect('TXN-044', errorCode, `error code of Produce version ${version}`).isError(
@@ -127,7 +141,7 @@ export default defineCase({
       async () => await confirm(2n),
       (batches) => batches > 0,
     );
-    const late = await client.produce(topic, 0, await batchAt(1), written);
+    const late = await write(1);
     expect('TXN-044', late.errorCode, 'error code of a batch after its unreplicated abort marker').isError(
       'NOT_ENOUGH_REPLICAS',
     );

@@ -45,6 +45,18 @@ async function sendRefusal(
 }
 
 /**
+ * Expects the error of a request that has a state of its own, and that `read` returns after it what it
+ * returned before. Returns whether later steps can rely on that state.
+ */
+export async function expectRefusal(
+  context: Pick<CaseContext, 'expect'>,
+  refusal: Refusal,
+  read: () => Promise<unknown>,
+): Promise<boolean> {
+  return (await sendRefusal(context, refusal, read)).isIntact;
+}
+
+/**
  * Expects the error of each request, and that `read` returns after it what it returned before. A changed
  * state ends the case, so prefer `expectRefusals` for a state that can be prepared again.
  */
