@@ -211,6 +211,15 @@ test('a failure of a test that the baseline has never seen is undecided, as in d
   expect((await gate(draw, after, baseline)).exitCode).toBe(0);
 });
 
+test('a hang is new in a test whose preparation had only been refused', async () => {
+  const [refusal, hang] = ['rejects:EndTxn:UNKNOWN_SERVER_ERROR', 'hang:EndTxn'].map((wanted) =>
+    switchableBugs.flat().find(({ name }) => name === wanted),
+  );
+  const { run } = await recordedGate([refusal], { select: ['transactions/recovery[version=3]'] });
+  expect((await run([refusal])).exitCode).toBe(0);
+  expect((await run([refusal, hang])).exitCode).toBe(1);
+});
+
 test('a fixed handshake is verified although its client then meets a second bug', async () => {
   const out = join(newFolder(), 'report');
   const { frame } = limitationNamed('header:FindCoordinator');

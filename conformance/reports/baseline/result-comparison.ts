@@ -1,7 +1,7 @@
 /** Decides whether the failures of a result are known to a baseline, new or gone. */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { hasFailed } from '../../judging/attempts.ts';
+import { hasFailed, isGone } from '../../judging/attempts.ts';
 import { hasWorsened, ofRequirement } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
@@ -117,7 +117,8 @@ function apartFromChance(
 }
 
 /**
- * Whether the test had a result when the baseline was written. A baseline without `tested` covers all tests.
+ * Whether the test had a result when the baseline was written. For a crash it is enough that the broker had
+ * survived the test. A baseline without `tested` covers all tests.
  */
 function hadResult(
   { tested, coversAllTests }: Baseline,
@@ -125,7 +126,7 @@ function hadResult(
   result: CaseResult,
 ): boolean {
   if (tested === undefined || coversAllTests) return true;
-  if (rows.length > 0) return rows.some((row) => !isOfPreparation(row) || row.intermittent);
+  if (rows.length > 0) return isGone(result) || rows.some((row) => !isOfPreparation(row) || row.intermittent);
   return tested.some((name) => standsFor(name, result));
 }
 
