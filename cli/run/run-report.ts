@@ -9,7 +9,7 @@ import type { CaseOutline } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import type { Header, Report, Summary } from '../../conformance/judging/report.ts';
-import type { CaseResult } from '../../conformance/judging/result.ts';
+import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { compared } from '../../conformance/reports/baseline/compared-result.ts';
 import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';
@@ -154,14 +154,18 @@ export class RunReport {
 
   readonly repetitionsOf = (result: CaseResult): number => this.#repetitions?.neededFor(result) ?? 0;
 
+  readonly isListed = (attempt: CaseResult): boolean => this.#repetitions?.isListed(attempt) ?? false;
+
   readonly failing = (attempt: CaseResult): void => {
     const result = this.#compared(attempt);
     this.#request.progress.failing(result);
     this.#request.early?.failed(result, this.#header);
   };
 
-  readonly failedOnce = (attempt: CaseResult): void =>
+  readonly failedOnce = (attempt: CaseResult): void => {
+    this.#request.progress.tally.awaitsRetry(caseName(attempt.caseId, attempt.axes));
     this.#request.early?.failedOnce(this.#compared(attempt));
+  };
 
   /** The first path also tells where the others are. */
   readonly keepScenario = (scenario: { readonly model: string }): void => {

@@ -194,6 +194,7 @@ async function runOnBroker(
       plan: (runnable) => inSteps(runnable, request.postponed).map((some) => ({ cases: some })),
     }),
     repetitionsOf: report.repetitionsOf,
+    isListed: report.isListed,
     leastRounds: request.leastRounds,
     endMs: budget && endOfBudget(budget),
     signal: stop.signal,

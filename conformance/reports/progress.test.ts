@@ -56,6 +56,19 @@ test('a known total takes the place of the percentage, and a test that runs agai
   expect(tally.line(0)).toBe('1 of 2 tests done, 0 failed, 0 s');
 });
 
+test('a test that waits for its retry is not done', () => {
+  const tally = new Tally();
+  tally.plan('a/one', 1, 1_000);
+  tally.showTotal();
+  tally.started('a/one');
+  tally.ended('a/one');
+  tally.awaitsRetry('a/one');
+  expect(tally.line(0)).toBe('0 of 1 test done, 0 failed, 0 s');
+
+  tally.judged({ caseId: 'a/one', axes: {} });
+  expect(tally.line(0)).toBe('1 of 1 test done, 0 failed, 0 s');
+});
+
 test('progress that is only live leaves a log alone', () => {
   expect(shown(false, { isOnlyLive: true })).toEqual([]);
   expect(shown(true, { isOnlyLive: true })).toEqual(shown(true));

@@ -29,8 +29,10 @@ export class Tally {
   /** In the order of their starts. */
   readonly #running = new Set<string>();
   #limitMs: number | undefined;
-  /** The tests that have ended at least once. Only a run with a known total has this set. */
+  /** The tests that have ended, and await no retry. Only a run with a known total has this set. */
   #ended: Set<string> | undefined;
+  /** The tests without a result that have had to wait for a retry. */
+  readonly #retried = new Set<string>();
 
   /** Records how many results a case will have, and its expected time. A case that cannot run has none. */
   plan(caseId: string, results: number, ms?: number): void {
@@ -59,9 +61,16 @@ export class Tally {
     if (this.#running.delete(name)) this.#ended?.add(name);
   }
 
+  /** Records that a test which has ended is not done yet. */
+  awaitsRetry(name: string): void {
+    if (this.#ended?.delete(name)) this.#retried.add(name);
+  }
+
   /** Counts a test as done. */
   judged({ caseId, axes }: CaseResult): void {
-    this.ended(caseName(caseId, axes));
+    const name = caseName(caseId, axes);
+    this.ended(name);
+    if (this.#retried.delete(name)) this.#ended?.add(name);
     const count = this.#countOf(caseId);
     this.#done++;
     // A skipped case is no part of the planned work.

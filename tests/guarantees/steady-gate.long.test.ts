@@ -62,6 +62,20 @@ describe('a test that differs from the baseline is repeated', () => {
     expect(race.text).not.toContain('Fixed');
   });
 
+  test('a missing response gets a retry only if the baseline does not list it', async () => {
+    const [silent, closing] = ['drops', 'closes'].map((how) =>
+      bug(limitationNamed(`${how}:DeleteRecords:0`)),
+    );
+    const select = ['retention/start-persists'];
+    const clean = await recordedGate([], { ...settings, select });
+    expect(outcomeOf(await clean.run([silent]))).toEqual([1, 'fail', 3]);
+
+    const { run } = await recordedGate([silent], { ...settings, select });
+    expect(outcomeOf(await run([silent]))).toEqual([0, 'fail', 1]);
+    expect((await run([closing])).exitCode).toBe(1);
+    expect((await run([])).exitCode).toBe(3);
+  });
+
   test('lost records stop the gate at once', async () => {
     const { run } = await recordedGate([], { select: ['log/restarted'], briefly: true, isReal: true });
     expect(outcomeOf(await run([bug({ apis: [], losesDisk: true })]))).toEqual([1, 'fail', 1]);

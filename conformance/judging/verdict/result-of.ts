@@ -39,7 +39,10 @@ export interface AttemptFacts {
   /** It is the last attempt on a cluster that still runs, so it gets an exit that follows. */
   readonly awaitsClusterEnd?: boolean;
   readonly laterExit?: LaterExit | undefined;
-  /** A retry may go another way: the clock is real, and no full wait has failed these requirements before. */
+  /**
+   * A retry may go another way: the clock is real, no full wait has failed these requirements before, and no
+   * baseline lists the failure.
+   */
   readonly mayDiffer?: boolean;
 }
 

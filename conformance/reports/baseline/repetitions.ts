@@ -1,4 +1,4 @@
-/** Decides which tests run again, alone, before they count as a difference from the baseline. */
+/** Decides which tests run again, alone, because they differ from the baseline, and which need no retry. */
 import { hasFailed } from '../../judging/attempts.ts';
 import type { Claims } from '../../judging/claims.ts';
 import { type CaseResult, caseName } from '../../judging/result.ts';
@@ -23,6 +23,13 @@ export class Repetitions {
   constructor(baseline: Baseline, claims: Claims) {
     this.#baseline = baseline;
     this.#claims = claims;
+  }
+
+  /** Whether the attempt has failed, and rows that name its test cover all its failures. */
+  isListed(attempt: CaseResult): boolean {
+    const comparison = hasFailed(attempt) ? compare(this.#baseline, attempt) : undefined;
+    const name = caseName(attempt.caseId, attempt.axes);
+    return comparison?.kind === 'known' && comparison.rows.every(({ cases }) => cases.includes(name));
   }
 
   /** Counts a final result, which the baseline has marked, if it is a new failure. */

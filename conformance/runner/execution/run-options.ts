@@ -109,6 +109,8 @@ export interface RunOptions {
   readonly listener: RunListener;
   /** How often a test with this result runs again, alone, because it differs from the baseline. */
   readonly repetitionsOf?: (result: CaseResult) => number;
+  /** Whether the baseline lists all failures of this attempt, so that no retry has to confirm them. */
+  readonly isListed?: (attempt: CaseResult) => boolean;
   /** By the id of an open-ended case, the rounds of faults that it must play to repeat a failure. */
   readonly leastRounds?: Readonly<Record<string, number>> | undefined;
   /** When `--budget` ends the run, by `performance.now()`. */
