@@ -37,7 +37,10 @@ const titles = [
 export interface Section {
   readonly title: (typeof titles)[number];
   readonly text: string;
-  /** The run has measured only some rows of the section's table. The page keeps the others, unless the columns have changed. */
+  /**
+   * The run has measured only some rows of the section's table. The page keeps the others, unless the columns
+   * have changed.
+   */
   readonly isPartial?: boolean;
 }
 
