@@ -3,10 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { caseName } from '../../judging/result.ts';
 import { coreFaults, coreMechanisms } from '../../judging/verdict/core-faults.ts';
+import { formFor } from '../case-needs.ts';
 import { durationsIn } from '../durations.ts';
 import { listedValuesOf } from '../plan.ts';
 import { selectCases } from '../selection.ts';
-import { outlineSuite } from '../suite.ts';
+import { loadCases, outlineSuite } from '../suite.ts';
 import { make, noting, runOutcomeOf } from '../testing/scheduled-cases.ts';
 import { caseOfRow, quickCases, quickRows } from './quick-tests.ts';
 import { listOf } from './run-list.ts';
@@ -16,12 +17,12 @@ const claims = { profiles: ['protocol', 'isr'], release: newestRelease };
 const subject = { capabilities: new Set(['lifecycle', 'config']), openAnother: () => undefined };
 
 /** Returns the names of the tests of each entry. Each API has the versions 1 and 2. */
-function entriesOf(more) {
+function entriesOf(more, cases = suite) {
   const facts = { subject, claims, select: [], isConcurrent: true, leastNodes: 3, ...more };
   const withVersions = (axes = {}) =>
     Object.fromEntries(Object.entries(axes).map(([name, axis]) => [name, 'api' in axis ? [1, 2] : axis]));
-  const values = new Map(suite.map(({ id, axes }) => [id, listedValuesOf({ axes: withVersions(axes) })]));
-  return listOf(suite, facts).map(({ parts }) =>
+  const values = new Map(cases.map(({ id, axes }) => [id, listedValuesOf({ axes: withVersions(axes) })]));
+  return listOf(cases, facts).map(({ parts }) =>
     parts.flatMap(({ definition: { id }, pick }) => pick(values.get(id)).map((axis) => caseName(id, axis))),
   );
 }
@@ -85,6 +86,17 @@ describe('the list of all cases', () => {
     expect(entriesOf({ scope: 'quick' }).map(([first]) => first)).toContain(
       'situations/power[situation=lost-power]',
     );
+  });
+
+  test('has a kill and a clean restart among the quick tests of a single broker', async () => {
+    const single = { capabilities: new Set(['lifecycle', 'crash']), mostBrokers: 1, waits: {} };
+    const cases = (await loadCases(['situations/kill', 'situations/stop'])).map((each) =>
+      formFor(each, single),
+    );
+    expect(entriesOf({ scope: 'quick', subject: single, leastNodes: 1 }, cases).flat()).toEqual([
+      'situations/stop[situation=restarted-cleanly]',
+      'situations/kill[situation=restarted]',
+    ]);
   });
 
   test('keeps the waits for compaction behind the faults, if the subject has only one cluster', () => {

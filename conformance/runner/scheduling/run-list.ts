@@ -77,7 +77,8 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
 
   const failover = list.entriesOf(list.take(rows.failover));
   const claimed = list.entriesOf(list.take(rows.claimed));
-  const [steps = [], ...laterSteps] = sequencesOf(rows.steps, facts).map((some) => list.stepsOf(some));
+  const sequences = sequencesOf(withFallbacks(rows.steps, cases), facts);
+  const [steps = [], ...laterSteps] = sequences.map((some) => list.stepsOf(some));
 
   // A selection is not divided, because it would need a second cluster for its other tests.
   const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
@@ -102,6 +103,15 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
   const furtherSteps = stepRows.slice(1).flatMap((each) => list.stepsOf(each));
   const rest = descending(list.entriesOf(list.takeRest()), (entry) => findsPerMs(entry, facts));
   return [...quick, ...furtherSteps, ...byCluster(rest, facts)];
+}
+
+/**
+ * Replaces the steps of each case that runs as its fallback, which has a situation of its own. So a subject
+ * without failover also gets each fault that it offers.
+ */
+function withFallbacks(steps: readonly string[], cases: readonly CaseDefinition[]): string[] {
+  const ids = cases.filter((each) => originalOf(each) !== each).map(({ id }) => id);
+  return steps.map((row) => (ids.includes(caseOfRow(row)) ? caseOfRow(row) : row));
 }
 
 /**
