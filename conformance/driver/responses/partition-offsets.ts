@@ -246,7 +246,7 @@ export class PartitionOffsets {
 
     if (timestamp === latest || timestamp === earliest) {
       const rule = timestamp === latest ? 'LOF-001.1' : 'LOF-002.1';
-      if (row.timestamp !== -1n) wrong(rule, 'timestamp', '-1', detail);
+      if (row.timestamp !== -1n) wrong('LOF-021', 'timestamp', '-1', detail);
       if (value < 0) return void wrong(rule, 'offset', 'an offset', { partition });
       if (timestamp === earliest) return void this.#checkStart(exchange, asked, row, rule, isSteady);
       if (isSteady && !(exchange.body.isolationLevel === 1 && end.hasTransactions)) {

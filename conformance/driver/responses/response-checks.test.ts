@@ -32,11 +32,11 @@ function partition() {
       answer({ responses: [{ topic: 't', partitions: [row] }] });
     };
   };
-  const listed = (offset) =>
+  const listed = (offset, timestamp = -1n) =>
     send(
       'ListOffsets',
       7,
-      listOffsetsBody(7, { ...place, timestamp: -1n }),
+      listOffsetsBody(7, { ...place, timestamp }),
     )({
       topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: 0, offset, timestamp: -1n }] }],
     });
@@ -44,7 +44,7 @@ function partition() {
   listed(0n);
   producing(batchOf(3))(0n);
   const blamed = () => checks.found.map(({ field }) => field);
-  return { state, producing, fetching, listed, blamed };
+  return { checks, state, producing, fetching, listed, blamed };
 }
 
 test.each([
@@ -114,4 +114,11 @@ test.each([
   const log = partition();
   play(log);
   expect(log.blamed()).toEqual([]);
+});
+
+test('one wrong value violates each rule under which it was returned', () => {
+  const { checks, listed } = partition();
+  listed(-5n, -1n);
+  listed(-5n, -2n);
+  expect(checks.found.map(({ rule }) => rule)).toEqual(['LOF-001.1', 'LOF-002.1']);
 });

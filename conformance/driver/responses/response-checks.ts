@@ -184,7 +184,7 @@ export class ResponseChecks {
     const { api, sent, received } = wrong.exchange;
     const isUnused = wrong.partition !== undefined && this.#crossChecked.has(received);
     const reach = isUnused && wrong.reach !== 'log' ? 'value' : wrong.reach;
-    const name = `${api} ${wrong.field} ${show(wrong.actual)} ${reach} ${wrong.needsFailure}`;
+    const name = `${wrong.rule} ${api} ${wrong.field} ${show(wrong.actual)} ${reach} ${wrong.needsFailure}`;
     const isAfterFault = wrong.isAfterFault ?? this.#hasFault();
     if (!this.#found.has(name) && this.#found.size < mostFindings)
       this.#found.set(name, { ...wrong, reach, isAfterFault, exchange: { api, sent, received } });
