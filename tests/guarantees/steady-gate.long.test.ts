@@ -105,6 +105,17 @@ describe('a finding of a random history', () => {
     expect((await run(bugs, { select: [history], strict: true })).exitCode).toBe(1);
   });
 
+  test('that is skipped for lack of a session leaves the exit code to the fixed cases', async () => {
+    const declining = bug(limitationNamed('design:no-fetch-sessions'));
+    const exitCodeOf = async (...select) => {
+      const { run } = await recordedGate([], { select });
+      return (await run([declining])).exitCode;
+    };
+    const history = 'properties/fetch-sessions[history=1]';
+    expect(await exitCodeOf(history, 'fetch/limits')).toBe(0);
+    expect(await exitCodeOf(history, 'fetch/limits', 'fetch-sessions/forgotten')).toBe(2);
+  });
+
   test('stops the gate in any other mechanism', async () => {
     const select = ['produce/bad-checksum[version=9]', history];
     const { run } = await recordedGate([named('wrong-checksum-error')], { select });

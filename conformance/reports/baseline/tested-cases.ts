@@ -9,6 +9,7 @@ import { grouped } from '../../driver/grouped.ts';
 import { type Claims, isEnforced } from '../../judging/claims.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName, idOf } from '../../judging/result.ts';
+import { isRandomScenario } from '../../judging/verdict/comparison.ts';
 import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import { type Baseline, type BaselineRow, standsFor } from './baseline.ts';
 
@@ -35,7 +36,10 @@ export function testedAfter(before: readonly string[], results: readonly CaseRes
   return [...new Set([...listed.values()].flat())].sort();
 }
 
-/** Marks the result of a listed case that the subject no longer lets run, which makes the run undecided. */
+/**
+ * Marks the result of a listed case that the subject no longer lets run, which makes the run undecided. A
+ * random history may lack its condition only because it has drawn other steps, and stays unmarked.
+ */
 export function markedIfUntested(
   { tested = [], applicable = tested, failures }: Baseline,
   result: CaseResult,
@@ -43,6 +47,7 @@ export function markedIfUntested(
 ): CaseResult {
   const { verdict, reqs, claimedNotExercised } = result;
   if (!isSkipped(result) || claimedNotExercised) return result;
+  if (isRandomScenario(result) && result.ending?.cause === 'declined') return result;
   const listed = verdict === 'inapplicable' ? applicable : tested;
   const isClaimed = reqs.some((id) => isEnforced(requirements[id as RequirementId], claims));
   if (!isClaimed || !listed.some((name) => idOf(name) === result.caseId && standsFor(name, result)))
