@@ -118,7 +118,8 @@ export interface CheckResult {
   /** A successful retry clears this failure; see verdict/rule.ts. */
   readonly isTransient?: true;
   /**
-   * Only one attempt has failed this check, and it has held in another. Harm to records never has this mark.
+   * In another attempt this check has held, or only the failures of the baseline have occurred. Harm to
+   * records never has this mark.
    */
   readonly isNotRepeated?: true;
   /** Of harm to acknowledged data: its first contradiction, and the fault before that. */

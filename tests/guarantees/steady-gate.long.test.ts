@@ -27,18 +27,19 @@ function inCalls(...numbers) {
 
 describe('a test that differs from the baseline is repeated', () => {
   const settings = { select: ['produce/invalid-acks[version=9]'], isReal: true };
-  /** Returns another error for acks=2 while `isOn` says so. */
-  const wrongError = (isOn = () => true) =>
+  /** Answers acks=2 with the error code that `codeOf` returns. */
+  const answering = (codeOf) =>
     bug({
       apis: ['Produce'],
-      response: (body, sent) =>
-        sent.body.acks === 2 && isOn()
-          ? withRows(body, 'responses.partitionResponses', (row) => ({
-              ...row,
-              errorCode: code.INVALID_REQUEST,
-            }))
-          : body,
+      response: (body, sent) => {
+        if (sent.body.acks !== 2) return body;
+        const errorCode = codeOf();
+        return withRows(body, 'responses.partitionResponses', (row) => ({ ...row, errorCode }));
+      },
     });
+  /** Returns another error for acks=2 while `isOn` says so. */
+  const wrongError = (isOn = () => true) =>
+    answering(() => (isOn() ? code.INVALID_REQUEST : code.INVALID_REQUIRED_ACKS));
   const outcomeOf = ({ exitCode, cases: [result] }) => [exitCode, result.verdict, attemptsOf(result).length];
 
   test('a new failure stops the gate only if it recurs', async () => {
@@ -60,6 +61,17 @@ describe('a test that differs from the baseline is repeated', () => {
     const race = await run([wrongError(inCalls(5))]);
     expect(outcomeOf(race)).toEqual([0, 'fail', 3]);
     expect(race.text).not.toContain('Fixed');
+  });
+
+  test('a listed test that fails in another way stops the gate only if it does so three times', async () => {
+    const { run } = await recordedGate([wrongError()], settings);
+    expect(outcomeOf(await run([answering(() => code.NONE)]))).toEqual([1, 'fail', 3]);
+
+    // Each attempt has two such requests.
+    const isThirdAttempt = inCalls(5, 6);
+    const race = await run([answering(() => (isThirdAttempt() ? code.INVALID_REQUEST : code.NONE))]);
+    expect(outcomeOf(race)).toEqual([0, 'fail', 3]);
+    expect(race.text).toMatch(/chance +produce.invalid-acks.*did not recur/);
   });
 
   test('a missing response gets a retry only if the baseline does not list it', async () => {

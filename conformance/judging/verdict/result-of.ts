@@ -39,11 +39,10 @@ export interface AttemptFacts {
   /** It is the last attempt on a cluster that still runs, so it gets an exit that follows. */
   readonly awaitsClusterEnd?: boolean;
   readonly laterExit?: LaterExit | undefined;
-  /**
-   * A retry may go another way: the clock is real, no full wait has failed these requirements before, and no
-   * baseline lists the failure.
-   */
+  /** A retry may go another way: the clock is real, and no full wait has failed these requirements before. */
   readonly mayDiffer?: boolean;
+  /** It has failed, and the baseline lists all its failures, so that no retry has to confirm them. */
+  readonly isListed?: boolean;
 }
 
 /** A transient failure gets a third attempt if its retry has failed in another way, or has no verdict. */
@@ -74,8 +73,8 @@ export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {
   const results = attempts.map(resultOfAttempt);
   // A part of a retry clears nothing.
   const isPartial = results.length > 1 && attempts.at(-1)!.cutOff && !hasFailed(results.at(-1)!);
-  const mayDiffer = (each: CaseResult): boolean => attempts[results.indexOf(each)]!.mayDiffer === true;
-  return withUndecidedGapsOf(results, combineAttempts(isPartial ? results.slice(0, -1) : results, mayDiffer));
+  const factsOf = (each: CaseResult): AttemptFacts => attempts[results.indexOf(each)]!;
+  return withUndecidedGapsOf(results, combineAttempts(isPartial ? results.slice(0, -1) : results, factsOf));
 }
 
 /** Adds the wrong answers that any attempt has left undecided. No retry clears them. */
@@ -92,7 +91,7 @@ const withUndecidedGapsOf = (attempts: readonly CaseResult[], result: CaseResult
 export function resultAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
   const count = attemptsOf(earlier).at(-1)!.attempt;
   const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
-  const result = combineAttempts([earlier, renumbered(later)], () => false, earlier);
+  const result = combineAttempts([earlier, renumbered(later)], () => ({}), earlier);
   const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
   return withUndecidedGapsOf([earlier, later], {
     ...result,
@@ -151,7 +150,7 @@ const failureKeysOf = (result: CaseResult): string[] =>
  */
 function combineAttempts(
   attempts: readonly CaseResult[],
-  mayDiffer: (attempt: CaseResult) => boolean,
+  factsOf: (attempt: CaseResult) => Pick<AttemptFacts, 'mayDiffer' | 'isListed'>,
   settled?: CaseResult,
 ): CaseResult {
   const telling = attempts.filter((each) => !isVoid(each));
@@ -160,6 +159,7 @@ function combineAttempts(
   const hasPassed = last.attribution === 'subject' && !hasFailed(last);
 
   const failed = telling.filter(hasFailed);
+  const listed = failed.filter((each) => factsOf(each).isListed);
   const isRepeated = (one: CaseResult): boolean =>
     failed.some(
       (other) => other !== one && failureKeysOf(other).some((each) => failureKeysOf(one).includes(each)),
@@ -168,7 +168,7 @@ function combineAttempts(
     (each) =>
       each === settled ||
       !isTransient(each) ||
-      (!hasPassed && (isGone(each) || !mayDiffer(each) || isRepeated(each))),
+      (!hasPassed && (isGone(each) || !factsOf(each).mayDiffer || listed.includes(each) || isRepeated(each))),
   );
 
   const open =
@@ -181,7 +181,7 @@ function combineAttempts(
   const readBack = totalReadBack(attempts);
   const otherAttempts = attempts.filter((each) => each !== shown).map(attemptOf);
   const checks = result.checks.map((check) =>
-    isNotRepeated(check, telling) ? { ...check, isNotRepeated: true as const } : check,
+    isNotRepeated(check, telling, listed) ? { ...check, isNotRepeated: true as const } : check,
   );
   const effects =
     attempts.some((each) => each.shown) && distinctShown(attempts.flatMap((each) => each.shown ?? []));
@@ -195,11 +195,15 @@ function combineAttempts(
 }
 
 /**
- * Whether only one attempt has failed the check, and another has got past it. No attempt says anything about
- * the lost or wrong records of another one, and rounds of faults that go on with a new cluster repeat
- * nothing.
+ * Whether an attempt has got past the failed check, or has failed only in the other ways that the baseline
+ * lists. No attempt says anything about the lost or wrong records of another one, and rounds of faults that
+ * go on with a new cluster repeat nothing.
  */
-function isNotRepeated(check: CheckResult, attempts: readonly CaseResult[]): boolean {
+function isNotRepeated(
+  check: CheckResult,
+  attempts: readonly CaseResult[],
+  listed: readonly CaseResult[],
+): boolean {
   if (check.verdict !== 'fail' || harmsRecords(check)) return false;
   if (attempts.some(({ firstRound }) => firstRound !== undefined)) return false;
 
@@ -207,8 +211,14 @@ function isNotRepeated(check: CheckResult, attempts: readonly CaseResult[]): boo
   const others = attempts.filter((each) => !(name in failedChecksOf(each)));
   const hasGotPast = ({ verdict, endedEarly, held = {} }: CaseResult): boolean =>
     name in held || (['pass', 'warn', 'fail'].includes(verdict) && !endedEarly);
-  return others.length === attempts.length - 1 && others.some(hasGotPast);
+  const failsAlike = (attempt: CaseResult): boolean =>
+    failedChecks(attempt).some((each) => nameOfCheck(attempt, each) === name && wayOf(each) === wayOf(check));
+  return others.some(hasGotPast) || !listed.every(failsAlike);
 }
+
+/** Describes how a check has failed, without the values that differ between two runs. */
+const wayOf = (check: CheckResult): string =>
+  `${consequenceOfCheck(check)} ${check.difference?.kind === 'error' ? check.difference.actual : ''}`;
 
 /**
  * Makes a failed result inconclusive, with the reason that no retry has confirmed it. Other results stay as

@@ -39,7 +39,7 @@ export class Repetitions {
 
   /**
    * Returns how often a test with this result is repeated in all: once if it has a new failure or is newly
-   * skipped, and twice if a listed failure is absent. Crashes and harm to records count at once. A random
+   * skipped, and twice if it has listed failures, which may be races. Crashes and harm to records count at once. A random
    * history is never repeated, because it may miss its bug the next time.
    */
   neededFor(result: CaseResult): number {
@@ -49,7 +49,9 @@ export class Repetitions {
     const comparison = compare(baseline, result);
     if (comparison && comparison.kind !== 'chance' && 'failures' in comparison) {
       const isCertain = comparison.failures.some((failure) => countsAtOnce(failure, result));
-      return Number(!isCertain && this.#newFailures < mostNewFailures);
+      if (isCertain || this.#newFailures >= mostNewFailures) return 0;
+      const name = caseName(result.caseId, result.axes);
+      return baseline.failures.some(({ cases }) => cases.includes(name)) ? fewestPasses - 1 : 1;
     }
     if (result.verdict === 'untestable')
       return Number(isNoLongerTested(markedIfUntested(baseline, result, this.#claims)));

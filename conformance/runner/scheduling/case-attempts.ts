@@ -190,12 +190,12 @@ export class CaseAttempts {
 
     // A signal that interrupts the run may also have reached the broker.
     if (!cutOff.isDue || record.isTimeUp || result.checks.some(showsWrongData)) {
-      const isExpected = isOverdue(result, given.overdue ?? {}) || options.isListed?.(result);
       record.add(own, {
         ...facts,
         cutOff: cutOff.isDue && data.isCutOff ? this.#cutOffFacts(name, executed) : undefined,
         trouble: options.troubleBetween?.(beganMs, performance.now()),
-        mayDiffer: host.subject.clock === 'real' && !isExpected,
+        mayDiffer: host.subject.clock === 'real' && !isOverdue(result, given.overdue ?? {}),
+        isListed: options.isListed?.(result) ?? false,
       });
       const { journal, session } = data.observed;
       record.laterExits.noteAttempt(host, { definition, own, observed: { journal, session } });

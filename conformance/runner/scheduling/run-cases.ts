@@ -125,8 +125,8 @@ export class CaseRunner {
   }
 
   /**
-   * Repeats the tests whose results differ from the baseline, one at a time. They begin on a new cluster, and
-   * get another one after each destructive test.
+   * Repeats the tests whose results differ from the baseline, one at a time and with full waits. They begin
+   * on a new cluster, and get another one after each destructive test.
    */
   async #repeatDifferences(host: ClusterHost, planned: readonly Planned[]): Promise<void> {
     const { record } = this.#parts;
@@ -134,7 +134,7 @@ export class CaseRunner {
     for (const { definition, axis } of planned)
       while (record.mayGoOn() && record.reopenIfDifferent(definition.id, axis)) {
         if (needsCluster && (await host.replace()) !== undefined) return record.complete(definition.id, axis);
-        await this.#runWithRetries(host, [{ definition, axis }], 1, {});
+        await this.#runWithRetries(host, [{ definition, axis, needsFullWaits: true }], 1, {});
         needsCluster = definition.destructive === true || !host.runs();
       }
   }
