@@ -200,7 +200,7 @@ export const quo = area('QUO', {
     title: "A log that diverges from the leader's is truncated at the point of divergence",
     text: `If the offset or last epoch in a Fetch of the metadata log is not in the log of the leader, the leader MUST
       respond without records and with diverging_epoch: the last epoch in its log that is not above that of the Fetch,
-      and its end offset.`,
+      and its end offset. This does not apply to a Fetch that gets the id of a snapshot (QUO-096).`,
     why: 'The follower has records that were never committed, and has to remove them.',
     profile: 'internal',
     harm: 'data',
@@ -763,5 +763,24 @@ export const quo = area('QUO', {
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [`${RAFT}#appendAsFollower`, 'KIP-595'],
+  }),
+  'QUO-096': must({
+    title: "A node that may diverge below the leader's log start offset gets a snapshot",
+    text: `If a Fetch of the metadata log has an offset below the log start offset of the leader, or a last epoch below that
+      of the last record that the leader has deleted, the leader MUST answer without records and with the snapshot_id
+      of a snapshot that ends at or above its log start offset.`,
+    why: `The leader can no longer say where the logs diverge. A node that only truncated to the log start offset would
+      keep records below it that were never committed, and would apply them.`,
+    designRule:
+      'A controller whose log may diverge in records that the leader has deleted replaces its log by a snapshot.',
+    profile: 'internal',
+    harm: 'data',
+    trigger: 'fault',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [
+      'kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/RaftLog.java#validateOffsetAndEpoch',
+      'KIP-630',
+    ],
   }),
 });

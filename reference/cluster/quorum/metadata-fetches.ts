@@ -171,7 +171,7 @@ export class MetadataFetches implements Actor {
 
     const fetchOffset = Number(partition.fetchOffset);
     const { latestSnapshot, log } = voter;
-    const isBehind = fetchOffset === 0 || fetchOffset < log.logStartOffset;
+    const isBehind = fetchOffset === 0 || log.needsSnapshot(partition.lastFetchedEpoch, fetchOffset);
     if (latestSnapshot !== undefined && isBehind) return { errorCode, snapshotId: latestSnapshot }; // QUO-060
     const divergingEpoch = log.divergence(partition.lastFetchedEpoch, fetchOffset); // QUO-057
     return divergingEpoch === undefined ? undefined : { errorCode, divergingEpoch };

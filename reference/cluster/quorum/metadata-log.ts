@@ -212,6 +212,17 @@ export class MetadataLog {
   }
 
   /**
+   * Whether a log that ends at `end` in `epoch` lacks records that this one has deleted, or may have other
+   * records in their place. Only a snapshot can repair it then.
+   */
+  needsSnapshot(epoch: number, end: number): boolean {
+    if (this.logStartOffset === 0) return false;
+    // After a restart the log begins with its first segment, where no snapshot need end.
+    const startEpoch = this.#start?.epoch ?? this.#log.earliestEpoch;
+    return end < this.logStartOffset || epoch < startEpoch; // QUO-096
+  }
+
+  /**
    * Where a log that ends at `end` in `epoch` diverges from this one; `undefined` if it is a prefix of this
    * log.
    */
