@@ -20,6 +20,9 @@ const violationNames: Readonly<Record<Exclude<Violation, 'missing' | 'replaced'>
 /** From the gravest. */
 const faultRanking: readonly string[] = ['wipe', 'power loss', 'kill', 'restart', 'pause', 'partition'];
 
+const gravestOf = (faults: readonly string[]): string | undefined =>
+  faultRanking.find((kind) => faults.includes(kind)) ?? faults[0];
+
 /**
  * Names the gravest fault that has begun since the cluster was last whole before this time. The order of
  * overlapping faults does not change it.
@@ -30,7 +33,7 @@ function faultBefore(calls: readonly ControlCall[], atMs: number): string | unde
     (call, at) => isFault(call) && lastingFaults(earlier.slice(0, at)).length === 0,
   );
   const kinds = earlier.slice(Math.max(first, 0)).flatMap((call) => (isFault(call) ? kindOf(call)! : []));
-  return faultRanking.find((kind) => kinds.includes(kind)) ?? kinds[0];
+  return gravestOf(kinds);
 }
 
 const withFault = (what: string, fault: string | undefined): string =>
@@ -60,6 +63,13 @@ export function lossKindOf(findings: readonly Finding[], calls: readonly Control
   const loss = first.isSkipped ? 'records skipped' : 'records dropped';
   return withFault(findings.some(({ isLoss }) => isLoss) ? loss : 'records misplaced', fault);
 }
+
+/**
+ * Returns the kind of a loss that only a check of the case has noticed, in this feature and after these
+ * faults.
+ */
+export const noticedKindOf = (feature: string, faults: readonly string[]): string =>
+  withFault(`records dropped in ${feature}`, gravestOf(faults));
 
 /** Returns the kind of records that stay unreadable after these calls. */
 export const unreadableKindOf = (calls: readonly ControlCall[]): string =>

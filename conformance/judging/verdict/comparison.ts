@@ -27,6 +27,8 @@ export interface Conditions {
   readonly faults?: readonly string[];
   /** The kinds of its harm to acknowledged data; see acknowledged/loss-kinds.ts. */
   readonly losses?: readonly string[];
+  /** The kinds of the losses that only its own checks have noticed, such as those of compaction. */
+  readonly noticedLosses?: readonly string[];
   /** The API at which the case has crashed the broker by itself. */
   readonly crashesAt?: string;
   /** How often it made each failed check, if more than once. */

@@ -249,6 +249,30 @@ describe('a loss', () => {
   });
 });
 
+describe('a loss that only the case has noticed', () => {
+  const lossIn = (id, requirement, more = {}) => {
+    const loss = checked((check) => check(requirement, [], 'x', 'log').equals(['a']), { id });
+    const isAfterFault = more.faults !== undefined;
+    return { ...loss, ...more, checks: loss.checks.map((check) => ({ ...check, isAfterFault })) };
+  };
+  const history = { isDrawn: true };
+
+  test.each([
+    ['under another requirement of its feature', lossIn('a/b', 'CMP-001'), 0],
+    ['in a random history', lossIn('properties/a', 'CMP-001', history), 0],
+    ['in another feature', lossIn('a/b', 'RET-001'), 1],
+    ['after a fault', lossIn('a/b', 'CMP-001', { faults: ['kill'] }), 1],
+    [
+      'in a random history after a fault',
+      lossIn('properties/a', 'CMP-001', { ...history, faults: ['kill'] }),
+      1,
+    ],
+    ['in another fixed case', lossIn('a/c', 'CMP-006'), 1],
+  ])('%s', (_, found, exitCode) => {
+    expect(assess({ cases: [marked(record(lossIn('a/b', 'CMP-006')), found)] }).exitCode).toBe(exitCode);
+  });
+});
+
 test('a failure is new only if its test had a result, or the baseline covers all tests', () => {
   const crash = ended({ kind: 'gone', how: 'crash', message: 'x' });
   const kindWith = (fields) => compare({ schemaVersion: 1, failures: [], ...fields }, crash).kind;

@@ -22,7 +22,7 @@ import {
   isOfVerdict,
   keyOf,
 } from './diagnoses.ts';
-import { lossKindsIn } from './known-losses.ts';
+import { lossKindsIn, noticedKindsIn } from './known-losses.ts';
 import { compare, mayRecur, whyOpen } from './result-comparison.ts';
 import { declinedAmong } from './tested-cases.ts';
 import { coveringWholeRow } from './whole-rows.ts';
@@ -94,11 +94,17 @@ function recordOf(
   const conditions = isCurrent
     ? { ...conditionsOf(result), ...(undeclared.length > 0 && { undeclared }), ...(isCutOff && { isCutOff }) }
     : before.conditions;
-  const kept = (mayVary || !adds ? before.conditions.losses : undefined) ?? [];
-  const losses = [...new Set([...kept, ...(adds ? lossKindsIn(result) : [])])].sort();
+  const kindsAfter = (recorded: readonly string[] = [], found: readonly string[]): string[] =>
+    [...new Set([...(mayVary || !adds ? recorded : []), ...(adds ? found : [])])].sort();
+  const losses = kindsAfter(before.conditions.losses, lossKindsIn(result));
+  const noticedLosses = kindsAfter(before.conditions.noticedLosses, noticedKindsIn(result));
   return {
     checks: changedChecks(before.checks, result, { adds, mayVary }),
-    conditions: { ...conditions, ...(losses.length > 0 && { losses }) },
+    conditions: {
+      ...conditions,
+      ...(losses.length > 0 && { losses }),
+      ...(noticedLosses.length > 0 && { noticedLosses }),
+    },
   };
 }
 

@@ -38,7 +38,14 @@ import {
   isWorseThan,
 } from './diagnoses.ts';
 import { coversAsFormerCheck } from './former-library-checks.ts';
-import { coversEveryKind, harmsData, isOfData, lossKindsOf, unrecordedAmong } from './known-losses.ts';
+import {
+  coversEveryKind,
+  harmsData,
+  isOfData,
+  lossKindsOf,
+  noticedKindsIn,
+  unrecordedAmong,
+} from './known-losses.ts';
 import { coveringWholeRow } from './whole-rows.ts';
 
 /** Finds the row of the baseline that makes this failure a known one. */
@@ -54,7 +61,30 @@ export function coveringRow(
   const row = rowWithDiagnosis(baseline, failure, result);
   if (unrecordedAmong(baseline, kinds).length > 0)
     return row && coversEveryKind(baseline, row) ? row : undefined;
-  return row ?? (kinds.length > 0 && isRandomScenario(result) ? rowOfKind(baseline, kinds[0]!) : undefined);
+  if (row) return row;
+  if (kinds.length === 0) return rowOfNoticedKinds(baseline, failure, result);
+  return isRandomScenario(result) ? rowOfKind(baseline, kinds[0]!) : undefined;
+}
+
+/**
+ * For a loss that only the case has noticed, finds a row of a test that has noticed each of its kinds. That
+ * is the same test, or for a random history any test. A race decides which checks such a loss fails.
+ */
+function rowOfNoticedKinds(
+  { failures, conditions, checks }: Baseline,
+  { requirement }: Failure,
+  result: CaseResult,
+): BaselineRow | undefined {
+  const kinds = noticedKindsIn(result, requirement);
+  if (kinds.length === 0) return undefined;
+
+  const own = caseName(result.caseId, result.axes);
+  const hasNoticed = (name: string): boolean =>
+    (name === own || isRandomScenario(result)) &&
+    kinds.every((kind) => conditions?.[name]?.noticedLosses?.includes(kind));
+  const isOfLoss = (row: BaselineRow, name: string): boolean =>
+    Object.values(ofRequirement(checks?.[name] ?? {}, row.requirement)).includes('lost');
+  return failures.find((row) => row.cases.some((name) => hasNoticed(name) && isOfLoss(row, name)));
 }
 
 /** Finds a row of a test that has shown this kind of loss, preferably the one about the loss. */

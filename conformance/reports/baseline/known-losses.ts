@@ -4,7 +4,9 @@
  *
  * Shape   pure functions. A row without a recorded kind, as earlier releases wrote them, covers every kind.
  */
+import { featureOf } from '../../../spec/features/index.ts';
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
+import { noticedKindOf } from '../../judging/acknowledged/loss-kinds.ts';
 import { attemptsOf, failedChecks } from '../../judging/attempts.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import type { Conditions } from '../../judging/verdict/comparison.ts';
@@ -35,6 +37,17 @@ export const lossKindsOf = (failure: FoundFailure, result: CaseResult): string[]
   harmsData(failure)
     ? lossKindsIn(result, isOfData(failure.requirement) ? failure.requirement : undefined)
     : [];
+
+/** Returns the kinds of the losses that only checks of the case have noticed, or those of one requirement. */
+export function noticedKindsIn(result: CaseResult, requirement?: string): string[] {
+  const kinds = failedChecks(result)
+    .filter(({ req, consequence }) => consequence === 'lost' && !isOfData(req))
+    .filter(({ req }) => requirement === undefined || req === requirement)
+    .map(({ req, isAfterFault }) =>
+      noticedKindOf(featureOf(req)?.id ?? req, isAfterFault ? (result.faults ?? []) : []),
+    );
+  return [...new Set(kinds)].sort();
+}
 
 /** Returns those of the kinds that the baseline has recorded for none of its tests. */
 export function unrecordedAmong({ conditions = {} }: Recorded, kinds: readonly string[]): string[] {
