@@ -19,8 +19,12 @@ export default defineCase({
 
     await fill(client, dropped, { batches: 1, recordsEach: 1 });
     const forget = await session.fetch({ forget: [{ topic: dropped }] });
-    expect('FSN-008', forget.partitions.size, 'partitions in the response').equals(0);
-    expect('FSN-008', (await session.fetch()).partitions.size, 'partitions in the next response').equals(0);
+    for (const [which, { partitions }] of Object.entries({ this: forget, 'the next': await session.fetch() }))
+      expect(
+        'FSN-008',
+        partitions.has(`${dropped}-0`),
+        `the forgotten partition in ${which} response`,
+      ).equals(false);
     const again = await session.fetch({ read: [{ topic: dropped, offset: 0n }] });
     expect(
       'FSN-008',

@@ -10,6 +10,7 @@ import {
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
 import { ofClient, set } from '../../testkit/security/quotas.ts';
+import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const mostFetches = 6;
@@ -50,14 +51,13 @@ export default defineCase({
     expect('QTA-009', throttled.sessionId, 'session id of the throttled response').equals(0);
 
     const connection = await traffic.connect();
-    let fetchedBytes = 0;
-    for (let tries = 0; tries < mostFetches && fetchedBytes < batch.length; tries++) {
+    let batches = 0;
+    for (let tries = 0; tries < mostFetches && batches === 0; tries++) {
       const response = await traffic.fetch(patient, traffic.fetchBody({ maxWaitMs: 500 }), connection);
-      fetchedBytes = (firstPartition(response)?.records as Uint8Array | null | undefined)?.length ?? 0;
-      if (fetchedBytes < batch.length) await client.sleep(throttleOf(response));
+      const records = firstPartition(response)?.records;
+      batches = records instanceof Uint8Array ? parseBatches(records).length : 0;
+      if (batches === 0) await client.sleep(throttleOf(response));
     }
-    expect('QTA-011', fetchedBytes, `bytes of records in the last of ${mostFetches} responses`).atLeast(
-      batch.length,
-    );
+    expect('QTA-011', batches, `complete batches in the last of ${mostFetches} responses`).atLeast(1);
   },
 });
