@@ -14,7 +14,7 @@ export interface FreeFields {
 export const freeFields: readonly FreeFields[] = [
   {
     fields: ['*.throttleTimeMs'],
-    why: 'A broker may ask a client to wait after any request. Only a quota prescribes when it has to.',
+    why: 'A broker may ask a client to wait after any request, unless that client sends few (RSP-023). Only a quota prescribes when it has to.',
   },
   {
     fields: ['*.errorMessage', '*.batchIndexErrorMessage'],

@@ -21,7 +21,7 @@ export const featureTexts = {
     furtherApis: { CreateTopics: 2, ListOffsets: 1 },
     chapters: ['records', 'produce', 'validation', 'fetch', 'offsets', 'legacy'],
     areas: ['BAT', 'PRD', 'VAL', 'FET', 'LOF', 'OLD'],
-    also: ['WIRE-021'],
+    also: ['WIRE-021', 'RSP-024', 'META-038'],
     firstTest: { case: 'produce/read-your-write', requirement: 'PRD-009' },
   },
   requests: {
@@ -63,7 +63,7 @@ export const featureTexts = {
     furtherApis: { IncrementalAlterConfigs: 0, AlterConfigs: 0 },
     chapters: ['config'],
     areas: ['CFG'],
-    also: ['RSP-006', 'RSP-018', 'TOP-061'],
+    also: ['RSP-006', 'RSP-018', 'RSP-025', 'RSP-026', 'TOP-061'],
     firstTest: { case: 'config/set-and-delete', requirement: 'CFG-007', clause: 1 },
   },
   durability: {
@@ -82,7 +82,7 @@ export const featureTexts = {
     apis: { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 },
     chapters: ['committed-offsets'],
     areas: ['GOF'],
-    also: ['TOP-026', 'TOP-027', 'WIRE-022', 'GUA-030', 'GUA-031'],
+    also: ['TOP-026', 'TOP-027', 'WIRE-022', 'RSP-029', 'GUA-030', 'GUA-031'],
     firstTest: { case: 'committed-offsets/last-commit', requirement: 'GOF-004', clause: 1 },
   },
   groups: {
@@ -93,7 +93,18 @@ export const featureTexts = {
     furtherApis: { LeaveGroup: 0, DescribeGroups: 0, ListGroups: 0, DeleteGroups: 0 },
     chapters: ['groups'],
     areas: ['GRP', 'ASG'],
-    also: ['GOF-005', 'GOF-021', 'GOF-022', 'GOF-024', 'GUA-027', 'GUA-029', 'GUA-032', 'RSP-003', 'RSP-007'],
+    also: [
+      'GOF-005',
+      'GOF-021',
+      'GOF-022',
+      'GOF-024',
+      'GUA-027',
+      'GUA-029',
+      'GUA-032',
+      'RSP-003',
+      'RSP-007',
+      'RSP-027',
+    ],
     firstTest: { case: 'groups/generations', requirement: 'GRP-015' },
   },
   idempotence: {
@@ -129,7 +140,8 @@ export const featureTexts = {
     summary: 'A producer commits or aborts records of several partitions, and offsets, as one unit.',
     needs: ['idempotence'],
     apis: { FindCoordinator: 1, AddPartitionsToTxn: 0, EndTxn: 0 },
-    furtherApis: { AddOffsetsToTxn: 0, TxnOffsetCommit: 3, OffsetFetch: 7, ListOffsets: 2 },
+    // Kafka Streams leaves the replication factor of its topics to the broker, which needs CreateTopics v4.
+    furtherApis: { AddOffsetsToTxn: 0, TxnOffsetCommit: 3, OffsetFetch: 7, ListOffsets: 2, CreateTopics: 4 },
     chapters: ['transactions', 'markers'],
     areas: ['TXN', 'MARK'],
     also: [
@@ -139,6 +151,7 @@ export const featureTexts = {
       'GOF-014',
       'GOF-015',
       'RSP-008',
+      'RSP-028',
       'GUA-028',
       'GUA-034',
       'GUA-035',
@@ -165,7 +178,7 @@ export const featureTexts = {
     needs: ['records'],
     chapters: ['log', 'directories'],
     areas: ['LOG', 'RCV', 'CKP', 'DIR'],
-    also: ['RSP-017'],
+    also: ['RSP-017', 'RSP-030'],
     firstTest: { case: 'log/at-rest', requirement: 'LOG-001' },
   },
   membership: {

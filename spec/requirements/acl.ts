@@ -418,7 +418,7 @@ export const acl = area('ACL', {
   'ACL-035': should({
     title: 'The error for an invalid ACL is INVALID_REQUEST',
     text: 'The error of CreateAcls for an invalid ACL (ACL-022) SHOULD be INVALID_REQUEST (42).',
-    why: 'Admin clients only pass this error on to their caller.',
+    why: 'The call fails with any error. This one tells the operator that the ACL is the cause.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',

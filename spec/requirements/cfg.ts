@@ -654,7 +654,7 @@ export const cfg = area('CFG', {
     title: 'The error code says why a topic name cannot be configured',
     text: `A change of a topic configuration SHOULD get INVALID_TOPIC_EXCEPTION (17) for an invalid topic name, and
       INVALID_REQUEST (42) for an empty name.`,
-    why: 'Admin clients only pass these errors on to their caller.',
+    why: 'The call fails with any error. These tell the operator that the name is the cause.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',

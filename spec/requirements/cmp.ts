@@ -310,7 +310,7 @@ export const cmp = area('CMP', {
     title: 'Compaction removes records without a key',
     text: `When a log that holds records with a null key becomes compacted, the first cleaning that reaches them
       MUST remove them.`,
-    why: 'No later record can replace a record without a key, so it would stay forever. No client depends on its removal.',
+    why: 'No later record can replace a record without a key, so it would stay forever.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',

@@ -146,8 +146,8 @@ export const drc = area('DRC', {
     title: 'The error code says why DeleteRecords refuses a topic',
     text: `The error of DeleteRecords SHOULD be POLICY_VIOLATION (44) for a topic whose cleanup.policy is only compact, and
       INVALID_TOPIC_EXCEPTION (17) for an internal topic.`,
-    why: `Admin clients only pass these errors on to their caller. According to its documentation or source,
-      Redpanda refuses with another error code.`,
+    why: `The call fails with any error. These tell the operator that a retry will not help. According to its documentation
+      or source, Redpanda refuses with another error code.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',

@@ -7,6 +7,7 @@
  *         KIP-227, KIP-320, KIP-516.
  */
 
+import { checkedClients } from './checked-clients.ts';
 import { area, must, should } from './define.ts';
 import { inkless, redpanda, warpstreamCompression } from './other-brokers.ts';
 
@@ -261,7 +262,8 @@ export const fet = area('FET', {
     text: `With isolation_level 1 the list of aborted transactions of a partition SHOULD be present, and empty if
       there are none in the returned records. With isolation_level 0 it SHOULD NOT contain any (Apache Kafka
       returns null).`,
-    why: 'Clients treat a null list like an empty one; a strict decoder may not. MARK-007 specifies what the list contains.',
+    why: `Clients treat a null list like an empty one; a strict decoder may not. MARK-007 specifies what the list contains.
+      ${checkedClients}`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
@@ -447,7 +449,7 @@ export const fet = area('FET', {
     title: 'An unknown partition has an empty list of aborted transactions',
     text: `For a partition that does not exist, an Apache broker MUST return an empty list of aborted transactions,
       not null, with both isolation levels.`,
-    why: 'Clients ignore the list after an error, but the bytes of the response differ.',
+    why: 'The list has no meaning after an error, but the bytes of the response differ.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',

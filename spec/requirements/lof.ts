@@ -275,10 +275,11 @@ export const lof = area('LOF', {
     seenBy: ['wire'],
     source: [`${kafkaApis}#handleListOffsetRequest`],
   }),
-  'LOF-021': should({
+  'LOF-021': must({
     title: 'The earliest and the latest offset have no timestamp',
-    text: 'For the timestamps −1 and −2, ListOffsets SHOULD return timestamp −1.',
-    why: 'Consumers use only the offset of these responses.',
+    text: 'For the timestamps −1 and −2, ListOffsets MUST return timestamp −1.',
+    why: `The admin clients of Java, librdkafka, franz-go, Sarama, kafka-python and @platformatic/kafka return it with the
+      offset, and any other value is the time of a record there.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'ordinary',

@@ -7,6 +7,7 @@
  * Source  ProducerStateManager, ProducerAppendInfo, TransactionIndex, KafkaApis; KIP-98,
  *         KIP-890, KIP-664.
  */
+import { checkedClients } from './checked-clients.ts';
 import { area, must, should } from './define.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '2.0' } as const;
@@ -472,7 +473,8 @@ export const mark = area('MARK', {
   'MARK-032': should({
     title: 'A marker has no sequence number, and the timestamp type of its topic',
     text: 'The batch of a marker SHOULD have base sequence −1, and the timestamp type of its topic.',
-    why: 'Consumers read neither field of a control batch.',
+    why: `Consumers depend on neither field of a control batch.
+      ${checkedClients}`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'ordinary',
@@ -484,5 +486,18 @@ export const mark = area('MARK', {
       `${record}/MemoryRecords.java#withEndTransactionMarker`,
     ],
     splitFrom: ['MARK-001', 'MARK-026'],
+  }),
+  'MARK-033': must({
+    title: 'Aborted transactions are listed in the order of the log',
+    text: `In the list of aborted transactions of a Fetch response, a transaction that ended before another one began MUST
+      come before it.`,
+    why: `kafkajs does not sort the list. In another order its consumers get aborted records, without an
+      error.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${storage}/TransactionIndex.java#collectAbortedTxns`],
   }),
 });

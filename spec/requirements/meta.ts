@@ -142,8 +142,10 @@ export const meta = area('META', {
     title: 'Metadata returns authorized operations as a bit set',
     text: `When a Metadata request asks for authorized operations, the field MUST be a bit set with bit 3 READ, 4 WRITE, 5
       CREATE, 6 DELETE, 7 ALTER, 8 DESCRIBE, 9 CLUSTER_ACTION, 10 DESCRIBE_CONFIGS, 11 ALTER_CONFIGS, 12
-      IDEMPOTENT_WRITE, 13 CREATE_TOKENS, 14 DESCRIBE_TOKENS and no other bits.`,
-    why: 'Admin clients turn each bit into an operation.',
+      IDEMPOTENT_WRITE, 13 CREATE_TOKENS, 14 DESCRIBE_TOKENS and no other bits. For a topic that the client has
+      written to and read, READ, WRITE and DESCRIBE MUST be set.`,
+    why: `The admin clients of Java, librdkafka and kafka-python turn each bit into an operation, and tell the application
+      that it may not perform the others.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -269,8 +271,9 @@ export const meta = area('META', {
   'META-020': must({
     title: 'DescribeCluster agrees with Metadata',
     text: `DescribeCluster MUST return the cluster id and the brokers of Metadata, with the same hosts, ports and
-      racks. Its controller id MUST be one of these brokers, or −1.`,
-    why: 'Admin clients use it in place of Metadata, and connect to these addresses.',
+      racks, and not as fenced. Its controller id MUST be one of these brokers, or −1.`,
+    why: `Admin clients use it in place of Metadata, and connect to these addresses. The Java admin client tells the
+      application which brokers are fenced.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
@@ -495,5 +498,18 @@ export const meta = area('META', {
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#handleTopicMetadataRequest`, 'KIP-516'],
     splitFrom: ['META-007'],
+  }),
+  'META-038': must({
+    title: 'A consumer can fetch with the leader epoch from Metadata, or else with 0',
+    text: `A broker MUST serve a Fetch for a new partition whose current_leader_epoch is the one in Metadata, or 0 if it offers
+      Metadata only below version 7.`,
+    why: `Without an epoch in Metadata, Sarama sends 0 instead of −1. Its consumers never get a record from a broker
+      that refuses this epoch.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: ['sarama: consumer.go', 'KIP-320'],
   }),
 });

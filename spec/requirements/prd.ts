@@ -171,7 +171,7 @@ export const prd = area('PRD', {
     text: `Records for an existing internal topic (marked as internal in Metadata) SHOULD get INVALID_TOPIC_EXCEPTION (17)
       and SHOULD NOT be appended.`,
     why: `An unexpected record in __consumer_offsets can make a coordinator fail when it loads the partition.
-      No client depends on the refusal, and a broker may leave it to ACLs. According to its documentation or
+      Applications have no reason to write there, and a broker may leave the refusal to ACLs. According to its documentation or
       source, Redpanda lets producers write to internal topics.`,
     profile: 'protocol',
     harm: 'other',
@@ -463,8 +463,7 @@ export const prd = area('PRD', {
     title: 'The Produce response contains the log start offset',
     text: `From version 5 on, the log start offset in a successful Produce response SHOULD be the one that ListOffsets
       returns for −2.`,
-    why: `The Java producer, franz-go and kafka-python read this field only after an error. kafka-go and
-      aiokafka pass it on to the application, and librdkafka and Sarama ignore it. According to its
+    why: `kafka-go, aiokafka and kafkajs pass it on to the application, so it must not be wrong (RSP-024). According to its
       documentation or source, Redpanda returns −1.`,
     profile: 'protocol',
     harm: 'other',

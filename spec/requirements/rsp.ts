@@ -65,10 +65,12 @@ export const rsp = area('RSP', {
     seenBy: ['wire'],
     source: [`${APIS}#handleTopicMetadataRequest`],
   }),
-  'RSP-005': should({
+  'RSP-005': must({
     title: 'A healthy partition has no offline or eligible replicas',
-    text: `For a new topic whose replicas are all on running brokers, the lists of offline, eligible and last known eligible replicas SHOULD be empty or null.`,
-    why: 'Tools show these replicas to operators as faults.',
+    text: `For a new topic whose replicas are all on running brokers, the lists of offline, eligible and last known eligible
+      replicas MUST be empty or null.`,
+    why: `franz-go, Sarama, kafka-python, aiokafka, kafkajs and @platformatic/kafka return the offline replicas to the
+      application, and the Java admin client the eligible ones. Tools show them to operators as faults.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -103,9 +105,9 @@ export const rsp = area('RSP', {
     source: [GROUPS, 'KIP-848'],
   }),
   'RSP-008': should({
-    title: 'An open transaction is listed with its producer, state and start',
-    text: `ListTransactions SHOULD return the producer id and state of each transactional id, and the state filters that it does not know.
-      DescribeTransactions SHOULD return the time at which an open transaction began.`,
+    title: 'ListTransactions returns unknown filters, and DescribeTransactions the start',
+    text: `ListTransactions SHOULD return the state filters that it does not know. DescribeTransactions SHOULD return the time
+      at which an open transaction began.`,
     why: 'Tools find hanging transactions by these fields.',
     profile: 'protocol',
     harm: 'other',
@@ -200,10 +202,12 @@ export const rsp = area('RSP', {
     seenBy: ['wire'],
     source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-48', 'KIP-373'],
   }),
-  'RSP-016': should({
+  'RSP-016': must({
     title: 'DescribeTopicPartitions returns the same authorized operations as Metadata',
-    text: 'DescribeTopicPartitions SHOULD return the authorized operations that Metadata returns for the topic when it is asked for them.',
-    why: 'The request has no flag for them, and the Java client uses it instead of Metadata to describe topics.',
+    text: `DescribeTopicPartitions MUST return the authorized operations that Metadata returns for the topic when it is asked
+      for them, or −2147483648.`,
+    why: `The request has no flag for them, and the Java admin client uses it instead of Metadata to tell the application
+      what it may do with a topic.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -225,10 +229,12 @@ export const rsp = area('RSP', {
     source: [`${APIS}#handleDescribeLogDirsRequest`, 'KIP-113'],
     splitFrom: ['RSP-005', 'DIR-012'],
   }),
-  'RSP-018': should({
-    title: 'retention.ms is neither read-only nor sensitive',
-    text: `DescribeConfigs SHOULD describe retention.ms of a topic as neither read-only nor sensitive.`,
-    why: 'Tools hide sensitive values, and do not offer to change read-only ones.',
+  'RSP-018': must({
+    title: 'A configuration is not wrongly described as sensitive or read-only',
+    text: `DescribeConfigs MUST NOT mark a configuration of a topic as sensitive if it returns its value, nor retention.ms as
+      read-only if a client can change it.`,
+    why: `kafka-python refuses to change a read-only configuration, and Sarama leaves sensitive ones out when it lists
+      topics. All nine client libraries return the flags to the application.`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -287,5 +293,117 @@ export const rsp = area('RSP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [APIS],
+  }),
+  'RSP-023': must({
+    title: 'A client that sends few requests is not throttled',
+    text: `A broker MUST NOT keep returning a throttle time above 0 to a client that sends few requests and exceeds no quota.
+      This does not apply to Produce and Fetch.`,
+    why: `After a response with a throttle time, the next call of the admin client of kafka-python fails with
+      NodeNotReadyError.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [APIS, 'KIP-219'],
+  }),
+  'RSP-024': must({
+    title: 'The log start offset in a Produce response is right or unknown',
+    text: `From version 5 on, the log start offset in a successful Produce response MUST be the one that ListOffsets returns
+      for −2, or −1.`,
+    why: `kafka-go, aiokafka and kafkajs return it to the application with the offset of the
+      record.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleProduceRequest`, 'KIP-107'],
+    splitFrom: ['PRD-037'],
+  }),
+  'RSP-025': must({
+    title: 'The type of a configuration is right or unknown',
+    text: `From version 3 on, the type in an entry of DescribeConfigs MUST be that of the configuration (CFG-019), or 0 for
+      unknown.`,
+    why: `The admin clients of Java, Sarama, kafka-go, kafka-python and @platformatic/kafka return it to the
+      application.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [APIS, 'KIP-569'],
+    splitFrom: ['CFG-019'],
+  }),
+  'RSP-026': must({
+    title: 'CreateTopics describes a configuration as DescribeConfigs does',
+    text: `From version 5 on, CreateTopics MUST NOT set topic_config_error_code for a new topic that the client may describe.
+      A configuration that the request has set MUST have the source and the flags that DescribeConfigs returns for it.`,
+    why: `With this error the Java admin client fails when it is asked for the partitions of the new topic. It returns the
+      source and the flags to the application, and so does franz-go.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#createTopic`, 'KIP-525'],
+    splitFrom: ['RSP-006'],
+  }),
+  'RSP-027': must({
+    title: 'A group description has no wrong details of a member',
+    text: `The client id, instance id and rack of a member in DescribeGroups and ConsumerGroupDescribe MUST be those that it
+      has sent, or empty or null. In ConsumerGroupDescribe the assignor MUST be that of the group or empty, and the type
+      of a member that of its protocol or −1.`,
+    why: `All nine client libraries return the client id to the application. The admin clients of Java, librdkafka and
+      franz-go also return the details of ConsumerGroupDescribe.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [GROUPS, 'KIP-345', 'KIP-848'],
+    splitFrom: ['RSP-007'],
+  }),
+  'RSP-028': must({
+    title: 'A transaction is listed with its own producer and state',
+    text: `ListTransactions MUST return the producer id and state of each transactional id. The start time of an open
+      transaction in DescribeTransactions MUST be the time at which it began, or −1.`,
+    why: `The admin clients of Java, franz-go and kafka-python return these values to the application, which finds hanging
+      transactions by them. kafka-python fails on a state that it does not know.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire'],
+    source: [`${APIS}#handleListTransactionsRequest`, 'KIP-664'],
+    splitFrom: ['RSP-008'],
+  }),
+  'RSP-029': must({
+    title: 'The topics of the coordinators are marked as internal',
+    text: `If Metadata lists \`__consumer_offsets\` or \`__transaction_state\`, it MUST set is_internal for them from version 1
+      on.`,
+    why: `Otherwise the Java admin client, franz-go, kafka-python, aiokafka and @platformatic/kafka list them among the
+      topics of applications.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'ordinary',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleTopicMetadataRequest`],
+    splitFrom: ['META-033'],
+  }),
+  'RSP-030': must({
+    title: 'A directory that takes new replicas is not cordoned',
+    text: `DescribeLogDirs MUST NOT describe the directory in which the broker has just placed a new replica as
+      cordoned.`,
+    why: `The admin clients of Java and franz-go tell the application that such a directory is closed to new
+      replicas.`,
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleDescribeLogDirsRequest`, 'KIP-1066'],
+    splitFrom: ['RSP-017'],
   }),
 });

@@ -7,6 +7,7 @@
  * Units   timeouts are milliseconds.
  */
 
+import { checkedClients } from './checked-clients.ts';
 import { area, must, should } from './define.ts';
 import { automqCreation, inklessFeatures, redpandaDocs, warpstream } from './other-brokers.ts';
 
@@ -795,8 +796,9 @@ export const top = area('TOP', {
   'TOP-065': must({
     title: 'A partition that CreatePartitions adds has leader epoch 0',
     text: 'A partition that CreatePartitions adds MUST begin with leader epoch 0.',
-    why: `Clients only compare epochs. On a broker that replicates with Raft, the epoch may be the term of the
-      first election. According to its documentation or source, Redpanda uses its term.`,
+    why: `On a broker that replicates with Raft, the epoch may be the term of the first election. According to its
+      documentation or source, Redpanda uses its term. Clients work with another first epoch if Metadata names it (META-038).
+      ${checkedClients}`,
     profile: 'apache',
     harm: 'other',
     trigger: 'ordinary',
@@ -809,7 +811,8 @@ export const top = area('TOP', {
     title: 'A new producer id has epoch 0',
     text: 'InitProducerId without a transactional id SHOULD return producer epoch 0.',
     why: `Producers use the epoch of the response. One that raises it after an error has the most epochs left if it begins
-      at 0.`,
+      at 0.
+      ${checkedClients}`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'ordinary',

@@ -5,6 +5,7 @@
  *         MARK.
  * Units   offsets count records; timeouts are milliseconds.
  */
+import { checkedClients } from './checked-clients.ts';
 import { area, must, should } from './define.ts';
 
 const KAFKA = 'kafka@4.3.1:core/src/main/scala/kafka';
@@ -755,7 +756,8 @@ export const txn = area('TXN', {
     title: 'InitProducerId raises the epoch by 1',
     text: 'While no transaction is open, InitProducerId SHOULD raise the epoch of a transactional id by 1.',
     why: `Producers use the epoch of the response, and Flink only compares it with 0 (TXN-056). With the smallest steps
-      a producer id lasts longest.`,
+      a producer id lasts longest.
+      ${checkedClients}`,
     profile: 'protocol',
     harm: 'other',
     trigger: 'ordinary',

@@ -322,8 +322,8 @@ export const val = area('VAL', {
     title: 'Records are stored with the codec of the topic',
     text: `On a topic whose compression.type is not producer, a batch MUST be stored with the codec of the
       topic (uncompressed means none). With compression.type=producer the codec of the client MUST be kept.`,
-    why: `The operator decides how records are compressed. Consumers read every codec: Redpanda ignores the
-      setting, and WarpStream chooses the codec when it serves a Fetch.`,
+    why: `The operator decides how records are compressed. Redpanda ignores the setting, and WarpStream chooses the codec
+      when it serves a Fetch. VAL-025 says which codecs every consumer reads.`,
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -351,5 +351,19 @@ export const val = area('VAL', {
     source: [`${validator}#validateMessagesAndAssignOffsetsCompressed`, redpandaValidation],
     followsFrom: ['VAL-009', 'VAL-009'],
     splitFrom: ['VAL-009'],
+  }),
+  'VAL-025': must({
+    title: 'Consumers get no codec that they may lack',
+    text: `With compression.type=producer, a batch in a Fetch response MUST be uncompressed, or have gzip or the codec with
+      which its records were produced.`,
+    why: `The other codecs need additional packages in some clients. A consumer of kafkajs ends when it gets a batch with
+      lz4, which its application has never asked for.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${validator}#buildRecordsAndAssignOffsets`],
+    splitFrom: ['VAL-023'],
   }),
 });

@@ -292,7 +292,7 @@ export const wire = area('WIRE', {
     text: `With an error, the high watermark in Fetch, the low watermark in DeleteRecords, and the node id and port in
       FindCoordinator SHOULD be −1, and the host SHOULD be empty. A Fetch with an unknown session or a wrong session
       epoch SHOULD get session id 0 and no partitions.`,
-    why: 'No known client reads these fields after an error. One that forgets to check the error code cannot use −1 by mistake.',
+    why: 'These fields have no meaning after an error. A client that forgets to check the error code cannot use −1 by mistake.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',

@@ -19,11 +19,12 @@ const ofBatches = [
 const passing: Record<string, string[]> = {
   'design:split-batches': ofBatches,
   'design:merged-batches': ofBatches,
-  'design:recompressed': ofBatches,
+  'design:recompressed': [...ofBatches, 'records/codecs'],
   'design:filtered-aborts': ['markers/aborted-list', 'markers/beginning-deleted', 'markers/restarts'],
   'design:any-order': [
     'committed-offsets/what-is-fetched',
     'markers/describe-producers',
+    'markers/order-of-aborted',
     'metadata-snapshots/absent-broker',
   ],
   'design:forwarding': ['groups/other-broker', 'groups/moved-coordinator', 'guarantees/spanning-requests'],

@@ -115,11 +115,11 @@ export const mergedBatches = rebuilding((stored) => {
   });
 });
 
-/** Consumers get lz4 whatever the producer has sent, as WarpStream documents. */
+/** Consumers get gzip whatever the producer has sent. VAL-025 permits no other codec. */
 export const recompressedBatches = rebuilding((stored) =>
   stored.map((one) => {
-    const attributes = (one.attributes & ~codecBits) | codecNames.indexOf('lz4');
-    return hasData(one) ? buildBatch({ ...specOf(one), codec: 'lz4', attributes }) : one.bytes;
+    const attributes = (one.attributes & ~codecBits) | codecNames.indexOf('gzip');
+    return hasData(one) ? buildBatch({ ...specOf(one), codec: 'gzip', attributes }) : one.bytes;
   }),
 );
 

@@ -9,8 +9,9 @@ import { type Limitation, withRows } from './limitation.ts';
 
 /**
  * The first replica is the preferred leader, synonyms are listed by precedence, and offsets from the newest.
+ * MARK-033 orders the aborted transactions.
  */
-const orderedLists = ['replicaNodes', 'replicas', 'synonyms', 'oldStyleOffsets'];
+const orderedLists = ['replicaNodes', 'replicas', 'synonyms', 'oldStyleOffsets', 'abortedTransactions'];
 /** Their results have no names, or are pages of a sorted list. */
 const orderedApis = ['CreateAcls', 'DeleteAcls', 'DescribeTopicPartitions'];
 

@@ -2,10 +2,13 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 const notAsked = -2_147_483_648;
 /** Bits 3 to 14, which stand for the existing operations. */
 const known = 0x7ff8;
+/** READ, WRITE and DESCRIBE. */
+const used = (1 << 3) | (1 << 4) | (1 << 8);
 const [allOfTopic, allOfCluster] = [3_576, 8_096];
 const inTopic = { api: 'Metadata', field: 'topicAuthorizedOperations' };
 const inCluster = { api: 'Metadata', field: 'clusterAuthorizedOperations' };
@@ -28,6 +31,8 @@ export default defineCase({
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);
+    await fill(client, name, { batches: 1, recordsEach: 1 });
+    await client.fetchAll(name, 0);
     const cluster = version <= 10;
     const plain = await client.call('Metadata', version, byName(version, [name]));
     expect(
@@ -46,13 +51,17 @@ export default defineCase({
     const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
-    expect('META-011', ofTopic, 'requested authorized operations of the topic', inTopic).holds(
+    expect('META-011.1', ofTopic, 'requested authorized operations of the topic', inTopic).holds(
       bits,
       'only bits 3 to 14 are set',
     );
+    expect('META-011.2', ofTopic, 'authorized operations of a topic in use', inTopic).holds(
+      (value: number) => (value & used) === used,
+      'READ, WRITE and DESCRIBE are set',
+    );
     const ofCluster = answer.clusterAuthorizedOperations;
     if (cluster)
-      expect('META-011', ofCluster, 'requested authorized operations of the cluster', inCluster).holds(
+      expect('META-011.1', ofCluster, 'requested authorized operations of the cluster', inCluster).holds(
         bits,
         'only bits 3 to 14 are set',
       );

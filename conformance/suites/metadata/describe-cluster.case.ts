@@ -20,6 +20,8 @@ export default defineCase({
     expect('META-020.1', addresses({ brokers: rows }), 'brokers', 'cluster-state').equals(
       addresses(metadata),
     );
+    const fenced = rows.filter(({ isFenced }) => isFenced).map(({ nodeId }) => nodeId);
+    expect('META-020.1', fenced, 'fenced brokers', 'cluster-state').equals([]);
     expect('META-020.2', described.controllerId, 'controller id', 'cluster-state').oneOf([
       -1,
       ...rows.map(({ nodeId }) => nodeId),

@@ -7,7 +7,7 @@ import { special } from '../../testkit/records/list-offsets.ts';
 export default defineCase({
   id: 'produce/answer-fields',
   why: 'Clients return the log append time to the application as the timestamp of the record.',
-  checks: ['PRD-020', 'PRD-037'],
+  checks: ['PRD-020', 'PRD-037', 'RSP-024'],
   axes: { version: { api: 'Produce', from: 3 }, type: ['CreateTime', 'LogAppendTime'] },
   minEvidence: { answered: 2 },
 
@@ -30,6 +30,7 @@ export default defineCase({
       const latest = (await wallClock(client)) + 1_000n;
       expect('PRD-020.1', result.logAppendTimeMs, `log append time of batch ${i}`, 'time').atMost(latest);
       const startShown = version >= 5 ? result.logStartOffset : start;
+      expect('RSP-024', startShown, `log start offset of batch ${i}`).oneOf([start, -1n]);
       expect('PRD-037', startShown, `log start offset of batch ${i}`).equals(start);
       evidence('answered');
     }

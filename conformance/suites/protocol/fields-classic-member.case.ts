@@ -9,7 +9,7 @@ const instanceId = 'instance-1';
 export default defineCase({
   id: 'protocol/fields-classic-member',
   why: 'The leader assigns partitions from the member metadata in the JoinGroup response, and clients fail if the protocol does not match theirs.',
-  checks: ['RSP-001', 'RSP-002', 'RSP-003', 'RSP-007'],
+  checks: ['RSP-001', 'RSP-002', 'RSP-003', 'RSP-007', 'RSP-027'],
   apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 0 },
 
   async run(context) {
@@ -52,13 +52,25 @@ export default defineCase({
       expected: { 'members.memberId': [member.id], 'members.groupInstanceId': [instanceId] },
     });
     expectFields(context, 'RSP-002', leaveGroup, left, { errorCode: [NONE], 'members.errorCode': [NONE] });
+    const describeGroups = ['DescribeGroups', client.version('DescribeGroups')] as const;
+    const clientId = clientIdFor(client.preconditions.learnt);
+    expectFields(
+      context,
+      'RSP-027',
+      describeGroups,
+      { groups: [described] },
+      {
+        'groups.members.clientId': only(clientId, ''),
+        'groups.members.groupInstanceId': only(instanceId, '', null),
+      },
+    );
     expectFields(
       context,
       'RSP-007',
-      ['DescribeGroups', client.version('DescribeGroups')],
+      describeGroups,
       { groups: [described] },
       {
-        'groups.members.clientId': [clientIdFor(client.preconditions.learnt)],
+        'groups.members.clientId': [clientId],
         'groups.members.groupInstanceId': [instanceId],
         'groups.authorizedOperations': [-(2 ** 31)],
       },

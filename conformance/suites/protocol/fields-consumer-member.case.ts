@@ -11,7 +11,7 @@ import { expectFields, inEachVersion, only } from './response-fields.ts';
 export default defineCase({
   id: 'protocol/fields-consumer-member',
   why: 'Operators find a consumer by its client id, instance id and rack, and use the epochs to check whether its group is stable.',
-  checks: ['CGP-013', 'RSP-001', 'RSP-003', 'RSP-007'],
+  checks: ['CGP-013', 'RSP-001', 'RSP-003', 'RSP-007', 'RSP-027'],
   since: consumersSince,
   apis: { ...consumerApis, ConsumerGroupDescribe: 0, ListGroups: 5 },
 
@@ -40,6 +40,17 @@ export default defineCase({
         'groups.groupType': { because: 'consumer', holds: (types) => /^consumer$/i.test(types.join()) },
       },
     );
+    const clientId = clientIdFor(client.preconditions.learnt);
+    await inEachVersion(context, 'RSP-027', 'ConsumerGroupDescribe', {
+      body,
+      expected: {
+        'groups.assignorName': only('range', ''),
+        'groups.members.clientId': only(clientId, ''),
+        'groups.members.instanceId': only('instance-1', '', null),
+        'groups.members.rackId': only('rack-1', '', null),
+        'groups.members.memberType': only(1, -1),
+      },
+    });
     const topicId = await client.topicId(topic);
     await inEachVersion(context, 'RSP-007', 'ConsumerGroupDescribe', {
       body,
@@ -48,7 +59,7 @@ export default defineCase({
         'groups.assignmentEpoch': [member!.epoch],
         'groups.assignorName': ['range'],
         'groups.authorizedOperations': [-(2 ** 31)],
-        'groups.members.clientId': [clientIdFor(client.preconditions.learnt)],
+        'groups.members.clientId': [clientId],
         'groups.members.instanceId': ['instance-1'],
         'groups.members.rackId': ['rack-1'],
         'groups.members.memberType': [1],

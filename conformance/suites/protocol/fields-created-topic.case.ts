@@ -1,12 +1,12 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectFields, valuesAt } from './response-fields.ts';
+import { expectFields, only, valuesAt } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-created-topic',
   why: 'Tools show what they have created from the response, without a second request.',
-  checks: ['RSP-006', 'TOP-061'],
+  checks: ['RSP-006', 'RSP-026', 'TOP-061'],
   apis: { DescribeConfigs: 1 },
   axes: { version: { api: 'CreateTopics', from: 5 } },
 
@@ -36,10 +36,24 @@ export default defineCase({
         .expect('TOP-061', missing, 'configurations that only DescribeConfigs lists', { api: 'CreateTopics' })
         .equals([]);
     const subject = ['CreateTopics', version] as const;
+    const asDescribed = described.results[0]?.configs.find((row) => row.name === 'retention.ms');
+    if (asDescribed) {
+      expectFields(context, 'RSP-026', subject, created, { 'topics.topicConfigErrorCode': [NONE] });
+      expectFields(
+        context,
+        'RSP-026',
+        subject,
+        { topics: [{ configs: own }] },
+        {
+          'topics.configs.configSource': only(asDescribed.configSource!),
+          'topics.configs.readOnly': only(asDescribed.readOnly),
+          'topics.configs.isSensitive': only(asDescribed.isSensitive),
+        },
+      );
+    }
     expectFields(context, 'RSP-006', subject, created, {
       'topics.numPartitions': [3],
       'topics.replicationFactor': [context.client.replicationFactor],
-      'topics.topicConfigErrorCode': [NONE],
       'topics.configs.name': valuesAt(described, 'results.configs.name'),
     });
     expectFields(

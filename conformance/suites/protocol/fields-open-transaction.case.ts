@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { inEachVersion, near } from './response-fields.ts';
+import { inEachVersion, near, only } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-open-transaction',
   why: 'An operator finds a hanging transaction by its state, its producer and the time at which it began.',
-  checks: ['RSP-001', 'RSP-008'],
+  checks: ['RSP-001', 'RSP-008', 'RSP-028'],
   apis: { ...transactionApis, DescribeTransactions: 0, ListTransactions: 0 },
 
   async run(context) {
@@ -22,18 +22,34 @@ export default defineCase({
       body,
       expected: { 'transactionStates.transactionalId': [transactionalId] },
     });
-    await inEachVersion(context, 'RSP-008', 'DescribeTransactions', {
-      body,
-      expected: { 'transactionStates.transactionStartTimeMs': near(Number(await wallClock(client))) },
-    });
-    await inEachVersion(context, 'RSP-008', 'ListTransactions', {
+    await inEachVersion(context, 'RSP-028', 'ListTransactions', {
       via: producer.connection,
-      body: { stateFilters: ['Ongoing', 'NoSuchState'], producerIdFilters: [producerId] },
+      body: { producerIdFilters: [producerId] },
       expected: {
-        unknownStateFilters: ['NoSuchState'],
         'transactionStates.producerId': [producerId],
         'transactionStates.transactionState': ['Ongoing'],
       },
+    });
+    const startTime = 'transactionStates.transactionStartTimeMs';
+    const recent = near(Number(await wallClock(client)));
+    await inEachVersion(context, 'RSP-028', 'DescribeTransactions', {
+      body,
+      expected: {
+        [startTime]: {
+          because: `${recent.because}, or -1`,
+          holds: (times) => recent.holds(times) || only(-1n).holds(times),
+        },
+      },
+    });
+
+    await inEachVersion(context, 'RSP-008', 'DescribeTransactions', {
+      body,
+      expected: { [startTime]: recent },
+    });
+    await inEachVersion(context, 'RSP-008', 'ListTransactions', {
+      via: producer.connection,
+      body: { stateFilters: ['Ongoing', 'NoSuchState'] },
+      expected: { unknownStateFilters: ['NoSuchState'] },
     });
     await producer.finish(false);
   },

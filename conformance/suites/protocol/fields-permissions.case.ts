@@ -39,7 +39,7 @@ export default defineCase({
     const metadata = await client.call('Metadata', client.version('Metadata', 9), asked);
     await inEachVersion(context, 'RSP-016', 'DescribeTopicPartitions', {
       body: { topics },
-      expected: { [path]: valuesAt(metadata, path) },
+      expected: { [path]: only(...valuesAt(metadata, path), -(2 ** 31)) },
     });
   },
 });

@@ -1,5 +1,10 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { inEachVersion, only } from './response-fields.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { inEachVersion, valuesAt } from './response-fields.ts';
+
+const hasRightFlags = ({ name, value, isSensitive, readOnly }: Tree, canChange: boolean): boolean =>
+  !(isSensitive && value !== null) && !(readOnly && canChange && name === 'retention.ms');
 
 export default defineCase({
   id: 'protocol/fields-plain-config',
@@ -8,11 +13,23 @@ export default defineCase({
   apis: { DescribeConfigs: 0 },
 
   async run(context) {
-    const topic = context.topicName();
-    await context.client.createTopic(topic);
+    const { client, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const resource = { resourceType: 2, resourceName: topic };
+    const api = ['IncrementalAlterConfigs', 'AlterConfigs'].find((each) => client.versions(each));
+    const resources = [{ ...resource, configs: [{ name: 'retention.ms', value: '123456789' }] }];
+    const changed = api && (await client.request(api, client.version(api), { resources }));
+    const canChange = !!changed && valuesAt(changed, 'responses.errorCode')[0] === NONE;
     await inEachVersion(context, 'RSP-018', 'DescribeConfigs', {
-      body: { resources: [{ resourceType: 2, resourceName: topic, configurationKeys: ['retention.ms'] }] },
-      expected: { 'results.configs.readOnly': only(false), 'results.configs.isSensitive': only(false) },
+      body: { resources: [{ ...resource, configurationKeys: null }] },
+      expected: {
+        'results.configs': {
+          because: `no value of a sensitive configuration${canChange ? ', and retention.ms is not read-only' : ''}`,
+          holds: (configs) =>
+            (configs as readonly Tree[]).every((config) => hasRightFlags(config, canChange)),
+        },
+      },
     });
   },
 });

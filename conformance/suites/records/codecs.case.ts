@@ -8,14 +8,14 @@ const sizes = [1, 100, 1_000];
 export default defineCase({
   id: 'records/codecs',
   why: 'Consumers can read every codec that producers choose.',
-  checks: ['BAT-008', 'VAL-023'],
+  checks: ['BAT-008', 'VAL-023', 'VAL-025'],
   axes: { codec: codecs },
   minEvidence: { read: 1_101 },
 
   async run(context) {
     const { client, expect, axis, evidence, random, topicName } = context;
     const topic = topicName();
-    await client.createTopic(topic);
+    await client.createTopic(topic, { optionalConfigs: { 'compression.type': 'producer' } });
     const now = await wallClock(client);
     const noise = Array.from({ length: 8 }, () => Uint8Array.from({ length: 64 }, () => random(256)));
     await context.eachExample(sizes, async (size) => {
@@ -25,6 +25,10 @@ export default defineCase({
 
       const stored = await client.fetchAll(topic, 0, result.baseOffset);
       const used = stored.map(({ codec }) => codec);
+      const others = used.filter((codec) => ![axis.codec, 'none', 'gzip'].includes(codec));
+      expect('VAL-025', others, `other codecs of ${size} records than their own and gzip`, {
+        field: 'records',
+      }).equals([]);
       expect('VAL-023.2', used, `codec of the stored ${size} records`).equals([axis.codec]);
       const read = contents(stored);
       expect('BAT-008.2', read.length, 'records read', 'records').equals(size);

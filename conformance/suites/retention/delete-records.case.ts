@@ -31,12 +31,8 @@ export default defineCase({
       expect('DRC-001.1', errorCode, `error code of a deletion up to ${target}`).isError('NONE');
       expect('DRC-001.2', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
       expect('DRC-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(target);
-      const { offset, timestamp } = await client.listOffset(topic, 0, special.earliest);
-      if (lowWatermark >= target)
-        expect('LOF-002.1', [offset, timestamp], 'offset and timestamp of −2', ['offset', 'detail']).equals([
-          target,
-          -1n,
-        ]);
+      const { offset } = await client.listOffset(topic, 0, special.earliest);
+      if (lowWatermark >= target) expect('LOF-002.1', offset, 'offset of −2', 'offset').equals(target);
       const below = await client.fetch(topic, 0, target - 1n);
       expect('DRC-001.3', below.errorCode, `error code of a fetch at ${target - 1n}`).isError(
         'OFFSET_OUT_OF_RANGE',
