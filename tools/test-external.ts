@@ -63,6 +63,7 @@ of 2.8.2. The scripts test the ZooKeeper server of the reference with Apache Kaf
 remote tiers, real clients, the examples of adapters, the site and the guides. For example:
 
   --only citations          looks up the code that the requirements cite in the source jars of Apache Kafka.
+  --only laxest-broker      compares the results of real clients on the laxest brokers that pass with those on the reference.
   --only bug-programs       runs the Java program of each known bug, and its control.
   --only cluster-services   runs the guide's subject file with services: etcd, the AWS CLI and the S3 server of rclone.
                             The reference finds its peers in etcd, and has its remote tier in the bucket.

@@ -1,0 +1,98 @@
+/**
+ * What each real client does on a broker.
+ *
+ * Shape   a program gets the address of the broker, and a name for its own topics and groups. For each call
+ *         it prints a line with the name of the call and its whole result as JSON, or `{"failure": TEXT}`.
+ *         prepared-state.ts says what it finds. The applications of `cli/real-clients` check their results
+ *         themselves.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Command } from '../../cli/real-clients/libraries.ts';
+import { RunningProgram } from '../../cli/real-clients/running-program.ts';
+import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../conformance/driver/client/transcript.ts';
+import { Permits } from '../../conformance/driver/permits.ts';
+import type { Session } from '../../conformance/driver/subject/session.ts';
+import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { tryAt } from '../real-clients/features/real-clients.ts';
+import type { Freedom } from './freedoms.ts';
+import { withBroker } from './open.ts';
+import { preparedConfig, prepareState } from './prepared-state.ts';
+import { inGo, inJava, inJavaScript, inPython } from './programs.ts';
+
+/** Clients retry many errors for minutes. */
+const limitMs = 90_000;
+const atOnce = 4;
+
+export interface Workload {
+  readonly client: string;
+  readonly name: string;
+  /** Returns the lines of its results. */
+  run(session: Session, client: KafkaClient): Promise<readonly string[]>;
+}
+
+const serverOf = ({ nodes }: Session): string => `${nodes[0]!.host}:${nodes[0]!.port}`;
+const line = (call: string, failure: string | undefined): string =>
+  `${call} ${JSON.stringify(failure === undefined ? 'works' : { failure })}`;
+
+const program = (client: string, commandFor: (client: string) => Command): Workload => ({
+  client,
+  name: 'calls',
+  async run(session, runner) {
+    const command = commandFor(client);
+    // The programs in Java leave their files in this directory.
+    const directory = mkdtempSync(join(tmpdir(), 'ktck-'));
+    const environment = ['env', `JDK_JAVA_OPTIONS=-Djava.io.tmpdir=${directory}`];
+    const running = new RunningProgram([...environment, ...command, serverOf(session), `own-${client}`]);
+    const ending = await runner.within(limitMs, async () => running.ending, Boolean, { intervalMs: 100 });
+    running.kill();
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+    const failure = `the program ${ending ? 'fails' : 'does not end'}: ${running.error}`;
+    return [...running.lines, line('exit', ending?.isSuccess ? undefined : failure)];
+  },
+});
+
+const applications: readonly Workload[] = playedClients
+  .filter(({ isTool }) => !isTool)
+  .flatMap((facts) => {
+    const offered = (['idempotence', 'groups', 'transactions'] as const).filter(
+      (feature) => !facts.without?.includes(feature),
+    );
+    return (offered.includes('idempotence') ? offered : [...offered, 'produce' as const]).map((feature) => ({
+      client: facts.key,
+      name: feature,
+      run: async (session: Session) => [
+        line(feature, await tryAt(session, facts, feature, serverOf(session))),
+      ],
+    }));
+  });
+
+export const workloads: readonly Workload[] = [
+  program('java', () => inJava('kafka', 'Calls')),
+  ...['librdkafka', 'kafka-python', 'aiokafka'].map((client) => program(client, inPython)),
+  ...['franz-go', 'sarama', 'kafka-go'].map((client) => program(client, inGo)),
+  ...['kafkajs', 'platformatic'].map((client) => program(client, inJavaScript)),
+  ...applications,
+  program('streams', () => inJava('kafka', 'WordCount')),
+  program('connect', () => inJava('kafka', 'FileCopy')),
+  program('flink', () => inJava('flink', 'ExactlyOnce')),
+];
+
+/** Runs the workloads on a new broker with these freedoms, and returns the lines of each. */
+export async function runWorkloads(
+  chosen: readonly Workload[],
+  freedoms: readonly Freedom[],
+): Promise<(readonly string[])[]> {
+  return await withBroker(freedoms, preparedConfig, async (session) => {
+    const client = new KafkaClient({ ...session, writesText: true }, new Transcript());
+    try {
+      await prepareState(client);
+      const permits = new Permits(atOnce);
+      return await Promise.all(chosen.map((workload) => permits.use(() => workload.run(session, client))));
+    } finally {
+      await client.dispose();
+    }
+  });
+}
