@@ -3,13 +3,16 @@
  * Method  a sample of the cases for one broker; with KTCK_ALL_CASES=1 every case.
  */
 import { expect, test } from 'vitest';
-import { loadSuite } from '../../conformance/runner/suite.ts';
+import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
+import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
+import { newestRelease } from '../../spec/protocol/releases.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { briefly, claimsOf } from '../../tools/mutants/limited/limited-run.ts';
+import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { isCheap, isInSample, isThorough, limits, lineOf, seed, simRun } from '../support/sim-run.ts';
-import { laxestBrokers } from './freedoms.ts';
+import { freedomNamed, laxestBrokers } from './freedoms.ts';
 import { openSimulatedWith } from './open.ts';
 
+const claims = { profiles: ['protocol'], release: newestRelease, mode: 'kraft' };
 const cases = (await loadSuite()).filter(
   (one) =>
     one.checks.some((id) => requirements[id].profile === 'protocol') &&
@@ -24,10 +27,17 @@ test.each(Object.keys(laxestBrokers))('with the %s versions it fails no case', l
     subject,
     cases.map((one) => briefly(one, limitsOfVersions)),
     {},
-    { claims: claimsOf(names), allowCrash: false },
+    { claims, allowCrash: false },
   ).finally(() => subject.stop());
 
   const permitted = ['pass', 'warn', 'untestable', 'inapplicable'];
   expect(results.filter(({ verdict }) => !permitted.includes(verdict)).map(lineOf)).toEqual([]);
   expect(results.map(({ verdict }) => verdict)).toContain('pass');
+});
+
+test('with the oldest versions another first leader epoch violates META-038', limits, async () => {
+  const subject = await openSimulatedWith([...laxestBrokers.oldest, freedomNamed('TOP-029-a')], seed);
+  const selected = await loadCases(['metadata/without-leader-epochs']);
+  const { results } = await simRun(subject, selected, {}, { claims }).finally(() => subject.stop());
+  expect(results[0].checks.filter(isViolation).map(({ req }) => req)).toEqual(['META-038']);
 });

@@ -65,7 +65,7 @@ function describe(group: Group): Described {
   const members = [...group.members.values()].map((member) => ({
     memberId: member.id,
     groupInstanceId: member.instanceId,
-    clientId: member.clientId,
+    clientId: member.clientId, // RSP-027
     clientHost: member.clientHost,
     memberMetadata: isStable ? metadataFor(member, protocolName) : NO_ASSIGNMENT,
     memberAssignment: member.assignment,

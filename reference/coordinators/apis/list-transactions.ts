@@ -40,7 +40,7 @@ export const listTransactionsHandler =
       transactionStates: visible.map(([transactionalId, { producerId, state }]) => ({
         transactionalId,
         producerId,
-        transactionState: state,
+        transactionState: state, // RSP-028
       })),
     });
   };

@@ -103,10 +103,10 @@ function entry(
   const isSensitive = definition.type === 'password';
   return {
     name: definition.name,
-    value: isSensitive ? null : value, // CFG-021
+    value: isSensitive ? null : value, // CFG-021, RSP-018
     readOnly,
     isSensitive,
-    configType: TYPE_NUMBERS[definition.type], // CFG-019
+    configType: TYPE_NUMBERS[definition.type], // CFG-019, RSP-025
     documentation: documentationOf(definition),
     ...sourced(synonyms),
   };

@@ -81,7 +81,7 @@ export class Response implements Respond {
   answer(body: unknown): void {
     this.#markAnswered();
     const parts = encodedAnswer(this.#answers, body);
-    const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number };
+    const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number }; // RSP-023
     if (parts !== undefined)
       this.#server.reply(this.#connection, parts, throttleTimeMs); // QTA-002
     else this.#server.drop(this.#connection, 'the response repeats a string that is too long to encode');

@@ -56,6 +56,6 @@ function topicAnswer(topic: CreatedTopic): NonNullable<Answer['topics']>[number]
     errorMessage: topic.errorMessage,
     numPartitions: topic.numPartitions,
     replicationFactor: topic.replicationFactor,
-    configs: topic.configs,
+    configs: topic.configs, // RSP-026
   };
 }

@@ -93,7 +93,7 @@ const topicAnswer = (topic: TopicImage, first: number, count: number, view: Clie
   topicId: topic.id,
   isInternal: isInternalTopic(topic.name),
   partitions: Array.from({ length: count }, (_, at) => described(topic.partitions.get(first + at)!, view)),
-  topicAuthorizedOperations: authorizedOperations(view.access, 'Topic', topic.name),
+  topicAuthorizedOperations: authorizedOperations(view.access, 'Topic', topic.name), // RSP-016
 });
 
 /** As in Metadata, but a partition without a leader is no error. */
@@ -103,6 +103,6 @@ const described = (
 ): Draft<DescribeTopicPartitionsResponsePartition> => ({
   ...partitionAnswer(partition, view),
   errorCode: errorCodes.NONE,
-  eligibleLeaderReplicas: partition.eligibleLeaders ?? [],
+  eligibleLeaderReplicas: partition.eligibleLeaders ?? [], // RSP-005
   lastKnownElr: partition.lastKnownLeaders ?? [],
 });

@@ -172,7 +172,7 @@ function topicAnswer(topic: TopicImage, view: ClientView): TopicAnswer {
     errorCode: 0,
     name: topic.name,
     topicId: topic.id,
-    isInternal: isInternalTopic(topic.name), // META-033
+    isInternal: isInternalTopic(topic.name), // META-033, RSP-029
     partitions: [...topic.partitions.values()].map((partition) => partitionAnswer(partition, view)),
   };
 }
@@ -196,7 +196,7 @@ export function partitionAnswer(
     errorCode: hasLeader ? 0 : noLeader,
     partitionIndex: partition.partition,
     leaderId: hasLeader ? partition.leader : -1, // GUA-003
-    leaderEpoch: partition.leaderEpoch, // META-008
+    leaderEpoch: partition.leaderEpoch, // META-008, META-038
     replicaNodes: partition.replicas, // ELE-034
     isrNodes: partition.isr,
     offlineReplicas: partition.offlineReplicas ?? partition.replicas.filter(isOffline), // META-029, REG-043

@@ -76,7 +76,7 @@ function describeDirectory(logs: LogManager, state: DirectoryState, isRequested:
     logDir,
     topics: [...topics].map(([name, partitions]) => ({ name, partitions })),
     ...space,
-    isCordoned: false,
+    isCordoned: false, // RSP-030
   };
 }
 

@@ -93,7 +93,7 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
   switch (query.timestamp) {
     case LATEST_TIMESTAMP:
       if (isUncertain(partition, query)) return notAvailable(query); // GUA-022
-      // LOF-001, LOF-009
+      // LOF-001, LOF-009, LOF-021
       return { ...NOTHING, offset: boundOf(partition, query), leaderEpoch: partition.leaderEpoch };
     case EARLIEST_TIMESTAMP: {
       const { logStartOffset, earliestEpoch } = partition.log;

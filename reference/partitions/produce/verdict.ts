@@ -41,7 +41,7 @@ export const appended = (index: number, info: AppendInfo): Verdict => ({
   errorCode: errorCodes.NONE,
   baseOffset: info.firstOffset, // PRD-007
   logAppendTimeMs: info.logAppendTimeMs, // PRD-020
-  logStartOffset: info.logStartOffset,
+  logStartOffset: info.logStartOffset, // RSP-024
   recordErrors: NO_RECORD_ERRORS,
   errorMessage: null,
 });

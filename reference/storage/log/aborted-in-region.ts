@@ -32,7 +32,7 @@ export function abortedIn(
   const upTo = Math.min(bound ?? upperBoundOffset, upperBoundOffset); // MARK-030
 
   const indexes = segments.slice(at).map((one) => one.txnIndex);
-  return abortedBetween(indexes, from, upTo);
+  return abortedBetween(indexes, from, upTo); // MARK-033
 }
 
 /** An upper bound for the offsets before this position, from the sparse index; `undefined` if it has none. */

@@ -22,7 +22,7 @@ import { type Rejection, rejection } from './rejection.ts';
 
 /** The codec under which a batch is stored. */
 export function targetCodec({ compressionType }: LogConfig, source: header.BatchCodec): header.BatchCodec {
-  if (compressionType === 'producer') return source;
+  if (compressionType === 'producer') return source; // VAL-025
   return compressionType === 'uncompressed' ? 'none' : compressionType; // VAL-023
 }
 
