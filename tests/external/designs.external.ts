@@ -7,38 +7,18 @@
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
-import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
-import type { Tree } from '../../conformance/wire/tree.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';
 import { withSubject } from '../real-clients/features/young-brokers.ts';
+import { announcingOthers } from '../support/announcing-others.ts';
 import { conclude } from '../support/external-session.ts';
 
 /** Merging would undo splitting, so the designs are on two clusters. */
 const first = ['design:merged-batches', 'design:forwarding', 'design:no-fetch-sessions'];
 const clusters = [first, Object.keys(designs).filter((name) => !first.includes(name))];
-
-/** Names the node after each leader and coordinator, so that clients depend on forwarding. */
-function announcingOthers(nodes: readonly NodeAddress[]): Limitation {
-  const after = (node: unknown): NodeAddress =>
-    nodes[(nodes.findIndex(({ id }) => id === node) + 1) % nodes.length]!;
-  const leader = (row: Tree): Tree =>
-    row.errorCode === 0 ? { ...row, leaderId: after(row.leaderId).id } : row;
-  const coordinator = (row: Tree): Tree =>
-    row.errorCode === 0 ? { ...row, nodeId: after(row.nodeId).id, port: after(row.nodeId).port } : row;
-  return {
-    apis: ['Metadata', 'FindCoordinator'],
-    response(body, { api }) {
-      if (nodes.length === 0) return body;
-      return api === 'Metadata'
-        ? withRows(body, 'topics.partitions', leader)
-        : withRows(coordinator(body), 'coordinators', coordinator);
-    },
-  };
-}
 
 async function failuresOn(inner: Subject, names: readonly string[]): Promise<string[]> {
   const nodes: NodeAddress[] = [];

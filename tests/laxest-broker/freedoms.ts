@@ -8,25 +8,15 @@
 import { limitationsOf } from '../../adapters/reference/limited-adapter.ts';
 import { specifiedRange } from '../../conformance/driver/subject/ranges.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
-import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
-import type { SourceChange } from '../../conformance/mutants/source/format.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { features } from '../../spec/features/index.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { readFields } from '../../tools/mutants/score/field-record.ts';
+import type { Freedom } from './freedom.ts';
 import { ownFreedoms } from './own-freedoms.ts';
-
-/** One way to differ from Apache Kafka, by changed messages or by changed source. */
-export interface Freedom {
-  readonly name: string;
-  /** The requirements that describe Apache Kafka here, but leave other brokers a choice. */
-  readonly departsFrom?: readonly RequirementId[];
-  readonly limitation?: Limitation;
-  readonly change?: SourceChange;
-}
 
 const limited = (name: string, ...departsFrom: RequirementId[]): Freedom => ({
   name,
@@ -140,7 +130,7 @@ export const laxestBrokers: Readonly<Record<'newest' | 'oldest', readonly Freedo
   oldest: [...without('design:split-batches', 'design:filtered-aborts', 'TOP-029-a'), ...oldVersions()],
 };
 
-const inFault = 'Only a fault, a restart or a second broker shows it.';
+const inFault = 'Only a fault or a restart shows it.';
 const insideBatch = 'Clients see only a log that starts inside a batch, which prepared-state.ts gives them.';
 const ofVersions = 'The table of clients in a report says which libraries find no common version.';
 
@@ -155,11 +145,11 @@ export const withoutSwitch: Readonly<Partial<Record<RequirementId, string>>> = {
   'RET-001': insideBatch,
   'RET-002': insideBatch,
   'CMP-012': 'It changes only when a log is cleaned, and the clients end before any cleaning.',
-  'FET-033': inFault,
+  'FET-033': 'No program reads from a follower.',
   'GRP-049': 'None of the programs is a static member of a group.',
   'CFG-038': inFault,
   'GRP-002': inFault,
-  'GUA-006': inFault,
+  'GUA-006': 'The programs create no topic with many partitions.',
   'GUA-007': inFault,
   'GUA-100': inFault,
 };

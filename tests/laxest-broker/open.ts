@@ -1,18 +1,19 @@
 /** Opens the reference with freedoms, in the simulator or as processes. */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import type { SourceChange } from '../../conformance/mutants/source/format.ts';
 import { changesOf } from '../../conformance/mutants/source/replace-when-loaded.ts';
-import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { type ClusterRequest, startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';
 import { withSubject } from '../real-clients/features/young-brokers.ts';
+import { announcingOthers } from '../support/announcing-others.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
-import type { Freedom } from './freedoms.ts';
+import type { Freedom } from './freedom.ts';
 
 const limitationsIn = (freedoms: readonly Freedom[]): Limitation[] =>
   freedoms.flatMap(({ limitation }) => limitation ?? []);
@@ -45,17 +46,22 @@ async function withChangedSource<Result>(
   }
 }
 
-/** Starts one broker with these freedoms as a process, and stops it after `use`. */
-export async function withBroker<Result>(
+/** Starts brokers with these freedoms as processes, and stops them after `use`. */
+export async function withBrokers<Result>(
   freedoms: readonly Freedom[],
-  config: Readonly<Record<string, string>>,
+  { brokers, config }: Pick<ClusterRequest, 'brokers' | 'config'>,
   use: (session: Session) => Promise<Result>,
 ): Promise<Result> {
+  const nodes: NodeAddress[] = [];
+  const limitations = limitationsIn(freedoms);
+  if (limitations.some(({ forwards }) => forwards)) limitations.push(announcingOthers(nodes));
   return await withSubject(at('reference-process'), async (inner) => {
-    const subject = withLimitedListeners(inner, limitationsIn(freedoms));
+    const subject = withLimitedListeners(inner, limitations, brokers);
     try {
-      const start = () => startCluster(subject, { config, brokers: 1, release: newestRelease });
-      return await use(await withChangedSource(changeIn(freedoms), start));
+      const start = () => startCluster(subject, { config, brokers, release: newestRelease });
+      const session = await withChangedSource(changeIn(freedoms), start);
+      nodes.push(...session.nodes);
+      return await use(session);
     } finally {
       await subject.stop();
     }

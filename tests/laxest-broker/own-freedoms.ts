@@ -3,7 +3,7 @@ import { rowsOf } from '../../conformance/driver/client/destinations.ts';
 import { type Limitation, withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
-import type { Freedom } from './freedoms.ts';
+import type { Freedom } from './freedom.ts';
 
 type ErrorName = keyof typeof errorCodes;
 

@@ -3,7 +3,13 @@
  *
  * Shape   a broker may leave out a detail, or say that it does not know it. It may never give a wrong one.
  */
-import type { Difference } from './results.ts';
+
+export interface Difference {
+  readonly path: string;
+  /** As JSON, or `undefined` if the result has no such value. */
+  readonly onReference: string | undefined;
+  readonly found: string | undefined;
+}
 
 /** Every property that a rule has must fit. A missing value is the text `missing`. */
 interface Rule {

@@ -4,14 +4,7 @@
  * Shape   each value has a path, such as `describeTopics.orders.partitions.0.leader`. An entry of a list is
  *         named by its topic, partition or group, because no list has a prescribed order.
  */
-import { isPermitted } from './permitted-differences.ts';
-
-export interface Difference {
-  readonly path: string;
-  /** As JSON, or `undefined` if the result has no such value. */
-  readonly onReference: string | undefined;
-  readonly found: string | undefined;
-}
+import { type Difference, isPermitted } from './permitted-differences.ts';
 
 const hourMs = 3_600_000;
 const nameField =

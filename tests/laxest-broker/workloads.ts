@@ -17,8 +17,8 @@ import { Permits } from '../../conformance/driver/permits.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';
-import type { Freedom } from './freedoms.ts';
-import { withBroker } from './open.ts';
+import type { Freedom } from './freedom.ts';
+import { withBrokers } from './open.ts';
 import { preparedConfig, prepareState } from './prepared-state.ts';
 import { inGo, inJava, inJavaScript, inPython } from './programs.ts';
 
@@ -37,9 +37,9 @@ const serverOf = ({ nodes }: Session): string => `${nodes[0]!.host}:${nodes[0]!.
 const line = (call: string, failure: string | undefined): string =>
   `${call} ${JSON.stringify(failure === undefined ? 'works' : { failure })}`;
 
-const program = (client: string, commandFor: (client: string) => Command): Workload => ({
+const program = (client: string, commandFor: (client: string) => Command, name = 'calls'): Workload => ({
   client,
-  name: 'calls',
+  name,
   async run(session, runner) {
     const command = commandFor(client);
     // The programs in Java leave their files in this directory.
@@ -75,17 +75,18 @@ export const workloads: readonly Workload[] = [
   ...['franz-go', 'sarama', 'kafka-go'].map((client) => program(client, inGo)),
   ...['kafkajs', 'platformatic'].map((client) => program(client, inJavaScript)),
   ...applications,
-  program('streams', () => inJava('kafka', 'WordCount')),
-  program('connect', () => inJava('kafka', 'FileCopy')),
-  program('flink', () => inJava('flink', 'ExactlyOnce')),
+  program('streams', () => inJava('kafka', 'WordCount'), 'job'),
+  program('connect', () => inJava('kafka', 'FileCopy'), 'job'),
+  program('flink', () => inJava('flink', 'ExactlyOnce'), 'job'),
 ];
 
-/** Runs the workloads on a new broker with these freedoms, and returns the lines of each. */
+/** Runs the workloads on a new cluster with these freedoms, and returns the lines of each. */
 export async function runWorkloads(
   chosen: readonly Workload[],
   freedoms: readonly Freedom[],
+  brokers: number,
 ): Promise<(readonly string[])[]> {
-  return await withBroker(freedoms, preparedConfig, async (session) => {
+  return await withBrokers(freedoms, { brokers, config: preparedConfig }, async (session) => {
     const client = new KafkaClient({ ...session, writesText: true }, new Transcript());
     try {
       await prepareState(client);
