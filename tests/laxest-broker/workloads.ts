@@ -54,20 +54,22 @@ const program = (client: string, commandFor: (client: string) => Command, name =
   },
 });
 
+/** `produce` is left out, because the limitation that forwards requests cannot forward those with acks=0. */
+const features = ['compression', 'idempotence', 'groups', 'transactions'] as const;
+
 const applications: readonly Workload[] = playedClients
   .filter(({ isTool }) => !isTool)
-  .flatMap((facts) => {
-    const offered = (['idempotence', 'groups', 'transactions'] as const).filter(
-      (feature) => !facts.without?.includes(feature),
-    );
-    return (offered.includes('idempotence') ? offered : [...offered, 'produce' as const]).map((feature) => ({
-      client: facts.key,
-      name: feature,
-      run: async (session: Session) => [
-        line(feature, await tryAt(session, facts, feature, serverOf(session))),
-      ],
-    }));
-  });
+  .flatMap((facts) =>
+    features
+      .filter((feature) => !facts.without?.includes(feature))
+      .map((feature) => ({
+        client: facts.key,
+        name: feature,
+        run: async (session: Session) => [
+          line(feature, await tryAt(session, facts, feature, serverOf(session))),
+        ],
+      })),
+  );
 
 export const workloads: readonly Workload[] = [
   program('java', () => inJava('kafka', 'Calls')),

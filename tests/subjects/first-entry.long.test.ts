@@ -55,7 +55,7 @@ const field = (api, side, name, change) => ({
 });
 
 const harmless = Object.entries({
-  'LOF-002': offsets((_, asked) => asked === -2n && { timestamp: -2n }),
+  'LOF-021': offsets((_, asked) => asked === -2n && { timestamp: -2n }),
   'IDM-003': code('Produce', 47, 90),
   'PRD-002': code('Produce', 21, 42),
   'PRD-010': code('Produce', 2, 0),
