@@ -146,6 +146,7 @@ export const withoutSwitch: Readonly<Partial<Record<RequirementId, string>>> = {
   'RET-002': insideBatch,
   'CMP-012': 'It changes only when a log is cleaned, and the clients end before any cleaning.',
   'FET-033': 'No program reads from a follower.',
+  'RSP-006': 'TOP-020, TOP-061 and RSP-026 require nearly all of it.',
   'GRP-049': 'None of the programs is a static member of a group.',
   'CFG-038': inFault,
   'GRP-002': inFault,

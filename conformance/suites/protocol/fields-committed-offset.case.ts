@@ -56,7 +56,7 @@ export default defineCase({
       });
 
     // A broker that keeps offsets in a topic has created it by now.
-    const version = client.version('Metadata');
+    const version = client.version('Metadata', 9);
     if (version < 1) return;
     const all = await client.call('Metadata', version, { topics: null });
     const ofCoordinators = all.topics.filter(({ name }) => internalTopics.includes(name ?? ''));
