@@ -28,3 +28,12 @@ test('a rule names no case that needs the messages or files of Apache Kafka', as
   expect(rowOf(await filled('isr'), 'ISR-006')).toMatch(/\| {2}\| `decisions\/isr-at-leader` \|$/);
   expect(rowOf(await filled('election'), 'ELE-015')).toContain('`situations/power[situation=lost-power]`');
 });
+
+test('a rule is refused if only a case with the messages of Apache Kafka tests it', async () => {
+  const rule = { ...ledger.requirements.get('QUO-064')!, designRule: 'A rule.' };
+  const requirements = new Map(ledger.requirements).set('QUO-064', rule);
+  const { path } = ledger.chapters.find(({ slug }) => slug === 'quorum')!;
+  await expect(withDesignRules([{ path, text: bare }], { ...ledger, requirements })).rejects.toThrow(
+    'QUO-064 has a designRule, but no test',
+  );
+});

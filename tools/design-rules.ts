@@ -2,7 +2,7 @@
  * The first section of a chapter after its purpose: the rules that every broker with an ISR needs, each with
  * the tests that a broker with its own protocol between nodes can run.
  *
- * Errors  throws if a chapter with such rules has no section to put them before.
+ * Errors  throws if a rule has no such test, or if its chapter has no section to put the rules before.
  */
 import type { CaseOutline } from '../conformance/case.ts';
 import type { Bug } from '../conformance/mutants/source/format.ts';
@@ -17,7 +17,7 @@ const formerSection = new RegExp(`^${heading}\\n.*?(?=^## )`, 'ms');
 const afterPurpose = /^## Purpose\n.*?(?=^## )/ms;
 
 const introduction = `<!-- Generated from the field designRule of the requirements. -->
-A port needs these rules whatever its protocol between nodes and its files are. Run a test with \`ktck run --select TEST\`, on [a cluster](../../docs/tutorial.md) or on [single functions](../../docs/guides/write-an-adapter.md). A rule without a test here is tested only on a broker that copies the internals of Apache Kafka.`;
+A port needs these rules whatever its protocol between nodes and its files are. Run a test with \`ktck run --select TEST\`, on [a cluster](../../docs/tutorial.md) or on [single functions](../../docs/guides/write-an-adapter.md).`;
 
 const mostTests = 3;
 const knownBugs = bugsOfList('known');
@@ -69,6 +69,9 @@ const functionTests = (id: string): string[] =>
     .slice(0, 1)
     .map((each) => each.id);
 
+const withoutTest = (id: string): string =>
+  `${id} has a designRule, but no test that a port can run: check it in a case for libraries, or give it a mutant whose change also fails a case on equal nodes.`;
+
 const cell = (tests: readonly string[]): string => tests.map((test) => `\`${test}\``).join(', ');
 
 /** Returns the chapters with that section, which is new, renewed or removed. */
@@ -79,7 +82,9 @@ export async function withDesignRules(pages: readonly Page[], ledger: Ledger): P
     const rows = splices.flatMap(({ id }) => {
       const rule = ledger.requirements.get(id)?.designRule;
       if (rule === undefined) return [];
-      return `| [${id}](#${id}) | ${flowed(rule)} | ${cell(clusterTests(ledger, suite, id))} | ${cell(functionTests(id))} |`;
+      const tests = [clusterTests(ledger, suite, id), functionTests(id)];
+      if (tests.flat().length === 0) throw new Error(withoutTest(id));
+      return `| [${id}](#${id}) | ${flowed(rule)} | ${tests.map(cell).join(' | ')} |`;
     });
 
     const without = text.replace(formerSection, '');

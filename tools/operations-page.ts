@@ -166,7 +166,7 @@ the run goes on without these large numbers, and the report says so. The last co
 | large numbers | the probe passes if your adapter | to skip the probe |
 |---|---|---|
 | offsets in \`log.open\`, \`log.append\`, \`log.read\` and \`log.truncate\` | stores plain batches in a file, and opens a directory that has only such a file from \`ktck\`. The first batch has the log start offset, which also replaces 20 zeros in the file's name | offer \`log.restartAt\` |
-| offsets in \`leader.replicate\` and \`follower.applyFetch\` | answers the vectors for a log that begins at \`config.epochs[0].startOffset\`, and does not slow down or throw as that offset rises | name \`any-log-start\` |
+| offsets in \`leader.replicate\`, \`follower.applyFetch\` and \`follower.receiveFetch\` | answers the vectors for a log that begins at \`config.epochs[0].startOffset\`, and does not slow down or throw as that offset rises | name \`any-log-start\` |
 | broker ids in \`broker.leaderAndIsr\` | treats every broker in the request as alive | name \`any-broker-id\` |
 
 Offsets above 2⁵³ are probed separately, and are left out if only they fail.

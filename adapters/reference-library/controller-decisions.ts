@@ -16,6 +16,7 @@ import type { HeartbeatAnswer } from '../../reference/cluster/membership/heartbe
 import { Membership } from '../../reference/cluster/membership/membership.ts';
 import { decideRegistration } from '../../reference/cluster/membership/register-broker.ts';
 import { registerRecord } from '../../reference/cluster/membership/registration.ts';
+import { decideUnregistration } from '../../reference/cluster/membership/unregister-broker.ts';
 import type { BrokerImage } from '../../reference/cluster/metadata/image.ts';
 import { MetadataLoader } from '../../reference/cluster/metadata/loader.ts';
 import {
@@ -25,6 +26,7 @@ import {
 import { type MetadataRecord, TOPIC_RESOURCE } from '../../reference/cluster/metadata/records.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../reference/core/config/broker-config.ts';
 import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
+import { onNewestConnection } from '../../reference/network/requests/newest-connection.ts';
 import { topicConfigs } from '../../reference/node/broker/topic-configs.ts';
 import { at } from '../../reference/testing/disk-log.ts';
 
@@ -37,6 +39,7 @@ type Config = LibraryArgs<'controller.expireSession'>['config'] & {
 };
 
 const topicId = '7'.repeat(32);
+const newestMetadataVersion = 30;
 const sessionTimeoutMs = 9_000;
 const defaults = parseBrokerConfig({}) as BrokerConfig;
 const hexOf = (uuid: string): string => uuidFromBase64(uuid)!;
@@ -79,7 +82,7 @@ class InstantController {
   nextOffset = 0;
 
   constructor(config: Config, state: Cluster) {
-    const { metadataVersion = 30, keepsEligibleLeaders, nextOffset } = config;
+    const { metadataVersion = newestMetadataVersion, keepsEligibleLeaders, nextOffset } = config;
     this.#feature(METADATA_VERSION, metadataVersion);
     if (keepsEligibleLeaders) this.#feature(ELIGIBLE_LEADER_REPLICAS, 1);
     for (const broker of state.brokers) this.#register(broker);
@@ -167,31 +170,103 @@ function alteredOf({
   return { errorCode, accepted: errorCode === 0 ? { leader, leaderEpoch, partitionEpoch, isr } : null };
 }
 
+function register(
+  controller: InstantController,
+  input: LibraryArgs<'controller.registerBroker'>['input'],
+  context: { readonly clusterId: string; readonly hasSession: boolean },
+) {
+  const request = {
+    brokerId: input.brokerId,
+    clusterId: input.clusterId,
+    incarnationId: hexOf(input.incarnationId),
+    logDirs: input.logDirs.map(hexOf),
+    previousBrokerEpoch: Number(input.previousBrokerEpoch),
+    features: [
+      {
+        name: METADATA_VERSION,
+        minSupportedVersion: input.minMetadataVersion,
+        maxSupportedVersion: input.maxMetadataVersion,
+      },
+      { name: ELIGIBLE_LEADER_REPLICAS, minSupportedVersion: 0, maxSupportedVersion: 1 },
+    ],
+    listeners: [],
+    rack: null,
+    isMigratingZkBroker: false,
+  };
+  return controller.commit(decideRegistration(request, controller.view, controller.nextOffset, context));
+}
+
+/** Sends the heartbeat of a broker that has applied its registration. */
+function unfence(controller: InstantController, brokerId: number): void {
+  const brokerEpoch = controller.image.brokers.get(brokerId)!.epoch;
+  const wishes = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: [] };
+  const request = { ...wishes, brokerId, brokerEpoch, currentMetadataOffset: brokerEpoch };
+  membershipOf(controller, controller.image.brokers).heartbeat(request, () => undefined);
+}
+
+function replaceBroker({
+  config,
+  state,
+  input: { brokerId },
+}: LibraryArgs<'controller.replaceBroker'>): LibraryOk<'controller.replaceBroker'> {
+  const controller = new InstantController(config, { ...state, brokers: config.brokers });
+  controller.commit(decideUnregistration(brokerId, controller.view));
+
+  const request = {
+    brokerId,
+    clusterId: '',
+    incarnationId: 'Q'.repeat(22),
+    logDirs: ['g'.repeat(22)],
+    minMetadataVersion: 1,
+    maxMetadataVersion: newestMetadataVersion,
+    previousBrokerEpoch: '-1',
+  };
+  register(controller, request, { clusterId: '', hasSession: false });
+  unfence(controller, brokerId);
+  return { state: { partition: controller.state.partition }, response: {} };
+}
+
+function decideCopies({
+  config: { leaderId, replicas, brokers },
+  state: { isr },
+  input: { proposedIsr, unfenced },
+}: LibraryArgs<'controller.decideCopies'>): LibraryOk<'controller.decideCopies'> {
+  const epochs = { leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 0 } as const;
+  const noLists = { addingReplicas: [], removingReplicas: [], eligibleLeaderReplicas: [], lastKnownElr: [] };
+  const controller = new InstantController(
+    { minInsyncReplicas: 1, uncleanLeaderElection: false, keepsEligibleLeaders: false },
+    { brokers, partition: { ...epochs, ...noLists, leader: leaderId, replicas, isr } },
+  );
+
+  const withEpoch = (brokerId: number) => ({
+    brokerId,
+    brokerEpoch: controller.image.brokers.get(brokerId)!.epoch,
+  });
+  const partitions = [
+    { ...epochs, partitionIndex: 0, newIsr: [], newIsrWithEpochs: proposedIsr.map(withEpoch) },
+  ];
+  const body = { ...withEpoch(leaderId), topics: [{ topicId, topicName: '', partitions }] };
+  const answers: AlterPartitionAnswer[] = [];
+  const handler = onNewestConnection(
+    () => void answers.push(controller.commit(decideAlterPartition(body, controller.view))),
+  );
+  const arriveOn = (connection: number): void =>
+    handler({ connection, body } as never, { close: () => undefined } as never, at());
+
+  arriveOn(2);
+  for (const brokerId of unfenced) unfence(controller, brokerId);
+  arriveOn(1);
+  const isAccepted = alteredOf(answers[0]!).accepted !== null;
+  return { state: { isr: controller.state.partition.isr }, response: { isAccepted } };
+}
+
 export const controllerDecisions: LibraryFunctions = {
+  'controller.replaceBroker': replaceBroker,
+  'controller.decideCopies': decideCopies,
   'controller.registerBroker': ({ config, state, input }) => {
     const controller = new InstantController(config, state);
-    const request = {
-      brokerId: input.brokerId,
-      clusterId: input.clusterId,
-      incarnationId: hexOf(input.incarnationId),
-      logDirs: input.logDirs.map(hexOf),
-      previousBrokerEpoch: Number(input.previousBrokerEpoch),
-      features: [
-        {
-          name: METADATA_VERSION,
-          minSupportedVersion: input.minMetadataVersion,
-          maxSupportedVersion: input.maxMetadataVersion,
-        },
-        { name: ELIGIBLE_LEADER_REPLICAS, minSupportedVersion: 0, maxSupportedVersion: 1 },
-      ],
-      listeners: [],
-      rack: null,
-      isMigratingZkBroker: false,
-    };
     const context = { clusterId: config.clusterId, hasSession: config.sessions.includes(input.brokerId) };
-    const { errorCode, brokerEpoch } = controller.commit(
-      decideRegistration(request, controller.view, controller.nextOffset, context),
-    );
+    const { errorCode, brokerEpoch } = register(controller, input, context);
     const brokers = [...controller.image.brokers.values()].map((broker) => ({
       ...brokerOf(broker),
       incarnationId: uuidToBase64(broker.incarnationId),

@@ -5,10 +5,11 @@ import { CLUSTER_METADATA_TOPIC } from '../../reference/cluster/metadata/topic-n
 import { Election } from '../../reference/cluster/quorum/election.ts';
 import { voteHandler } from '../../reference/cluster/quorum/election-requests.ts';
 import { LeaderState } from '../../reference/cluster/quorum/leader-state.ts';
+import { MetadataLog } from '../../reference/cluster/quorum/metadata-log.ts';
 import type { ElectionState, RoleName } from '../../reference/cluster/quorum/roles/role.ts';
 import { type ReplicaKey, VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
 import { offset, quorumEpoch, ZERO_UUID } from '../../reference/core/base/ids.ts';
-import { at } from '../../reference/testing/disk-log.ts';
+import { at, compression, digest, newDisk, startLog } from '../../reference/testing/disk-log.ts';
 import { handle } from './handle.ts';
 
 type Stored = LibraryArgs<'quorum.vote'>['state'];
@@ -82,6 +83,13 @@ export const quorumDecisions: LibraryFunctions = {
     const refusal = { errorCode: answer.errorCode, voteGranted: false, leaderId: -1, leaderEpoch: -1 };
     const { errorCode, voteGranted, leaderId, leaderEpoch } = answer.topics[0]?.partitions[0] ?? refusal;
     return { state, response: { errorCode, voteGranted, leaderId, leaderEpoch } };
+  },
+  'quorum.needsSnapshot': ({ config, state, input }) => {
+    const ports = { disk: newDisk(), compression, digest };
+    const log = new MetadataLog(startLog(ports.disk).log, ports);
+    log.restartAfter({ endOffset: offset(Number(state.logStartOffset)), epoch: config.snapshotEpoch }, at());
+    const needsSnapshot = log.needsSnapshot(input.lastFetchedEpoch, Number(input.fetchOffset));
+    return { state: { logStartOffset: String(log.logStartOffset) }, response: { needsSnapshot } };
   },
   'quorum.commit': ({ config, state, input }) => {
     const voters = votersOf(config.voters);

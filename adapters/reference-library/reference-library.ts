@@ -8,7 +8,7 @@
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { defineLibrary } from '../../conformance/driver/subject/plug-in.ts';
-import { compacted, lookedUp } from './compaction.ts';
+import { compacted, lookedUp, truncatedWhileCompacted } from './compaction.ts';
 import { decisions } from './decisions.ts';
 import { groupOperations } from './groups.ts';
 import { abandonLog, logOperations } from './log.ts';
@@ -25,6 +25,7 @@ const library = defineLibrary({
     ...storageOperations,
     ...logOperations,
     'log.compact': compacted,
+    'log.truncateWhileCompacting': truncatedWhileCompacted,
     'offsetMap.lookup': lookedUp,
     ...groupOperations,
     ...decisions,

@@ -4,9 +4,13 @@
  */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
+import type { Now } from '../../reference/core/base/actor.ts';
 import { type LeaderEpoch, offset } from '../../reference/core/base/ids.ts';
+import type { Messages } from '../../reference/core/protocol/codec.ts';
 import type { PartitionData } from '../../reference/core/protocol/generated/FetchResponse.ts';
+import { Fetchers } from '../../reference/partitions/followers/fetchers.ts';
 import { FollowedPartition } from '../../reference/partitions/followers/followed-partition.ts';
+import type { PeerChannel } from '../../reference/partitions/followers/peer-channel.ts';
 import type { Partition } from '../../reference/partitions/replication/partition.ts';
 import { isLogError } from '../../reference/storage/log/log-results.ts';
 import { batchOf, ReplicaRig, type TopicShape } from '../../reference/testing/replica-rig.ts';
@@ -41,6 +45,11 @@ function followerWith(rig: ReplicaRig, { config, state }: Log, shape: TopicShape
 const endsOf = ({ log }: Partition): Log['state'] => ({
   logEndOffset: String(log.logEndOffset),
   highWatermark: String(log.highWatermark),
+});
+
+const divergingEpochOf = ({ divergingEpoch }: Pick<Outcome, 'divergingEpoch'>) => ({
+  epoch: divergingEpoch?.leaderEpoch ?? -1,
+  endOffset: Number(divergingEpoch?.endOffset ?? -1),
 });
 
 function fetched(rig: ReplicaRig, event: Extract<Event, { event: 'fetch' }>): Result {
@@ -96,7 +105,61 @@ function played(rig: ReplicaRig, partition: Partition, event: Event): Result {
   }
 }
 
+function bytesOf(batch: LibraryArgs<'follower.receiveFetch'>['input']['batches'][number]): Uint8Array {
+  const baseOffset = Number(batch.baseOffset);
+  const values = Array.from({ length: Number(batch.lastOffset) - baseOffset + 1 }, () => 'record');
+  const bytes = batchOf(values, { baseOffset, partitionLeaderEpoch: batch.leaderEpoch });
+  return batch.isIntact ? bytes : bytes.with(-2, bytes.at(-2)! ^ 1);
+}
+
+function receiveFetch({
+  config,
+  state,
+  input,
+}: LibraryArgs<'follower.receiveFetch'>): LibraryOk<'follower.receiveFetch'> {
+  const { brokerId: nodeId, leaderEpoch } = config;
+  const rig = new ReplicaRig({}, { id: nodeId });
+  const shape = { replicas: [otherBroker, nodeId], leader: otherBroker };
+  const partition = followerWith(rig, { config, state }, { ...shape, leaderEpoch: input.sentInEpoch });
+
+  const sent: { request: Messages['FetchRequest']; answered(answer: unknown, now: Now): void }[] = [];
+  const channel = {
+    ask: (_api, _version, request, answered) => void sent.push({ request, answered } as never),
+    close: () => undefined,
+  } satisfies PeerChannel;
+  const fetchers = new Fetchers({
+    nodeId,
+    replicas: rig.replicas,
+    config: () => rig.config,
+    brokerEpoch: () => -1,
+    channelTo: () => channel,
+  });
+  fetchers.follow([partition], rig.now);
+  fetchers.turn(rig.now);
+
+  rig.topic('t', topicId, { ...shape, leaderEpoch });
+  fetchers.follow([partition], rig.now);
+  const data = {
+    partitionIndex: 0,
+    errorCode: 0,
+    highWatermark: Number(input.highWatermark),
+    logStartOffset: partition.log.logStartOffset,
+    records: Buffer.concat(input.batches.map(bytesOf)),
+    divergingEpoch: divergingEpochOf(input),
+  };
+  sent[0]!.answered({ errorCode: 0, sessionId: 0, responses: [{ topicId, partitions: [data] }] }, rig.now);
+
+  rig.advance(rig.config.number('replica.fetch.backoff.ms'));
+  fetchers.turn(rig.now);
+  const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = sent[1]!.request.topics[0]!.partitions[0]!;
+  return {
+    state: endsOf(partition),
+    response: { currentLeaderEpoch, fetchOffset: String(fetchOffset), lastFetchedEpoch },
+  };
+}
+
 export const replicaDecisions: LibraryFunctions = {
+  'follower.receiveFetch': receiveFetch,
   'leader.replicate': ({ config, state, input }) => {
     const { brokerId, leaderEpoch, replicas } = config;
     const rig = new ReplicaRig(
@@ -142,10 +205,7 @@ export const replicaDecisions: LibraryFunctions = {
       highWatermark: Number(input.highWatermark),
       logStartOffset: Number(input.logStartOffset),
       records: null,
-      divergingEpoch: {
-        epoch: input.divergingEpoch?.leaderEpoch ?? -1,
-        endOffset: Number(input.divergingEpoch?.endOffset ?? -1),
-      },
+      divergingEpoch: divergingEpochOf(input),
     };
     followed.fetched(data as PartitionData, followed.position(0).fetchOffset, rig.now);
     while (followed.missingEnd !== undefined) {

@@ -282,4 +282,17 @@ export const isr = area('ISR', {
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#createLog`],
   }),
+
+  'ISR-029': must({
+    title: 'After a power loss the high watermark is within the log',
+    text: `If a leader has lost committed records in a power loss, it MUST NOT return a high watermark above its log end
+      offset.`,
+    why: 'The next records at those offsets would count as committed before any follower has them, and consumers that start at the end would skip them.',
+    profile: 'isr',
+    harm: 'data',
+    trigger: 'fault',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${partition}#createLog`],
+  }),
 });

@@ -51,7 +51,8 @@ export const rep = area('REP', {
     text: `After a follower removed records, recovery-point-offset-checkpoint and replication-offset-checkpoint MUST NOT
       contain an offset above its log end offset when it appends the next record.`,
     why: 'After a crash, a stale checkpoint would make new records at the truncated offsets count as committed.',
-    designRule: 'A truncation is durable, and lowers every stored offset, before the follower appends again.',
+    designRule:
+      'A truncation lowers every stored offset of the log, such as the recovery point and the first dirty offset, before the follower appends again.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

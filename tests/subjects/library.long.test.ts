@@ -288,7 +288,7 @@ test("the profiles that the guide advises leave out only Apache Kafka's own choi
 
 test('a controller that elects the last suitable replica violates only the profile apache', async () => {
   const subject = wrapping('controller.', async (args, call) => {
-    if (args.input.electionType === 'PREFERRED') return await call(args);
+    if (args.input.electionType === 'PREFERRED' || !args.state.partition) return await call(args);
     args.state.partition.replicas.reverse();
     const answer = await call(args);
     answer.state.partition.replicas.reverse();

@@ -1,6 +1,6 @@
 /**
  * The thread of mutants of the reference: replaces their texts while the sources are loaded, and then
- * performs all cases of decisions.
+ * performs the cases of play-decisions.ts.
  *
  * Shape   `workerData` is a list of mutants. The only message is the list of the requirements that are
  *         violated.
@@ -12,4 +12,6 @@ import { replaceWhenLoaded } from '../../conformance/mutants/source/replace-when
 for (const mutant of workerData as Replacement[]) replaceWhenLoaded(mutant);
 const { violatedRequirements } = await import('./play-decisions.ts');
 const { decisions } = await import('../../adapters/reference-library/decisions.ts');
-parentPort!.postMessage(await violatedRequirements(decisions));
+const { truncatedWhileCompacted } = await import('../../adapters/reference-library/compaction.ts');
+const handlers = { ...decisions, 'log.truncateWhileCompacting': truncatedWhileCompacted };
+parentPort!.postMessage(await violatedRequirements(handlers));

@@ -86,6 +86,15 @@ test('with the leader -1 a broker adopts both the leader and the epoch, or neith
   expect([withState(-1, 7), withState(1, 5), withState(-1, 5), withState(1, 7)]).toEqual([0, 0, 1, 1]);
 });
 
+test('a follower may append the batches before a damaged one, but not that one', () => {
+  const endingAt = (end: string) =>
+    failures('A follower does not append a damaged batch after an intact one', ({ state, response }) => {
+      Object.assign(state, { logEndOffset: end });
+      Object.assign(response, { fetchOffset: end, lastFetchedEpoch: 8 });
+    }).length;
+  expect(['12', '13'].map(endingAt)).toEqual([0, 1]);
+});
+
 test('after an error a leader may wait only if its metadata is out of date', () => {
   const proposing = (title: string, proposedIsr: number[] | null) =>
     failures(title, ({ response }) => Object.assign(response[1], { proposedIsr })).length;
@@ -131,13 +140,28 @@ test('a mutant of each file violates its requirement', async () => {
   const ids = [
     'CTL-013-a',
     'ELE-003-a',
+    'ELE-039-a',
     'FEN-004-a',
+    'FEN-005-a',
     'ISR-001-a',
     'ISR-005-a',
     'QUO-056-a',
+    'QUO-096-a',
     'REG-001-c',
+    'REP-004-a',
+    'REP-013-a',
     'REP-014-a',
   ];
   const mutants = (await loadMutants()).filter(({ id }) => ids.includes(id));
   expect(await violatedBy(mutants)).toEqual(expect.arrayContaining(ids.map((id) => id.slice(0, -2))));
+});
+
+test('a cleaning that notices a truncation only at the truncated segment violates CMP-035', async () => {
+  const goesOn = (await loadMutants()).find(({ id }) => id === 'CMP-035-a')!;
+  const sparesActiveSegment = {
+    file: 'reference/storage/compaction/clean-log.ts',
+    from: 'log.segments.includes(segment))) return false;',
+    to: 'log.segments.slice(0, -1).includes(segment))) return false;',
+  };
+  expect(await violatedBy([goesOn, sparesActiveSegment])).toEqual(['CMP-035']);
 });

@@ -1,9 +1,13 @@
-/** Performs all cases of decisions in this process, or in a thread on mutants of the reference. */
+/**
+ * Performs all cases of decisions, and that of a truncation during a cleaning, in this process or in a thread
+ * on mutants of the reference.
+ */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import type { Replacement } from '../../conformance/mutants/source/format.ts';
+import { truncatedOffsetMap } from '../../conformance/other-subjects/library-cases/cases/compaction-cases.ts';
 import { decisionCases } from '../../conformance/other-subjects/library-cases/cases/decision-cases.ts';
 import type {
   LibraryContext,
@@ -21,7 +25,7 @@ export async function violatedRequirements(handlers: LibraryFunctions): Promise<
   // After `false` a case leaves out the other magnitudes, of which the reference does not have all.
   const example: LibraryContext['example'] = async (_requirement, _title, work) =>
     await work().then(() => false);
-  for (const definition of decisionCases) {
+  for (const definition of [...decisionCases, truncatedOffsetMap]) {
     const expect: LibraryContext['expect'] = makeExpect(definition.checks, ({ requirement, passed }) => {
       if (!passed) violated.add(requirement);
     });

@@ -43,21 +43,24 @@ const describedSide = (operation: string, side: 'args' | 'ok', shape: Shape<unkn
   );
 
 export function decisionVectorSchema(): [path: string, text: string] {
-  const row = fields({
-    title: text,
-    operation: oneOf(...Object.keys(decisionOperations)),
-    config: tree,
-    state: tree,
-    input: anything,
-    expected: tree,
-    checks: some(
-      fields(
-        { requirement: requirementId, path: matching('^/(state|response)(/[A-Za-z0-9]+)*$') },
-        { above: int64 },
+  const row = fields(
+    {
+      title: text,
+      operation: oneOf(...Object.keys(decisionOperations)),
+      config: tree,
+      state: tree,
+      input: anything,
+      expected: tree,
+      checks: some(
+        fields(
+          { requirement: requirementId, path: matching('^/(state|response)(/[A-Za-z0-9]+)*$') },
+          { above: int64 },
+        ),
       ),
-    ),
-    confirmedBy: fields({ release, classes: some(text) }),
-  });
+      confirmedBy: fields({ release, classes: some(text) }),
+    },
+    { knownBug: text },
+  );
   const operations = Object.entries(decisionOperations);
   const ofOperations = operations.map(([name, { args, ok }]) => {
     const properties = {

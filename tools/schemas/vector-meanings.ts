@@ -142,6 +142,7 @@ const ofOperations = {
   'checks.path': 'A JSON Pointer into `expected`.',
   above: 'If present, any number above this one is correct.',
   confirmedBy: 'The code of Apache Kafka that gave `expected`.',
+  knownBug: 'The known bug for which these classes return other values in the parts that `checks` names.',
   classes: 'The classes that were called.',
   'library case': 'The id of the case that sends this request.',
   args: 'The arguments of the operation.',

@@ -126,6 +126,26 @@ const ofControllers = {
     input: object({ electionType: oneOf('PREFERRED', 'UNCLEAN') }),
     response: object({ errorCode }),
   }),
+  'controller.replaceBroker': decision(
+    'Removes the registration of a broker, as UnregisterBroker does. A new process with its id then registers without the epoch of a clean stop, and is unfenced.',
+    {
+      config: object({ ...settings, brokers: list(object(broker)) }),
+      state: object({ partition }),
+      input: object({ brokerId: id }),
+      response: object({}),
+    },
+  ),
+  'controller.decideCopies': decision(
+    'Decides two copies of one proposal of the leader, which has all the current epochs. The leader has sent the first copy, has got no response, and has sent ' +
+      'the second one on a new connection. The second copy arrives. Then the brokers in `unfenced` are unfenced, and then the first copy arrives on the old ' +
+      'connection. Include the code that fences a late copy, wherever it is in your controller.',
+    {
+      config: object({ leaderId: id, replicas: ids, brokers: list(object(broker)) }),
+      state: object({ isr: ids }),
+      input: object({ proposedIsr: ids, unfenced: ids }),
+      response: object({ isAccepted: flag }),
+    },
+  ),
 } as const;
 
 const ofVoters = {
@@ -156,6 +176,16 @@ const ofVoters = {
       state: object({ followers: list(object({ id, logEndOffset: int64 })) }),
       input: object({ replicaId: id, fetchOffset: int64 }),
       response: object({ highWatermark: int64 }),
+    },
+  ),
+  'quorum.needsSnapshot': decision(
+    'Says whether the leader of the metadata quorum answers a Fetch with a snapshot, in place of records or a diverging epoch. It has deleted its log below ' +
+      '`logStartOffset`, where its only snapshot ends.',
+    {
+      config: object({ snapshotEpoch: epoch }),
+      state: object({ logStartOffset: int64 }),
+      input: object({ fetchOffset: int64, lastFetchedEpoch: epoch }),
+      response: object({ needsSnapshot: flag }),
     },
   ),
 } as const;
@@ -238,6 +268,22 @@ const ofReplicas = {
         lastFetchedEpoch: epoch,
         logStartOffset: int64,
       }),
+    },
+  ),
+  'follower.receiveFetch': decision(
+    'Lets a follower send a Fetch in `sentInEpoch`, learn of `leaderEpoch` if that is a later one, and then receive the response, which has no error. The same ' +
+      'broker leads in both epochs. The log of the follower has one batch for each offset, of these `epochs`. Returns the position in its next Fetch. ' +
+      anyLogStart,
+    {
+      config: object({ brokerId: id, leaderEpoch: epoch, epochs }),
+      state: object({ logEndOffset: int64, highWatermark: int64 }),
+      input: object({
+        sentInEpoch: epoch,
+        highWatermark: int64,
+        divergingEpoch,
+        batches: list(object({ baseOffset: int64, lastOffset: int64, leaderEpoch: epoch, isIntact: flag })),
+      }),
+      response: object({ currentLeaderEpoch: epoch, fetchOffset: int64, lastFetchedEpoch: epoch }),
     },
   ),
 } as const;

@@ -22,12 +22,24 @@ export const libraryMechanisms: readonly LibraryMechanism[] = [
     operations: {
       'controller.alterPartition': ['isr', 'election', 'fencing', 'reassignment'],
       'controller.electLeader': ['election'],
+      'controller.replaceBroker': ['election'],
+      'controller.decideCopies': ['fencing'],
     },
   },
-  { title: 'Votes and commits', operations: { 'quorum.vote': ['quorum'], 'quorum.commit': ['quorum'] } },
+  {
+    title: 'Votes and commits',
+    operations: {
+      'quorum.vote': ['quorum'],
+      'quorum.commit': ['quorum'],
+      'quorum.needsSnapshot': ['quorum'],
+    },
+  },
   { title: 'LeaderAndIsr at a broker', operations: { 'broker.leaderAndIsr': ['leader-and-isr', 'fencing'] } },
   { title: 'Partition leader', operations: { 'leader.replicate': ['isr', 'replication', 'fencing'] } },
-  { title: 'Partition follower', operations: { 'follower.applyFetch': ['replication'] } },
+  {
+    title: 'Partition follower',
+    operations: { 'follower.applyFetch': ['replication'], 'follower.receiveFetch': ['replication'] },
+  },
   {
     title: 'Leader epochs',
     operations: {
@@ -54,7 +66,14 @@ export const libraryMechanisms: readonly LibraryMechanism[] = [
     title: 'Segment indexes',
     operations: { 'offsetIndex.lookup': ['index'], 'timeIndex.lookup': ['index'], 'index.build': ['index'] },
   },
-  { title: 'Log cleaner', operations: { 'log.compact': ['compaction'], 'offsetMap.lookup': ['compaction'] } },
+  {
+    title: 'Log cleaner',
+    operations: {
+      'log.compact': ['compaction'],
+      'offsetMap.lookup': ['compaction'],
+      'log.truncateWhileCompacting': ['compaction'],
+    },
+  },
   { title: 'Aborted transactions', operations: { 'transactions.aborted': ['markers'] } },
   {
     title: 'Record codec',

@@ -192,6 +192,17 @@ export const libraryOperations = {
     }),
     object({ batches: bytes, firstDirtyOffset: int64 }),
   ),
+  'log.truncateWhileCompacting': operation(
+    'Begins to clean a log whose closed segments are all dirty and committed. When the offset map is complete, and before any segment is replaced, it truncates the ' +
+      'log as a follower does after an unclean election. It then lets the cleaning end, and returns the batches that remain in all segments. Do not offer it if ' +
+      'no truncation can happen during a cleaning.',
+    object({
+      segments: list(object({ baseOffset: int64, log: bytes })),
+      segmentBytes: whole(1),
+      offset: int64,
+    }),
+    object({ batches: bytes }),
+  ),
   'transactions.aborted': operation(
     'Returns the aborted transactions with records from `fromOffset` up to, but not including, `endOffset`, in any order. The segments are those of one log, in order; their ' +
       'batches contain the markers.',
@@ -294,6 +305,7 @@ export const batchFields: Partial<Record<LibraryOperationName, readonly string[]
   'log.append': ['batch'],
   'log.read': ['batches'],
   'log.compact': ['segments', 'batches'],
+  'log.truncateWhileCompacting': ['segments', 'batches'],
   'transactions.aborted': ['segments'],
 };
 

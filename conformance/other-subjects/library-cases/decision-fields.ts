@@ -64,6 +64,8 @@ export const requirementsOfFields: Readonly<Record<DecisionName, Requirements>> 
     ...ofPartition,
     'state.partition.isr': 'ELE-027',
   },
+  'controller.replaceBroker': ofPartition,
+  'controller.decideCopies': { response: 'ELE-010', state: 'FEN-005' },
   'quorum.vote': {
     'response.errorCode': 'QUO-052',
     'response.voteGranted': 'QUO-055',
@@ -72,6 +74,7 @@ export const requirementsOfFields: Readonly<Record<DecisionName, Requirements>> 
     response: 'QUO-067',
   },
   'quorum.commit': { response: 'QUO-005', state: 'QUO-081' },
+  'quorum.needsSnapshot': { response: 'QUO-096', state: 'QUO-096' },
   'broker.leaderAndIsr': {
     response: 'CTL-016',
     'state.controllerEpoch': 'CTL-011',
@@ -90,6 +93,11 @@ export const requirementsOfFields: Readonly<Record<DecisionName, Requirements>> 
     'state.logEndOffset': 'REP-001',
     'state.highWatermark': 'REP-012',
     'response.logStartOffset': 'REP-012',
+    response: 'REP-011',
+  },
+  'follower.receiveFetch': {
+    'state.logEndOffset': 'REP-004',
+    'state.highWatermark': 'REP-012',
     response: 'REP-011',
   },
 };
@@ -163,6 +171,7 @@ export const freeDecisionFields: readonly FreeDecisionFields[] = [
       'controller.heartbeats',
       'controller.expireSession',
       'controller.electLeader',
+      'controller.replaceBroker',
     ],
     ['state.partition.partitionEpoch'],
     'A change of the partition may raise its partition epoch by more than one.',
@@ -260,6 +269,25 @@ export const freeDecisionFields: readonly FreeDecisionFields[] = [
       );
       const isInLog = BigInt(input.highWatermark) < BigInt(state.logEndOffset);
       return hasEpoch && state.highWatermark === (isInLog ? input.highWatermark : state.logEndOffset);
+    },
+  ),
+  free(
+    ['follower.receiveFetch'],
+    ['state.logEndOffset', 'response.fetchOffset', 'response.lastFetchedEpoch'],
+    'A follower that refuses a batch may append the ones before it.',
+    ({ config, state, input: { sentInEpoch, batches }, actual }) => {
+      const endOf = (at: number): bigint =>
+        at < 0 ? BigInt(state.logEndOffset) : BigInt(batches[at]!.lastOffset) + 1n;
+      const refused = batches.findIndex(
+        ({ isIntact, baseOffset }, at) => !isIntact || BigInt(baseOffset) < endOf(at - 1),
+      );
+      if (sentInEpoch !== config.leaderEpoch || refused < 1) return false;
+
+      const { fetchOffset, lastFetchedEpoch } = actual.response;
+      const isAtEnd = [actual.state.logEndOffset, fetchOffset].every(
+        (end) => BigInt(end) === endOf(refused - 1),
+      );
+      return isAtEnd && lastFetchedEpoch === batches[refused - 1]!.leaderEpoch;
     },
   ),
 ];

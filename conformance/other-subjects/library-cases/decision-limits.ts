@@ -36,6 +36,7 @@ const logStart: Assumption = {
 const assumptions: Partial<Record<LibraryOperationName, Assumption>> = {
   'leader.replicate': logStart,
   'follower.applyFetch': logStart,
+  'follower.receiveFetch': logStart,
   'broker.leaderAndIsr': { kind: 'id', feature: 'any-broker-id', files: ['leader-and-isr'] },
 };
 

@@ -23,7 +23,7 @@ export type Kind = keyof typeof typesOfKinds;
 type Change = (number: bigint, kind: Kind, path: string) => bigint;
 
 const idFields =
-  /^(id|leader|(broker|node|leader|voted|voter|candidate|replica)Id|(adding|removing|eligibleLeader)Replicas|replicas|isr|proposedIsr|lastKnownElr|sessions|voters)$/;
+  /^(id|leader|(broker|node|leader|voted|voter|candidate|replica)Id|(adding|removing|eligibleLeader)Replicas|replicas|isr|proposedIsr|lastKnownElr|sessions|unfenced|voters)$/;
 
 function kindOf(operation: LibraryOperationName, field: string, value: unknown): Kind | undefined {
   if (field === 'producerId' || field === 'producerEpoch') return field;

@@ -32,6 +32,11 @@ const requests: { readonly [Name in LibraryOperationName]?: LibraryArgs<Name> } 
     minCompactionLagMs: '0',
     mostKeys: 100,
   },
+  'log.truncateWhileCompacting': {
+    segments: [twoValues, { baseOffset: '2', log: '' }],
+    segmentBytes: 1_024,
+    offset: '1',
+  },
   'index.build': { ...twoValues, indexIntervalBytes: 50 },
   'transactions.aborted': {
     segments: [{ baseOffset: '0', log: logOf({ ...row('a'), ...transaction, baseSequence: 0 }, abort) }],

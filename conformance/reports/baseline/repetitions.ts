@@ -39,8 +39,8 @@ export class Repetitions {
 
   /**
    * Returns how often a test with this result is repeated in all: once if it has a new failure or is newly
-   * skipped, and twice if it has listed failures, which may be races. Crashes and harm to records count at once. A random
-   * history is never repeated, because it may miss its bug the next time.
+   * skipped, and twice if it has listed failures, which may be races. Crashes and harm to records count at
+   * once. A random history is never repeated, because it may miss its bug the next time.
    */
   neededFor(result: CaseResult): number {
     const baseline = this.#baseline;

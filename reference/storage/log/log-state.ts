@@ -75,7 +75,7 @@ export function logState(options: OpenLog, directory: string, loaded: LoadedLog)
     config,
     metadataWritten: options.metadataWritten || topicId === undefined,
     logStartOffset,
-    highWatermark: clamp(options.highWatermark, localStart, logEndOffset), // CKP-005
+    highWatermark: clamp(options.highWatermark, localStart, logEndOffset), // CKP-005, ISR-029
     logEndOffset,
     lastSnapshotOffset: loaded.lastSnapshotOffset,
     lostSnapshotOffset: loaded.lostSnapshotOffset,

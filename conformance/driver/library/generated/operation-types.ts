@@ -259,6 +259,20 @@ export interface OperationTypes {
       /** The log is now clean below this offset. An int64 as a decimal string. */ readonly firstDirtyOffset: string;
     };
   };
+  /** Begins to clean a log whose closed segments are all dirty and committed. When the offset map is complete, and before any segment is replaced, it truncates the log as a follower does after an unclean election. It then lets the cleaning end, and returns the batches that remain in all segments. Do not offer it if no truncation can happen during a cleaning. */
+  readonly 'log.truncateWhileCompacting': {
+    readonly args: {
+      /** The segments in order. The first may begin at any offset, and the last is active. */ readonly segments: ReadonlyArray<{
+        /** The base offset of the segment. An int64 as a decimal string. */ readonly baseOffset: string;
+        /** The contents of the `.log` file. Bytes in base64. */ readonly log: string;
+      }>;
+      /** `segment.bytes`. */ readonly segmentBytes: number;
+      /** The new log end offset. A batch begins there. An int64 as a decimal string. */ readonly offset: string;
+    };
+    readonly ok: {
+      /** The batches in the order of their offsets. Bytes in base64. */ readonly batches: string;
+    };
+  };
   /** Returns the aborted transactions with records from `fromOffset` up to, but not including, `endOffset`, in any order. The segments are those of one log, in order; their batches contain the markers. */
   readonly 'transactions.aborted': {
     readonly args: {
@@ -717,6 +731,85 @@ export interface OperationTypes {
       };
     };
   };
+  /** Removes the registration of a broker, as UnregisterBroker does. A new process with its id then registers without the epoch of a clean stop, and is unfenced. */
+  readonly 'controller.replaceBroker': {
+    readonly args: {
+      readonly config: {
+        /** `min.insync.replicas`. */ readonly minInsyncReplicas: number;
+        /** `unclean.leader.election.enable`. */ readonly uncleanLeaderElection: boolean;
+        /** Whether the cluster has eligible leader replicas (KIP-966). */ readonly keepsEligibleLeaders: boolean;
+        /** The registered brokers. */ readonly brokers: ReadonlyArray<{
+          /** The id of the node. */ readonly id: number;
+          /** The broker epoch of its registration. An int64 as a decimal string. */ readonly epoch: string;
+          /** Only an unfenced broker may be elected or join the ISR. */ readonly state: "FENCED" | "UNFENCED" | "CONTROLLED_SHUTDOWN";
+        }>;
+      };
+      readonly state: {
+        readonly partition: {
+          /** The id of the leader, or −1. */ readonly leader: number;
+          /** Rises with each change of the leader. */ readonly leaderEpoch: number;
+          /** Rises with each change of the partition. */ readonly partitionEpoch: number;
+          /** 1 while the leader recovers from an unclean election. */ readonly leaderRecoveryState: 0 | 1;
+          /** The assignment. The first replica is the preferred leader. */ readonly replicas: ReadonlyArray<number>;
+          /** The in-sync replicas. */ readonly isr: ReadonlyArray<number>;
+          /** The replicas that a reassignment adds. */ readonly addingReplicas: ReadonlyArray<number>;
+          /** The replicas that a reassignment removes. */ readonly removingReplicas: ReadonlyArray<number>;
+          /** The replicas outside the ISR that have all committed records. */ readonly eligibleLeaderReplicas: ReadonlyArray<number>;
+          /** The last leader, while the partition has none. Both lists are empty without `keepsEligibleLeaders`. */ readonly lastKnownElr: ReadonlyArray<number>;
+        };
+      };
+      readonly input: {
+        /** The broker whose registration is removed. */ readonly brokerId: number;
+      };
+    };
+    readonly ok: {
+      readonly state: {
+        readonly partition: {
+          /** The id of the leader, or −1. */ readonly leader: number;
+          /** Rises with each change of the leader. */ readonly leaderEpoch: number;
+          /** Rises with each change of the partition. */ readonly partitionEpoch: number;
+          /** 1 while the leader recovers from an unclean election. */ readonly leaderRecoveryState: 0 | 1;
+          /** The assignment. The first replica is the preferred leader. */ readonly replicas: ReadonlyArray<number>;
+          /** The in-sync replicas. */ readonly isr: ReadonlyArray<number>;
+          /** The replicas that a reassignment adds. */ readonly addingReplicas: ReadonlyArray<number>;
+          /** The replicas that a reassignment removes. */ readonly removingReplicas: ReadonlyArray<number>;
+          /** The replicas outside the ISR that have all committed records. */ readonly eligibleLeaderReplicas: ReadonlyArray<number>;
+          /** The last leader, while the partition has none. Both lists are empty without `keepsEligibleLeaders`. */ readonly lastKnownElr: ReadonlyArray<number>;
+        };
+      };
+      readonly response: {
+      };
+    };
+  };
+  /** Decides two copies of one proposal of the leader, which has all the current epochs. The leader has sent the first copy, has got no response, and has sent the second one on a new connection. The second copy arrives. Then the brokers in `unfenced` are unfenced, and then the first copy arrives on the old connection. Include the code that fences a late copy, wherever it is in your controller. */
+  readonly 'controller.decideCopies': {
+    readonly args: {
+      readonly config: {
+        /** The leader of the partition. */ readonly leaderId: number;
+        /** The assignment. The first replica is the preferred leader. */ readonly replicas: ReadonlyArray<number>;
+        /** The registered brokers. */ readonly brokers: ReadonlyArray<{
+          /** The id of the node. */ readonly id: number;
+          /** The broker epoch of its registration. An int64 as a decimal string. */ readonly epoch: string;
+          /** Only an unfenced broker may be elected or join the ISR. */ readonly state: "FENCED" | "UNFENCED" | "CONTROLLED_SHUTDOWN";
+        }>;
+      };
+      readonly state: {
+        /** The in-sync replicas. */ readonly isr: ReadonlyArray<number>;
+      };
+      readonly input: {
+        /** The ISR in both copies. */ readonly proposedIsr: ReadonlyArray<number>;
+        /** The fenced brokers that are unfenced between the two copies. */ readonly unfenced: ReadonlyArray<number>;
+      };
+    };
+    readonly ok: {
+      readonly state: {
+        /** The in-sync replicas. */ readonly isr: ReadonlyArray<number>;
+      };
+      readonly response: {
+        /** Whether the controller accepts the copy that arrives first. */ readonly isAccepted: boolean;
+      };
+    };
+  };
   /** Decides a Vote at a voter of the metadata quorum whose log ends at `logEndOffset`, in `lastEpoch`. The state is the durable one. The node leads if `leaderId` is its own id, has just fetched from any other leader, and is a candidate if `votedId` is its own id. The error code is that of the whole response, or else that of the partition. */
   readonly 'quorum.vote': {
     readonly args: {
@@ -785,6 +878,29 @@ export interface OperationTypes {
       };
       readonly response: {
         /** The offset after the last committed record. An int64 as a decimal string. */ readonly highWatermark: string;
+      };
+    };
+  };
+  /** Says whether the leader of the metadata quorum answers a Fetch with a snapshot, in place of records or a diverging epoch. It has deleted its log below `logStartOffset`, where its only snapshot ends. */
+  readonly 'quorum.needsSnapshot': {
+    readonly args: {
+      readonly config: {
+        /** The epoch of the last record in the snapshot. */ readonly snapshotEpoch: number;
+      };
+      readonly state: {
+        /** The first offset that can be read. An int64 as a decimal string. */ readonly logStartOffset: string;
+      };
+      readonly input: {
+        /** The offset from which the follower fetches, which is its log end offset. An int64 as a decimal string. */ readonly fetchOffset: string;
+        /** The epoch of the last record in the log of the follower. */ readonly lastFetchedEpoch: number;
+      };
+    };
+    readonly ok: {
+      readonly state: {
+        /** The first offset that can be read. An int64 as a decimal string. */ readonly logStartOffset: string;
+      };
+      readonly response: {
+        /** Whether the follower has to replace its log by the snapshot. */ readonly needsSnapshot: boolean;
       };
     };
   };
@@ -930,6 +1046,48 @@ export interface OperationTypes {
         /** The offset from which the follower fetches, which is its log end offset. An int64 as a decimal string. */ readonly fetchOffset: string;
         /** The leader epoch of its last batch, or −1. */ readonly lastFetchedEpoch: number;
         /** The first offset that can be read. An int64 as a decimal string. */ readonly logStartOffset: string;
+      };
+    };
+  };
+  /** Lets a follower send a Fetch in `sentInEpoch`, learn of `leaderEpoch` if that is a later one, and then receive the response, which has no error. The same broker leads in both epochs. The log of the follower has one batch for each offset, of these `epochs`. Returns the position in its next Fetch. The log begins at the start offset of the first of its `epochs`, or at 0 if it has none. */
+  readonly 'follower.receiveFetch': {
+    readonly args: {
+      readonly config: {
+        /** The broker that decides. */ readonly brokerId: number;
+        /** The current leader epoch. */ readonly leaderEpoch: number;
+        /** The leader epochs of the log, in ascending order. */ readonly epochs: ReadonlyArray<{
+          /** A leader epoch. */ readonly leaderEpoch: number;
+          /** The first offset of this epoch. An int64 as a decimal string. */ readonly startOffset: string;
+        }>;
+      };
+      readonly state: {
+        /** The offset after the last record. An int64 as a decimal string. */ readonly logEndOffset: string;
+        /** The offset after the last committed record. An int64 as a decimal string. */ readonly highWatermark: string;
+      };
+      readonly input: {
+        /** The leader epoch that the follower knew when it sent the Fetch. */ readonly sentInEpoch: number;
+        /** The high watermark of the leader. An int64 as a decimal string. */ readonly highWatermark: string;
+        /** Null unless the log of the follower differs from that of the leader. */ readonly divergingEpoch: {
+          /** The largest epoch of the leader that is not above the last fetched one. */ readonly leaderEpoch: number;
+          /** The end of that epoch in the log of the leader. An int64 as a decimal string. */ readonly endOffset: string;
+        } | null;
+        /** The batches of the response. Each has a record for every one of its offsets. */ readonly batches: ReadonlyArray<{
+          /** The base offset of the batch. An int64 as a decimal string. */ readonly baseOffset: string;
+          /** The offset of its last record. An int64 as a decimal string. */ readonly lastOffset: string;
+          /** The epoch of the leader that appended the batch. */ readonly leaderEpoch: number;
+          /** If false, change one bit of a record after you have computed the checksum of the batch. */ readonly isIntact: boolean;
+        }>;
+      };
+    };
+    readonly ok: {
+      readonly state: {
+        /** The offset after the last record. An int64 as a decimal string. */ readonly logEndOffset: string;
+        /** The offset after the last committed record. An int64 as a decimal string. */ readonly highWatermark: string;
+      };
+      readonly response: {
+        /** The leader epoch that the follower knows, or −1. */ readonly currentLeaderEpoch: number;
+        /** The offset from which the follower fetches, which is its log end offset. An int64 as a decimal string. */ readonly fetchOffset: string;
+        /** The leader epoch of its last batch, or −1. */ readonly lastFetchedEpoch: number;
       };
     };
   };

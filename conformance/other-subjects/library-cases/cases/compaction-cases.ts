@@ -6,7 +6,7 @@ import {
   roundOf,
   situationsIn,
 } from '../../../properties/library/cleaning-rules.ts';
-import { buildBatch } from '../../../wire/batch.ts';
+import { buildBatch, parseBatches } from '../../../wire/batch.ts';
 import { toBase64 } from '../../../wire/bytes.ts';
 import { specJson } from '../../../wire/fixtures.ts';
 import { fixedChecks } from '../fixed-checks.ts';
@@ -112,6 +112,47 @@ const compressed = defineLibraryCase({
   run: cleanAll,
 });
 
+/** The offsets of the records in these batches. */
+const offsetsIn = (batches: string): string[] =>
+  parseBatches(Buffer.from(batches, 'base64')).flatMap(({ records }) =>
+    records.map(({ offset }) => String(offset)),
+  );
+
+/** Two closed segments. Each key of the first one has a later record in the second. */
+function supersededSegment(): LibraryArgs<'log.compact'>['segments'] {
+  const batchAt = (baseOffset: bigint, key: string): Uint8Array =>
+    buildBatch({ records: [{ key, value: 'v'.repeat(400), timestamp: 1_600_000_000_000n }], baseOffset });
+  const segmentAt = (baseOffset: bigint) => ({
+    baseOffset: String(baseOffset),
+    log: toBase64(Buffer.concat([batchAt(baseOffset, 'a'), batchAt(baseOffset + 1n, 'b')])),
+  });
+  return [segmentAt(0n), segmentAt(2n), { baseOffset: '4', log: '' }];
+}
+
+export const truncatedOffsetMap = defineLibraryCase({
+  id: 'compaction/truncated-offset-map',
+  why: 'The offset map of a running cleaning may name records that a truncation has removed.',
+  checks: ['CMP-035'],
+  operations: ['log.truncateWhileCompacting'],
+  async run({ call, expect, example }) {
+    // With the smaller limit each segment is replaced on its own, and with the larger one both together.
+    const examples = [1_024, 4_096].map((segmentBytes) => ({
+      segments: supersededSegment(),
+      segmentBytes,
+      offset: '2',
+    }));
+    await forAllMagnitudes('log.truncateWhileCompacting', examples, async (args, suffix) => {
+      const title = `the truncation of the second segment, with segments of ${args.segmentBytes} bytes${suffix}`;
+      return await example('CMP-035', title, async () => {
+        const { batches } = await call('log.truncateWhileCompacting', args);
+        expect('CMP-035', offsetsIn(batches), `the offsets of the records after ${title}`).equals(
+          offsetsIn(args.segments[0]!.log),
+        );
+      });
+    });
+  },
+});
+
 interface MapRow {
   readonly memoryBytes: number;
   readonly puts: readonly (readonly [key: string, offset: string])[];
@@ -137,4 +178,9 @@ const offsetMap = defineLibraryCase({
   },
 });
 
-export const compactionCases: readonly LibraryCase[] = [compaction, compressed, offsetMap];
+export const compactionCases: readonly LibraryCase[] = [
+  compaction,
+  compressed,
+  offsetMap,
+  truncatedOffsetMap,
+];

@@ -73,6 +73,10 @@ const fencing: readonly LibraryCase[] = [
     why: 'An ISR from a former leader, or with a restarted replica, may name a replica that lacks records.',
     checks: ['FEN-002', 'FEN-003', 'FEN-004'],
   }),
+  decisions('fencing', 'fencing-of-late-copies', 'controller.decideCopies', {
+    why: 'After a refusal the leader commits records without the follower, so no other copy of its proposal may add it.',
+    checks: ['FEN-005'],
+  }),
   decisions('fencing', 'fencing-of-fetches', 'leader.replicate', {
     why: 'A Fetch from a different epoch does not show which records the follower has.',
     checks: ['FEN-001', 'FET-010', 'FET-028'],
@@ -101,6 +105,10 @@ const elections: readonly LibraryCase[] = [
     why: 'A leader that a reassignment has removed must learn that it is no longer the leader.',
     checks: ['ELE-003', 'ELE-005', 'ELE-011', 'FEN-003', 'RAS-004', 'RAS-011'],
   }),
+  decisions('election', 'election-after-unregistration', 'controller.replaceBroker', {
+    why: 'A machine that gets the id of an unregistered broker may have an empty disk.',
+    checks: ['ELE-001', 'ELE-002'],
+  }),
   decisions('election', 'eligible-leaders-after-loss', 'controller.expireSession', {
     why: 'An eligible leader replica has all acknowledged records, and keeps the partition available.',
     checks: ['ELE-001', 'ELE-005', 'ELE-029', 'FEN-003'],
@@ -114,6 +122,11 @@ const elections: readonly LibraryCase[] = [
   decisions('election', 'eligible-leaders-after-crash', 'controller.registerBroker', {
     why: 'A broker that has crashed may have lost records that it had not flushed.',
     checks: ['ELE-015', 'ELE-016'],
+    since: '4.1',
+  }),
+  decisions('election', 'eligible-leaders-after-unregistration', 'controller.replaceBroker', {
+    why: 'The controller cannot know whether an unregistered broker returns with its records.',
+    checks: ['ELE-039'],
     since: '4.1',
   }),
   decisions('election', 'eligible-leaders-after-isr-change', 'controller.alterPartition', {
@@ -153,12 +166,20 @@ const replication: readonly LibraryCase[] = [
     why: 'A follower that removes too little diverges; one that removes too much may lose acknowledged records.',
     checks: ['REP-001', 'REP-002', 'REP-011', 'REP-012', 'REP-014', 'REP-015', 'REP-026'],
   }),
+  decisions('truncation', 'fetched-batches', 'follower.receiveFetch', {
+    why: 'A damaged batch, or a response from an earlier leader epoch, would give the follower other records than its leader has.',
+    checks: ['REP-004', 'REP-011', 'REP-013'],
+  }),
 ];
 
 const quorum: readonly LibraryCase[] = [
   decisions('high-watermark', 'high-watermark-of-quorum', 'quorum.commit', {
     why: 'A metadata record that counts as committed must survive every election.',
     checks: ['QUO-005'],
+  }),
+  decisions('truncation', 'snapshot-of-quorum', 'quorum.needsSnapshot', {
+    why: 'The leader cannot say where two logs diverge in records that it has deleted.',
+    checks: ['QUO-096'],
   }),
   decisions('votes', 'votes', 'quorum.vote', {
     why: 'One wrong vote can give an epoch two leaders, or a leader without committed records.',
