@@ -22,6 +22,7 @@ const outOfReach: Readonly<Record<string, string>> = {
   'FET-009-c': 'it changes the last stable offset, which no operation returns',
   'QUO-001-a': 'it changes only a quorum of one voter, and the vectors of votes have several',
   'QUO-007-a': 'it changes the node that asks for votes, and the operations have only the one that answers',
+  'QUO-055-c': 'it changes the start of a voter, and the operations have only one that runs',
   'REP-013-b': 'it changes the handling of a late response to ListOffsets, which no operation has as input',
   'REP-026-c': 'it changes the handling of an error of ListOffsets, which no operation has as input',
 };
