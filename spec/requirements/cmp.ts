@@ -549,11 +549,11 @@ export const cmp = area('CMP', {
     ],
   }),
   'CMP-038': should({
-    title: 'Compaction does not give a damaged batch a valid checksum',
-    text: `The cleaner SHOULD verify the checksum of each batch that it rewrites, also in the clean part, and SHOULD treat a
-      log with a wrong checksum as one that cannot be cleaned (CMP-022).`,
-    why: `A rewritten batch gets a new checksum, so consumers and followers could no longer detect the damage. The
-      reference broker verifies it; whether Apache Kafka does has not been tested.`,
+    title: 'Compaction neither uses nor rewrites a damaged batch',
+    text: `The cleaner SHOULD verify the checksum of each batch whose keys it reads into the offset map, and of each batch
+      that it rewrites, also in the clean part. It SHOULD treat a log with a wrong checksum as one that cannot be cleaned (CMP-022).`,
+    why: `A rewritten batch gets a new checksum, so consumers and followers could no longer detect the damage. A damaged
+      key can remove the last record of another key. The reference broker verifies both; whether Apache Kafka does has not been tested.`,
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

@@ -133,6 +133,9 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'RET-017': notSetUp(
     'Only a power failure between two disk operations shows it, on a file system that reorders the changes of a directory.',
   ),
+  'REP-032': notSetUp(
+    'Only a power failure between two disk operations shows it. The crash-point tests cut the power at every call of the reference.',
+  ),
   'MEM-002': {
     missing: ['case', 'mutant'],
     reason: 'environment',

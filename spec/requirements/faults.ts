@@ -112,7 +112,7 @@ const byFault: Readonly<Record<Fault, readonly RequirementId[]>> = {
   ],
   pause: ['QUO-063', 'CEL-006', 'GUA-017', 'GUA-031'],
   wipe: ['GUA-012'],
-  'power-loss': ['CMP-037', 'GUA-085', 'GUA-086', 'ISR-029', 'QUO-095', 'REP-031', 'RET-017'],
+  'power-loss': ['CMP-037', 'GUA-085', 'GUA-086', 'ISR-029', 'QUO-095', 'REP-031', 'REP-032', 'RET-017'],
 };
 
 /** Their cases take the part of the broker that stops or falls behind, so no node of the subject is lost. */

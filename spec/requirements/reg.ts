@@ -501,4 +501,16 @@ export const reg = area('REG', {
     seenBy: ['wire', 'lifecycle'],
     source: ['kafka@4.3.1:core/src/main/scala/kafka/server/BrokerServer.scala#startup', 'KIP-631'],
   }),
+  'REG-047': must({
+    title: 'A refused registration does not renew a session',
+    text: `When the registered process of a broker sends no more heartbeats, BrokerRegistration of a new process MUST succeed
+      after broker.session.timeout.ms, however often it was refused meanwhile.`,
+    why: 'A broker that restarts after a crash repeats its registration. If that renewed the session of its former process, it could never join.',
+    profile: 'internal',
+    harm: 'client',
+    trigger: 'fault',
+    applies: kraft,
+    seenBy: ['wire', 'time'],
+    source: [`${CLUSTER}#registerBroker`, 'KIP-631'],
+  }),
 });

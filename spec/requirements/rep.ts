@@ -443,4 +443,18 @@ export const rep = area('REP', {
     seenBy: ['wire', 'lifecycle'],
     source: ['KIP-101'],
   }),
+  'REP-032': must({
+    title: 'A power loss during a truncation leaves no gap in the log',
+    text: `If a replica loses power while it truncates its log, the log MUST NOT have a removed record after a missing one when
+      the replica starts again.`,
+    why: `Recovery cannot tell such a gap from one that compaction has left, and a follower fetches only from the end of its
+      log. The reference broker prevents the gap; whether Apache Kafka does has not been tested.`,
+    profile: 'disk',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['REP-001'],
+    applies: both,
+    seenBy: ['disk', 'lifecycle'],
+    source: ['KIP-101'],
+  }),
 });

@@ -10,7 +10,7 @@ const sessionMs = 5_000;
 export default defineCase({
   id: 'membership/registration',
   why: 'The controller must distinguish a restarted broker from its earlier process, and from a second one with its id.',
-  checks: ['REG-001', 'REG-002', 'REG-003', 'REG-004', 'REG-005', 'FEN-002'],
+  checks: ['REG-001', 'REG-002', 'REG-003', 'REG-004', 'REG-005', 'REG-047', 'FEN-002'],
   nodes: 3,
   config: { 'broker.session.timeout.ms': String(sessionMs) },
   destructive: true,
@@ -87,5 +87,16 @@ export default defineCase({
     );
     expect('REG-002', later.brokerEpoch, 'epoch of the second process').atLeast(first + 1n);
     evidence('registrations', 2);
+
+    // Like a broker after a crash, the third process repeats its request throughout the session of the
+    // second.
+    await broker.heartbeat();
+    const third = await client.eventually(
+      async () => await broker.register('third'),
+      ({ errorCode }) => errorCode === NONE,
+    );
+    expect('REG-047', third.errorCode, 'error code for a process that has repeated its registration').isError(
+      'NONE',
+    );
   },
 });

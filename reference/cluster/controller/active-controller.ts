@@ -94,7 +94,7 @@ export class ActiveController {
 
   /** Removes and returns the responses that wait for offsets below this one, in the order of their events. */
   takeAnswers(committedOffset: number): (() => void)[] {
-    const open = this.#waiting.findIndex(({ endOffset }) => endOffset > committedOffset);
+    const open = this.#waiting.findIndex(({ endOffset }) => endOffset > committedOffset); // QUO-064
     return this.#waiting.splice(0, open < 0 ? this.#waiting.length : open).map(({ answer }) => answer);
   }
 }

@@ -86,7 +86,7 @@ export function keptCandidateRecords(
 
   return topics.flatMap(({ id, name, partitions }) =>
     [...partitions.values()]
-      .filter(({ isr }) => isr.length === 0)
+      .filter(({ isr }) => isr.length === 0) // ELE-017
       .map(
         (partition): MetadataRecord => ({
           type: 'PartitionChangeRecord',

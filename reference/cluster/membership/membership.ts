@@ -78,7 +78,7 @@ export class Membership implements Actor {
         migrates,
         isOwn,
       });
-      if (decision.result.errorCode === errorCodes.NONE) this.#touch(request.brokerId, now);
+      if (decision.result.errorCode === errorCodes.NONE) this.#touch(request.brokerId, now); // REG-047
       return decision;
     }, reply);
   }

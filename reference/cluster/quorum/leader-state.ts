@@ -117,7 +117,7 @@ export class LeaderState {
 
   /** Notes a Fetch or FetchSnapshot of a voter, and extends `majorityUntil` once a majority has sent one. */
   alive(key: ReplicaKey, now: Now): void {
-    if (!this.#parts.voters().has(key) || key.id === this.#parts.self.id) return;
+    if (!this.#parts.voters().has(key) || key.id === this.#parts.self.id) return; // QUO-083
     this.#fetched.add(key.id);
     if (this.#fetched.size < this.#othersNeeded()) return;
     this.#fetched.clear();

@@ -79,7 +79,7 @@ export function askForVote(
     answered: (reply, now) => {
       learnFrom(parts, reply, now);
       const answer = reply.topics[0]?.partitions[0];
-      if (election().role !== role) return;
+      if (election().role !== role) return; // QUO-072
       const isGranted = answer?.errorCode === errorCodes.NONE && answer.voteGranted;
       election().recordVote(voter.id, isGranted, now);
     },

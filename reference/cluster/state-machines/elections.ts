@@ -66,7 +66,7 @@ function electOnline(
   cluster: ClusterState,
   mayBeUnclean: boolean,
 ): Election {
-  const recipients = partition.assignment.replicas.filter((id) => cluster.isOnline(id, partition));
+  const recipients = partition.assignment.replicas.filter((id) => cluster.isOnline(id, partition)); // FAI-001
   const inSync = recipients.find((id) => before.isr.includes(id));
   const isr = before.isr.filter((id) => cluster.isOnline(id, partition));
   if (inSync !== undefined) return { elected: ledBy(inSync, isr, before), recipients };

@@ -121,7 +121,7 @@ function startPartitions({ cluster }: Control): void {
     const leader = partition.leaderAndIsr?.leader;
     if (leader === undefined) cluster.setPartitionState(partition, 'NewPartition');
     else {
-      const isLed = cluster.isOnline(leader, partition);
+      const isLed = cluster.isOnline(leader, partition); // FOV-004
       cluster.setPartitionState(partition, isLed ? 'OnlinePartition' : 'OfflinePartition');
     }
   }

@@ -217,7 +217,7 @@ export class PartitionLeader {
     for (const [id, follower] of this.#followers) {
       const counts =
         this.#maximalIsr.includes(id) ||
-        (this.#isCaughtUp(follower, log, nowMs) && this.#isEligible(id, follower));
+        (this.#isCaughtUp(follower, log, nowMs) && this.#isEligible(id, follower)); // ISR-027
       if (counts) ends.push(offset(follower.logEndOffset));
     }
     return ends;

@@ -314,7 +314,7 @@ export class ReplicaManager {
     if (log?.topicId === topic.id) this.#options.logs.deleteLog(topic.name, partition, now);
     if (known === 'offline' || known?.log.offline) this.#findOrAddTopic(topic).undeleted.add(partition);
     hosted?.delete(partition);
-    if (known instanceof Partition) this.wake(known.key, now);
+    if (known instanceof Partition) this.wake(known.key, now); // ISR-024
   }
 
   /** Notifies the watchers of a deleted topic, deletes all its local logs, and wakes the waiting requests. */

@@ -118,6 +118,7 @@ export class BatchFilter {
 
   /** Whether the batch has a delete horizon, and the cleaning began at or after it. */
   #isPastHorizon(bytes: Uint8Array, at: number): boolean {
+    // CMP-004
     return header.hasDeleteHorizon(bytes, at) && header.baseTimestamp(bytes, at) <= this.#rules.nowMs;
   }
 
@@ -177,7 +178,7 @@ export class BatchFilter {
    */
   #mustKeepHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
     // It preserves the last offset of the cleaning.
-    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true;
+    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // CMP-009
     const last = this.#rules.lastOf.get(header.exactProducerId(bytes, at));
     if (last === undefined) return false;
     return last.lastDataOffset === undefined

@@ -77,6 +77,7 @@ class DirtyReader {
     const { bytes, at, sizeBytes } = batch;
     if (header.magic(bytes, at) < 2) return this.#noteLegacy(batch);
     if (!isIntact(bytes, at, sizeBytes, this.#tools.ports.digest)) {
+      // CMP-038
       throw new CannotClean(`the batch at offset ${header.baseOffset(bytes, at)} has a wrong checksum`);
     }
     const last = header.lastOffset(bytes, at);

@@ -91,6 +91,7 @@ export class Durability {
     for (const segment of this.#doubtful) segment.flush();
     this.#doubtful = [];
     active.flush();
+    // A power failure could otherwise take the name of a flushed segment.
     if (this.#namesUnsynced) for (const directory of this.#directories) this.#disk.syncDirectory(directory);
     this.#namesUnsynced = false;
 

@@ -104,7 +104,7 @@ export function loadLog(options: LoadOptions): LoadedLog {
   const { baseOffset } = segments[0]!;
   // TIR-060
   const isSnapshotLost = baseOffset > logStartOffset && storedSnapshot(logDir, baseOffset) === undefined;
-  // CKP-004
+  // CKP-004, RCV-001: records that have survived a kill may still be only in the page cache.
   const recoveryPoint = options.clean ? logEndOffset : offset(Math.min(options.recoveryPoint, logEndOffset));
   return {
     segments,

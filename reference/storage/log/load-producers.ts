@@ -105,7 +105,7 @@ export function removeStraySnapshots(
   const newest = offsets.findLast((at) => at <= end);
   for (const at of offsets) {
     const isStray = at > end || (!inForce.has(at) && at !== newest);
-    if (isStray) disk.remove(`${directory}/${snapshotName(at)}`); // RCV-005
+    if (isStray) disk.remove(`${directory}/${snapshotName(at)}`); // RCV-005, RCV-035
   }
 }
 
@@ -242,6 +242,6 @@ function replay(
     if (magic < 2 || lastOffset < from) continue;
     const whole = (): Uint8Array => readBatch(segment.file, position, sizeBytes);
     const aborted = transactions.note(chunk, headerAt, offset(baseOffset), whole);
-    if (aborted !== undefined && indexing) segment.txnIndex.append(aborted);
+    if (aborted !== undefined && indexing) segment.txnIndex.append(aborted); // MARK-020
   }
 }

@@ -48,7 +48,7 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
   const behind = segments.splice(at + 1).reverse();
   retire(state, behind, now);
   // Sync before the file is truncated, or a power failure could leave a gap between it and a later segment.
-  if (behind.length > 0) state.ports.disk.syncDirectory(state.directory);
+  if (behind.length > 0) state.ports.disk.syncDirectory(state.directory); // REP-032
 
   last.truncateFile(cut?.position ?? last.sizeBytes);
   last.rebuildIndexes();
