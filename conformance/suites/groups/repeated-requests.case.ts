@@ -40,9 +40,10 @@ export default defineCase({
       .orStop();
 
     const members = [again, other, newcomer];
+    // If a broker begins a rebalance instead, it then has all members, and answers without a timeout.
+    for (const member of members) await member.sendJoin();
     for (const member of members) {
       const { leader } = member.joined;
-      await member.sendJoin();
       const response = promised('GRP-041', 'the response to a JoinGroup before SyncGroup');
       const joined = member.took(await client.waitFor(response, () => member.poll(pollMs)));
       expect(
