@@ -16,6 +16,7 @@ import { changed, linesOf } from './changed-baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 import { upgradedBaseline } from './earlier-baselines.ts';
 import { marked } from './marked-result.ts';
+import { Repetitions } from './repetitions.ts';
 import { compare } from './result-comparison.ts';
 
 const check = (req: string, diag: string, actual?: string) => ({
@@ -256,6 +257,7 @@ describe('a loss that only the case has noticed', () => {
     return { ...loss, ...more, checks: loss.checks.map((check) => ({ ...check, isAfterFault })) };
   };
   const history = { isDrawn: true };
+  const passedOnce = { otherAttempts: [{ attempt: 2, verdict: 'pass', checks: [] }] };
 
   test.each([
     ['under another requirement of its feature', lossIn('a/b', 'CMP-001'), 0],
@@ -268,8 +270,16 @@ describe('a loss that only the case has noticed', () => {
       1,
     ],
     ['in another fixed case', lossIn('a/c', 'CMP-006'), 1],
+    ['in another fixed case that has also passed', lossIn('a/c', 'CMP-006', passedOnce), 0],
+    ['in another feature, in a case that has also passed', lossIn('a/c', 'RET-001', passedOnce), 1],
   ])('%s', (_, found, exitCode) => {
     expect(assess({ cases: [marked(record(lossIn('a/b', 'CMP-006')), found)] }).exitCode).toBe(exitCode);
+  });
+
+  test('is repeated only if the baseline lists its kind', () => {
+    const repetitions = new Repetitions(record(lossIn('a/b', 'CMP-006')), { profiles: ['protocol'] });
+    const needed = ['CMP-006', 'RET-001'].map((id) => repetitions.neededFor(lossIn('a/c', id)));
+    expect(needed).toEqual([2, 0]);
   });
 });
 

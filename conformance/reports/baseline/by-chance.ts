@@ -2,7 +2,7 @@
  * Decides whether chance explains a failure that the baseline lacks. Such a failure is shown, and changes the
  * exit code only under `--strict`.
  *
- * Shape   pure functions. Chance explains no crash, and no harm to acknowledged data.
+ * Shape   pure functions. Chance explains no crash, and no new kind of harm to acknowledged data.
  */
 import { featureOf } from '../../../spec/features/index.ts';
 import { isGone } from '../../judging/attempts.ts';

@@ -49,6 +49,16 @@ export function noticedKindsIn(result: CaseResult, requirement?: string): string
   return [...new Set(kinds)].sort();
 }
 
+/**
+ * Whether the case has noticed a loss, and other tests of the baseline have each of its kinds. A race that
+ * loses records hits now one test of its feature, and now another.
+ */
+export function hasKnownNoticedKinds({ conditions = {} }: Recorded, result: CaseResult): boolean {
+  const recorded = Object.values(conditions).flatMap(({ noticedLosses = [] }) => noticedLosses);
+  const kinds = noticedKindsIn(result);
+  return kinds.length > 0 && kinds.every((kind) => recorded.includes(kind));
+}
+
 /** Returns those of the kinds that the baseline has recorded for none of its tests. */
 export function unrecordedAmong({ conditions = {} }: Recorded, kinds: readonly string[]): string[] {
   const recorded = Object.values(conditions).flatMap(({ losses = [] }) => losses);

@@ -1,5 +1,5 @@
 /** Decides which tests run again, alone, because they differ from the baseline, and which need no retry. */
-import { hasFailed } from '../../judging/attempts.ts';
+import { hasFailed, isGone } from '../../judging/attempts.ts';
 import type { Claims } from '../../judging/claims.ts';
 import { type CaseResult, caseName } from '../../judging/result.ts';
 import { fewestPasses, isRandomScenario } from '../../judging/verdict/comparison.ts';
@@ -8,6 +8,7 @@ import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
 import { type Baseline, isDecided } from './baseline.ts';
 import { isGrave } from './by-chance.ts';
 import { type FoundFailure, failuresOf } from './diagnoses.ts';
+import { hasKnownNoticedKinds } from './known-losses.ts';
 import { isNoLongerTested } from './marked-result.ts';
 import { compare, mayBeRace, mayRecur, whyOpen } from './result-comparison.ts';
 import { markedIfUntested } from './tested-cases.ts';
@@ -39,8 +40,9 @@ export class Repetitions {
 
   /**
    * Returns how often a test with this result is repeated in all: once if it has a new failure or is newly
-   * skipped, and twice if it has listed failures, which may be races. Crashes and harm to records count at
-   * once. A random history is never repeated, because it may miss its bug the next time.
+   * skipped, and twice if a race of the baseline may explain it, because it has listed failures or a listed
+   * kind of loss. Crashes and other harm to records count at once. A random history is never repeated,
+   * because it may miss its bug the next time.
    */
   neededFor(result: CaseResult): number {
     const baseline = this.#baseline;
@@ -48,8 +50,9 @@ export class Repetitions {
 
     const comparison = compare(baseline, result);
     if (comparison && comparison.kind !== 'chance' && 'failures' in comparison) {
-      const isCertain = comparison.failures.some((failure) => countsAtOnce(failure, result));
-      if (isCertain || this.#newFailures >= mostNewFailures) return 0;
+      if (this.#newFailures >= mostNewFailures) return 0;
+      if (hasKnownNoticedKinds(baseline, result) && !isGone(result)) return fewestPasses - 1;
+      if (comparison.failures.some((failure) => countsAtOnce(failure, result))) return 0;
       const name = caseName(result.caseId, result.axes);
       return baseline.failures.some(({ cases }) => cases.includes(name)) ? fewestPasses - 1 : 1;
     }

@@ -1,7 +1,7 @@
 /** Decides whether the failures of a result are known to a baseline, new or gone. */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { hasFailed, isGone } from '../../judging/attempts.ts';
+import { hasFailed, isGone, isIntermittent } from '../../judging/attempts.ts';
 import { hasWorsened, ofRequirement } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
@@ -25,6 +25,7 @@ import {
   isOfVerdict,
   unreadDiagnosis,
 } from './diagnoses.ts';
+import { hasKnownNoticedKinds } from './known-losses.ts';
 
 /** What a result is, compared with the baseline. */
 export type Comparison =
@@ -105,6 +106,9 @@ function apartFromChance(
       unknown: unlisted.filter((failure) => isGrave(failure, result)),
       why: `random steps have found it in ${mechanism}, which has known failures`,
     };
+
+  if (isIntermittent(result) && !isGone(result) && hasKnownNoticedKinds(baseline, result))
+    return { unknown: [], why: 'it did not recur, and the baseline lists this kind of loss for other tests' };
 
   const repeated = withRepeatedChecks(result);
   const isChanged = repeated.checks.length < result.checks.length && !isRandomScenario(result);
