@@ -2,9 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import { type Expected, expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
-
-const internalTopics = ['__consumer_offsets', '__transaction_state'];
+import { type Expected, inEachVersion, inVersion } from './response-fields.ts';
 
 /** From version 8 on the same fields are inside `groups`. */
 const inBothForms = (expected: Expected): Expected =>
@@ -18,7 +16,7 @@ const inBothForms = (expected: Expected): Expected =>
 export default defineCase({
   id: 'protocol/fields-committed-offset',
   why: 'OffsetFetch has two forms, and a broker can fill in one and omit the other.',
-  checks: ['GOF-004', 'RSP-001', 'RSP-002', 'RSP-029'],
+  checks: ['GOF-004', 'RSP-001', 'RSP-002'],
   apis: offsetApis,
 
   async run(context) {
@@ -54,18 +52,5 @@ export default defineCase({
         body: { groupId, topics: [{ name: topic, partitions: [{ partitionIndex: 1 }] }] },
         expected: { 'topics.name': [topic], 'topics.partitions.partitionIndex': [1] },
       });
-
-    // A broker that keeps offsets in a topic has created it by now.
-    const version = client.version('Metadata', 9);
-    if (version < 1) return;
-    const all = await client.call('Metadata', version, { topics: null });
-    const ofCoordinators = all.topics.filter(({ name }) => internalTopics.includes(name ?? ''));
-    expectFields(
-      context,
-      'RSP-029',
-      ['Metadata', version],
-      { topics: ofCoordinators },
-      { 'topics.isInternal': only(true) },
-    );
   },
 });

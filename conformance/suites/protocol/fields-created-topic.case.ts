@@ -37,20 +37,19 @@ export default defineCase({
         .equals([]);
     const subject = ['CreateTopics', version] as const;
     const asDescribed = described.results[0]?.configs.find((row) => row.name === 'retention.ms');
-    if (asDescribed) {
-      expectFields(context, 'RSP-026', subject, created, { 'topics.topicConfigErrorCode': [NONE] });
-      expectFields(
-        context,
-        'RSP-026',
-        subject,
-        { topics: [{ configs: own }] },
-        {
-          'topics.configs.configSource': only(asDescribed.configSource!),
-          'topics.configs.readOnly': only(asDescribed.readOnly),
-          'topics.configs.isSensitive': only(asDescribed.isSensitive),
-        },
-      );
-    }
+    if (!asDescribed) return untestable('DescribeConfigs does not list retention.ms');
+    expectFields(context, 'RSP-026', subject, created, { 'topics.topicConfigErrorCode': [NONE] });
+    expectFields(
+      context,
+      'RSP-026',
+      subject,
+      { topics: [{ configs: own }] },
+      {
+        'topics.configs.configSource': only(asDescribed.configSource!),
+        'topics.configs.readOnly': only(asDescribed.readOnly),
+        'topics.configs.isSensitive': only(asDescribed.isSensitive),
+      },
+    );
     expectFields(context, 'RSP-006', subject, created, {
       'topics.numPartitions': [3],
       'topics.replicationFactor': [context.client.replicationFactor],

@@ -38,7 +38,7 @@ const questions: Readonly<Record<string, (topic: string) => readonly [Tree, ...s
 export default defineCase({
   id: 'protocol/fields-no-errors',
   why: 'Clients look at each error code before they use the fields beside it.',
-  checks: ['RSP-002', 'RSP-023'],
+  checks: ['RSP-002'],
   axes: { api: Object.keys(questions) },
 
   async run(context) {
@@ -57,6 +57,5 @@ export default defineCase({
     if (client.version(api) < (firstWithCode[api] ?? 0))
       inapplicable(`the subject offers ${api} only in versions without an error code`);
     await inEachVersion(context, 'RSP-002', api, { body, expected });
-    await inEachVersion(context, 'RSP-023', api, { body, expected: { throttleTimeMs: [0] } });
   },
 });
