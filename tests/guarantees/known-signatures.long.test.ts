@@ -24,6 +24,7 @@ const sameCause = {
   'DIR-031-a': 'FAULT-15',
   'TXN-029-a': 'FAULT-16',
   'FET-043-a': 'FAULT-17',
+  'CMP-009-b': 'FAULT-18',
   'GUA-094-a': 'FAULT-19',
   'CMP-006-b': 'FAULT-21',
   'CMP-006-f': 'FAULT-21',
