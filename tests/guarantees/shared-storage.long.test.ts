@@ -34,6 +34,7 @@ test('a correct cluster on shared storage violates no MUST of the guarantees', {
     ['guarantees/leader-hints', 'untestable', 'a broker that does not lead the partition gives no hint'],
     ['guarantees/lost-controllers', 'untestable', expect.stringContaining('needs 3 controllers')],
     ['guarantees/lost-with-controller', 'untestable', 'the controller leads every partition'],
+    ['guarantees/isolated-controller', 'untestable', expect.stringContaining('does not support partition')],
     ['guarantees/lost-power', 'untestable', 'the subject does not support powerLoss'],
   ]);
 });
