@@ -15,7 +15,6 @@ const neededLater = [
   'idempotence/expiry IDM-009',
   'reassignment/add-and-remove RAS-002',
   'transactions/expiry TXN-019',
-  'transactions/unreplicated-marker TXN-033',
 ];
 
 const applies = (id: string): boolean => requirements[id as RequirementId].profile === 'protocol';
