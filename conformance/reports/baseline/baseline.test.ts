@@ -50,6 +50,9 @@ const missed = (cause) =>
   withRequiredGap(result('untestable', [], { ending: { cause } }), 'not-occurred', cause);
 const gone = missed('subject-gone');
 const vacuous = missed('too-little-evidence');
+const tooSlow = result('inconclusive', [], { ending: { cause: 'time-limit' } });
+const unconfirmed = undecided(failing, 'not-repeated', 'x');
+const unread = result('inconclusive', [], { ending: { cause: 'not-read' } });
 
 test.each<[string, CaseResult, CaseResult, CaseResult['expectation'], number]>([
   ['the same failure', failing, failing, 'expected', 0],
@@ -68,6 +71,9 @@ test.each<[string, CaseResult, CaseResult, CaseResult['expectation'], number]>([
   ['a subject that is gone', failing, gone, 'unexpected', 2],
   ['the same crash', result('crash'), result('crash'), 'expected', 0],
   ['the same undecided case', result('inconclusive'), result('inconclusive'), 'expected', 0],
+  ['an undecided case with an unconfirmed failure', tooSlow, unconfirmed, 'expected', 0],
+  ['a failed case that becomes undecided', failing, tooSlow, 'unexpected', 2],
+  ['an undecided case with unread records', tooSlow, unread, 'unexpected', 2],
   ['too little evidence again', vacuous, vacuous, 'expected', 0],
   ['a bug in ktck', result('kit-fault'), result('kit-fault'), 'unexpected', 70],
   ['a broken adapter', result('harness-fault'), result('harness-fault'), 'unexpected', 2],

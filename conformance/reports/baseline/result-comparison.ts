@@ -1,6 +1,7 @@
 /** Decides whether the failures of a result are known to a baseline, new or gone. */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { isAboutData } from '../../driver/checks/consequences.ts';
 import { hasFailed, isGone, isIntermittent } from '../../judging/attempts.ts';
 import { hasWorsened, ofRequirement } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult } from '../../judging/result.ts';
@@ -80,7 +81,9 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const unlisted = failures.filter((_, at) => covering[at] === undefined);
   if (unlisted.length === 0) return { kind: 'known', rows: known };
 
-  const { unknown, why } = apartFromChance(baseline, unlisted, result);
+  const { unknown, why } = staysInconclusive(rows, result)
+    ? { unknown: [], why: 'the test was inconclusive for another reason when the baseline was written' }
+    : apartFromChance(baseline, unlisted, result);
   if (unknown.length === 0) return { kind: 'chance', rows: known, failures: unlisted, why };
   if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
   if (unknown.every(isOfPreparation)) return { kind: 'undecided', rows: known, why: unknown[0]!.cause! };
@@ -91,6 +94,16 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
 }
+
+/**
+ * Whether a test that had no verdict has none again. A race decides where such a test stops. Records that
+ * could not be read back, and wrong ones, are never put down to that.
+ */
+const staysInconclusive = (rows: readonly BaselineRow[], result: CaseResult): boolean =>
+  result.verdict === 'inconclusive' &&
+  rows.some(isOfPreparation) &&
+  result.ending?.cause !== 'not-read' &&
+  !result.checks.some(({ consequence }) => isAboutData(consequence));
 
 /** Returns the unlisted failures that chance does not explain, and how it explains the others. */
 function apartFromChance(
