@@ -688,4 +688,18 @@ export const cfg = area('CFG', {
     source: [`${HELPER}#configSynonyms`, 'KIP-226'],
     splitFrom: ['CFG-018'],
   }),
+  'CFG-053': must({
+    title: 'A recreated topic begins with the defaults',
+    text: `If no node has restarted or fallen behind, a topic that is created without configurations under the name of a
+      deleted one MUST NOT have a configuration of the deleted one.`,
+    why: `The Java admin client reads the retention of the deleted topic as that of the new one, and the broker removes
+      records that the new topic should keep.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ConfigurationsDelta.java#replay'],
+    splitFrom: ['CFG-038'],
+  }),
 });

@@ -100,6 +100,24 @@ export const ownFreedoms: readonly Freedom[] = [
     },
   },
   {
+    name: 'late-empty-fetches',
+    departsFrom: ['PURG-003'],
+    change: {
+      file: 'reference/partitions/apis/fetch.ts',
+      from: 'now.monotonicMs + params.maxWaitMs',
+      to: 'now.monotonicMs + params.maxWaitMs + (follower === undefined ? 300 : 0)',
+    },
+  },
+  {
+    name: 'same-brokers-for-all-partitions',
+    departsFrom: ['GUA-006'],
+    change: {
+      file: 'reference/cluster/controller/placement.ts',
+      from: 'return Array.from({ length: partitions }, () => stripes.next(replicationFactor));',
+      to: 'return Array(partitions).fill(stripes.next(replicationFactor));',
+    },
+  },
+  {
     name: 'requested-leader-epoch',
     departsFrom: ['OLE-008'],
     limitation: inRows('OffsetForLeaderEpoch', 'topics.partitions', (row, request) => {

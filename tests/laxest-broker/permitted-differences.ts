@@ -46,7 +46,7 @@ const rules: readonly Rule[] = [
   { why: 'The broker asks a producer or consumer to wait.', path: /^produce\.throttle/i },
   {
     why: 'The library reports that the broker lacks the API or version of a call that no feature names.',
-    path: /^(describe(ConsumerGroups|TopicPartitions|Transactions|Producers|LogDirs)|(list|hanging)Transactions|maxTimestamp|createdTopic|consumeWithConsumerProtocol|poolingSink)\.failure$/,
+    path: /^(describe(ConsumerGroups|TopicPartitions|Transactions|Producers|LogDirs)|(list|hanging)Transactions|maxTimestamp|createdTopic|consume(WithConsumerProtocol|AsStaticMember)|poolingSink)\.failure$/,
     found: /unsupported|too old|incompatible/i,
     broker: 'oldest',
   },

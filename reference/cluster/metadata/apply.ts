@@ -119,7 +119,7 @@ function removeTopic(image: MutableImage, id: string, delta: MetadataDelta): voi
   const topic = known(image, id);
   image.topics.delete(topic.name);
   image.topicsById.delete(id);
-  image.configs.delete(`${TOPIC_RESOURCE}:${topic.name}`); // CFG-038
+  image.configs.delete(`${TOPIC_RESOURCE}:${topic.name}`); // CFG-038, CFG-053
   delta.changedPartitions.delete(id);
   delta.changedTopicConfigs.delete(topic.name);
   delta.deletedTopics.push(topic);

@@ -65,7 +65,8 @@ public class Calls {
     var admin = Admin.create(Map.of("bootstrap.servers", arguments[0], "default.api.timeout.ms", 10_000, "request.timeout.ms", 10_000));
     describe(admin);
     show("consume", () -> consume(consumer(arguments[0])));
-    show("consumeWithConsumerProtocol", () -> consumeInGroup(arguments[0], arguments[1]));
+    show("consumeWithConsumerProtocol", () -> consumeInGroup(arguments[0], arguments[1] + "-member", "group.protocol", "consumer"));
+    show("consumeAsStaticMember", () -> consumeInGroup(arguments[0], arguments[1] + "-static", "group.instance.id", "first"));
     change(admin, arguments[0], arguments[1]);
     System.exit(0);
   }
@@ -106,9 +107,9 @@ public class Calls {
     return read;
   }
 
-  static Object consumeInGroup(String server, String own) {
+  static Object consumeInGroup(String server, String group, String setting, String value) {
     Map<String, Object> settings = Map.of("bootstrap.servers", server, "isolation.level", "read_committed", "auto.offset.reset", "earliest",
-        "group.id", own + "-member", "group.protocol", "consumer");
+        "group.id", group, setting, value);
     var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of("orders"));
     var read = consume(consumer);
@@ -129,5 +130,10 @@ public class Calls {
     show("alterGroupOffsets", () -> admin.alterConsumerGroupOffsets(own, Map.of(first, new OffsetAndMetadata(1))).all());
     show("deleteGroups", () -> admin.deleteConsumerGroups(List.of(own)).all());
     show("deleteTopics", () -> admin.deleteTopics(List.of(own)).all());
+    show("recreatedTopic", () -> {
+      var resource = new ConfigResource(ConfigResource.Type.TOPIC, own);
+      admin.createTopics(List.of(new NewTopic(own, 1, (short) 1))).all().get();
+      return admin.describeConfigs(List.of(resource)).all().get().get(resource).get("retention.ms").value();
+    });
   }
 }
