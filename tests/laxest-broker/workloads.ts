@@ -9,7 +9,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command } from '../../cli/real-clients/libraries.ts';
+import { type Command, commandOf } from '../../cli/real-clients/libraries.ts';
 import { RunningProgram } from '../../cli/real-clients/running-program.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
@@ -29,6 +29,8 @@ const atOnce = 4;
 export interface Workload {
   readonly client: string;
   readonly name: string;
+  /** Downloads and compiles its program, unless that is cached. */
+  install(): void;
   /** Returns the lines of its results. */
   run(session: Session, client: KafkaClient): Promise<readonly string[]>;
 }
@@ -40,6 +42,7 @@ const line = (call: string, failure: string | undefined): string =>
 const program = (client: string, commandFor: (client: string) => Command, name = 'calls'): Workload => ({
   client,
   name,
+  install: () => void commandFor(client),
   async run(session, runner) {
     const command = commandFor(client);
     // The programs in Java leave their files in this directory.
@@ -65,6 +68,7 @@ const applications: readonly Workload[] = playedClients
       .map((feature) => ({
         client: facts.key,
         name: feature,
+        install: () => void commandOf(facts.key),
         run: async (session: Session) => [
           line(feature, await tryAt(session, facts, feature, serverOf(session))),
         ],
@@ -88,6 +92,8 @@ export async function runWorkloads(
   freedoms: readonly Freedom[],
   brokers: number,
 ): Promise<(readonly string[])[]> {
+  // An installation blocks this process, which forwards the requests of the programs that already run.
+  for (const workload of chosen) workload.install();
   return await withBrokers(freedoms, { brokers, config: preparedConfig }, async (session) => {
     const client = new KafkaClient({ ...session, writesText: true }, new Transcript());
     try {
