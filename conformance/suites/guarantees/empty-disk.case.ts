@@ -5,11 +5,17 @@ import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
-/** Returns the leader of the metadata quorum, if the subject offers DescribeQuorum and has one. */
-async function quorumLeader(brokers: Brokers): Promise<number | undefined> {
-  if (!brokers.client.versions('DescribeQuorum')) return undefined;
-  const response = await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1);
-  return succeeded(response?.topics[0]?.partitions[0])?.leaderId;
+/**
+ * Waits while the lost node still leads the metadata quorum. Raft assumes that a leader remembers its epoch,
+ * so such a node gets its empty disk only after an election.
+ */
+async function awaitOtherQuorumLeader(brokers: Brokers, lost: number): Promise<void> {
+  if (!brokers.client.versions('DescribeQuorum')) return;
+  await brokers.within(brokers.failoverMs, async () => {
+    const response = await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1);
+    const leader = succeeded(response?.topics[0]?.partitions[0])?.leaderId;
+    return leader === lost ? undefined : leader;
+  });
 }
 
 export default defineCase({
@@ -29,14 +35,9 @@ export default defineCase({
     await createDurableTopic(brokers, partition.topic);
     const traffic = await Traffic.begin(partition);
 
-    const controller = await quorumLeader(brokers);
     // At once, so that the cluster may not yet have noticed that the leader was lost.
     const emptied = await traffic.killLeader();
-    // Raft assumes that a leader remembers its epoch, so a quorum gets time to elect another one.
-    if (emptied === controller) {
-      const isReplaced = (leader?: number): boolean => leader !== undefined && leader !== emptied;
-      await brokers.lastWithin(brokers.failoverMs, () => quorumLeader(brokers), isReplaced);
-    }
+    await awaitOtherQuorumLeader(brokers, emptied);
     const { noEffect } = await cluster.wipe(emptied);
     await brokers.start(emptied);
     evidence('emptiedDisks');
