@@ -7,7 +7,6 @@
  *         protocol if the broker offers it.
  */
 import type { Client } from '../../conformance/driver/client/client.ts';
-import { untilDone } from '../../conformance/testkit/cluster/retries.ts';
 import { Group, subscription } from '../../conformance/testkit/groups/classic-member.ts';
 import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
@@ -56,12 +55,13 @@ const assignment = joinBytes([
 
 async function joinGroups(client: Client): Promise<void> {
   const coordinator = await client.coordinatorOf('group', 'readers');
-  const reader = await new Group(client, 'readers', coordinator).member({
+  const group = new Group(client, 'readers', coordinator);
+  const reader = await group.member({
     instanceId: client.version('JoinGroup') >= 5 ? 'reader-1' : undefined,
     protocols: [{ name: 'range', metadata: subscription(topic) }],
     sessionTimeoutMs: patienceMs,
   });
-  await untilDone(client, 'JoinGroup', () => reader.join());
+  await group.gather([reader]);
   await reader.sync({ [reader.id]: assignment });
   await reader.storeOffset(topic, 2n);
   if (!client.versions('ConsumerGroupHeartbeat')) return;
