@@ -28,7 +28,7 @@ const limited = (name: string, ...departsFrom: RequirementId[]): Freedom => ({
 const mutantIds = [
   ...['META-022-a', 'PRD-029-a', 'PRD-033-a', 'PRD-015-a', 'FET-023-a', 'FET-037-a', 'FET-048-a'],
   ...['LOF-006-a', 'CFG-020-a', 'CFG-018-b', 'MARK-026-b', 'REG-041-a', 'WIRE-021-a', 'WIRE-021-b'],
-  ...['TOP-017-b', 'GRP-049-a'],
+  ...['TOP-017-b'],
   ...['META-012-a', 'META-018-a', 'TOP-014-a', 'TOP-028-a', 'TOP-029-a', 'TOP-035-a', 'TOP-039-a'],
   ...['TOP-043-a', 'TOP-044-a', 'TOP-049-a', 'VAL-017-a', 'VAL-023-a', 'FET-030-a', 'FET-031-a'],
   ...['FET-039-a', 'FSN-004-a', 'FSN-021-a', 'LOF-010-a', 'CFG-033-a', 'MARK-030-a', 'GRP-001-a'],
@@ -145,6 +145,7 @@ export const withoutSwitch: Readonly<Partial<Record<RequirementId, string>>> = {
   'RET-002': insideBatch,
   'CMP-012': 'It changes only when a log is cleaned, and the clients end before any cleaning.',
   'RSP-006': 'TOP-020, TOP-061 and RSP-026 require nearly all of it.',
+  'GRP-049': 'A broker that departs from it fails the cases of GRP-004 and GRP-034, so it does not pass.',
   'CFG-038': inFault,
   'GRP-002': 'The reference already answers a Heartbeat without an error while it loads a group.',
   'GUA-007': inFault,
