@@ -4,6 +4,7 @@
  * Method  the simulated reference behind layers with bugs, of which some occur only once.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readBaseline } from '../../cli/io/baseline-file.ts';
@@ -12,7 +13,7 @@ import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { lostCommit, skippedFirstBatch } from '../../conformance/mutants/messages/wrong-data.ts';
 import * as code from '../../spec/protocol/generated/error-codes.ts';
-import { recordedGate } from './gate-runs.ts';
+import { ktck, recordedGate } from './gate-runs.ts';
 
 const bug = (...limitations) => ({ limitations });
 const named = (name) => bug(limitationNamed(`fault:${name}`));
@@ -180,6 +181,18 @@ describe('a known loss in the rounds of faults', () => {
     const { exitCode, text } = await run([dropping]);
     expect([exitCode, text]).toEqual([0, expect.stringMatching(/ACK-002.* covers every kind of loss/)]);
   });
+});
+
+test('a listed kind of loss in the restart after another test is found by chance', async () => {
+  const [one, other] = ['fetch/limits', 'offsets/by-time'];
+  const forgetful = bug({ apis: [], losesDisk: true });
+  const { run, path } = await recordedGate([], { select: [one, other], briefly: true });
+  expect((await run([forgetful], { select: [one] })).exitCode).toBe(1);
+  await ktck('baseline', 'update', join(dirname(path), 'report'), '--baseline', path);
+
+  const { exitCode, text } = await run([forgetful], { select: [other] });
+  expect([exitCode, text]).toEqual([0, expect.stringMatching(/chance +offsets.*the restart after the test/)]);
+  expect((await run([forgetful], { select: [other], strict: true })).exitCode).toBe(1);
 });
 
 test('a broker that accepts invalid topic names fails each version in the same way', async () => {

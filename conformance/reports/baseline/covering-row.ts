@@ -250,7 +250,7 @@ const isMinor = (failure: Failure, { checks }: CaseResult): boolean =>
  * Whether only the runner's restart after the case has shown the failure. One parameter value of a case keeps
  * its data for that restart, and a budget changes which one.
  */
-function isOfFinalRestart({ requirement }: Failure, result: CaseResult): boolean {
+export function isOfFinalRestart({ requirement }: Failure, result: CaseResult): boolean {
   const own = failedChecks(result).filter(({ req }) => req === requirement);
   const isOfRestart = own.length > 0 && own.every((check) => isOfChecker(check) && check.isAfterFault);
   const injectsNoFault = caseIndex.brokers.some(

@@ -59,6 +59,12 @@ export function hasKnownNoticedKinds({ conditions = {} }: Recorded, result: Case
   return kinds.length > 0 && kinds.every((kind) => recorded.includes(kind));
 }
 
+/** Whether the failure harms acknowledged data, and the baseline has recorded each of its kinds. */
+export function hasKnownKinds(baseline: Recorded, failure: FoundFailure, result: CaseResult): boolean {
+  const kinds = lossKindsOf(failure, result);
+  return kinds.length > 0 && unrecordedAmong(baseline, kinds).length === 0;
+}
+
 /** Returns those of the kinds that the baseline has recorded for none of its tests. */
 export function unrecordedAmong({ conditions = {} }: Recorded, kinds: readonly string[]): string[] {
   const recorded = Object.values(conditions).flatMap(({ losses = [] }) => losses);

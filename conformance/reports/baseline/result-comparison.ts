@@ -16,7 +16,7 @@ import {
   standsFor,
 } from './baseline.ts';
 import { isGrave, mechanismWithKnownBugs, withRepeatedChecks } from './by-chance.ts';
-import { coveringRow, covers, isRegression, wasPartOf } from './covering-row.ts';
+import { coveringRow, covers, isOfFinalRestart, isRegression, wasPartOf } from './covering-row.ts';
 import {
   causeOfVerdict,
   type Failure,
@@ -26,7 +26,7 @@ import {
   isOfVerdict,
   unreadDiagnosis,
 } from './diagnoses.ts';
-import { hasKnownNoticedKinds } from './known-losses.ts';
+import { hasKnownKinds, hasKnownNoticedKinds } from './known-losses.ts';
 
 /** What a result is, compared with the baseline. */
 export type Comparison =
@@ -122,6 +122,13 @@ function apartFromChance(
 
   if (isIntermittent(result) && !isGone(result) && hasKnownNoticedKinds(baseline, result))
     return { unknown: [], why: 'it did not recur, and the baseline lists this kind of loss for other tests' };
+
+  // The time until that restart, and with it the state of the log, depends on the other tests.
+  if (unlisted.every((each) => isOfFinalRestart(each, result) && hasKnownKinds(baseline, each, result)))
+    return {
+      unknown: [],
+      why: 'the restart after the test has shown a kind of loss that the baseline lists',
+    };
 
   const repeated = withRepeatedChecks(result);
   const isChanged = repeated.checks.length < result.checks.length && !isRandomScenario(result);
