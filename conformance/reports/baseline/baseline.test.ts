@@ -289,6 +289,24 @@ describe('a loss that only the case has noticed', () => {
   });
 });
 
+describe('a loss that the checker of acknowledged data finds in a listed test', () => {
+  const lossOf = (lossKind) => ({ ...check('ACK-002', 'equals'), consequence: 'lost', lossKind });
+  const baseline = record(failing, result('fail', [lossOf('records dropped after kill')], { caseId: 'a/c' }));
+  const repetitions = new Repetitions(baseline, { profiles: ['protocol'] });
+
+  test.each([
+    ['of a listed kind, in one attempt', 'records dropped after kill', false, 2, 0],
+    ['of a listed kind, in each attempt', 'records dropped after kill', true, 2, 1],
+    ['of a new kind', 'records dropped after restart', false, 0, 1],
+  ])('%s', (_, kind, recurs, repeats, exitCode) => {
+    const checks = [...failing.checks, lossOf(kind)];
+    const second = { attempt: 2, verdict: 'fail', checks: recurs ? checks : failing.checks };
+    const found = marked(baseline, result('fail', checks, { attempt: 1, otherAttempts: [second] }));
+    expect(repetitions.neededFor(result('fail', checks))).toBe(repeats);
+    expect(assess({ cases: [found] }).exitCode).toBe(exitCode);
+  });
+});
+
 test('a failure is new only if its test had a result, or the baseline covers all tests', () => {
   const crash = ended({ kind: 'gone', how: 'crash', message: 'x' });
   const kindWith = (fields) => compare({ schemaVersion: 1, failures: [], ...fields }, crash).kind;

@@ -50,13 +50,17 @@ export function noticedKindsIn(result: CaseResult, requirement?: string): string
 }
 
 /**
- * Whether the case has noticed a loss, and other tests of the baseline have each of its kinds. A race that
- * loses records hits now one test of its feature, and now another.
+ * Whether the result shows harm to records, and the baseline has each of its kinds. A race that harms records
+ * hits now one test, and now another.
  */
-export function hasKnownNoticedKinds({ conditions = {} }: Recorded, result: CaseResult): boolean {
-  const recorded = Object.values(conditions).flatMap(({ noticedLosses = [] }) => noticedLosses);
-  const kinds = noticedKindsIn(result);
-  return kinds.length > 0 && kinds.every((kind) => recorded.includes(kind));
+export function hasOnlyListedKinds(baseline: Recorded, result: CaseResult): boolean {
+  const recorded = Object.values(baseline.conditions ?? {}).flatMap(
+    ({ noticedLosses = [] }) => noticedLosses,
+  );
+  const [noticed, checked] = [noticedKindsIn(result), lossKindsIn(result)];
+  const isListed =
+    noticed.every((kind) => recorded.includes(kind)) && unrecordedAmong(baseline, checked).length === 0;
+  return isListed && noticed.length + checked.length > 0;
 }
 
 /** Whether the failure harms acknowledged data, and the baseline has recorded each of its kinds. */

@@ -8,7 +8,7 @@ import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
 import { type Baseline, isDecided } from './baseline.ts';
 import { isGrave } from './by-chance.ts';
 import { type FoundFailure, failuresOf } from './diagnoses.ts';
-import { hasKnownNoticedKinds } from './known-losses.ts';
+import { hasOnlyListedKinds } from './known-losses.ts';
 import { isNoLongerTested } from './marked-result.ts';
 import { compare, mayBeRace, mayRecur, whyOpen } from './result-comparison.ts';
 import { markedIfUntested } from './tested-cases.ts';
@@ -51,7 +51,7 @@ export class Repetitions {
     const comparison = compare(baseline, result);
     if (comparison && comparison.kind !== 'chance' && 'failures' in comparison) {
       if (this.#newFailures >= mostNewFailures) return 0;
-      if (hasKnownNoticedKinds(baseline, result) && !isGone(result)) return fewestPasses - 1;
+      if (hasOnlyListedKinds(baseline, result) && !isGone(result)) return fewestPasses - 1;
       if (comparison.failures.some((failure) => countsAtOnce(failure, result))) return 0;
       const name = caseName(result.caseId, result.axes);
       return baseline.failures.some(({ cases }) => cases.includes(name)) ? fewestPasses - 1 : 1;

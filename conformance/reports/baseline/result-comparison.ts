@@ -2,7 +2,7 @@
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isAboutData } from '../../driver/checks/consequences.ts';
-import { hasFailed, isGone, isIntermittent } from '../../judging/attempts.ts';
+import { attemptsOf, failedChecks, hasFailed, isGone } from '../../judging/attempts.ts';
 import { hasWorsened, ofRequirement } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
@@ -26,7 +26,7 @@ import {
   isOfVerdict,
   unreadDiagnosis,
 } from './diagnoses.ts';
-import { hasKnownKinds, hasKnownNoticedKinds } from './known-losses.ts';
+import { harmsData, hasKnownKinds, hasOnlyListedKinds } from './known-losses.ts';
 
 /** What a result is, compared with the baseline. */
 export type Comparison =
@@ -120,7 +120,8 @@ function apartFromChance(
       why: `random steps have found it in ${mechanism}, which has known failures`,
     };
 
-  if (isIntermittent(result) && !isGone(result) && hasKnownNoticedKinds(baseline, result))
+  const isListedHarm = unlisted.some(harmsData) && hasOnlyListedKinds(baseline, result);
+  if (isListedHarm && unlisted.every((each) => isAbsentOnce(each, result)))
     return { unknown: [], why: 'it did not recur, and the baseline lists this kind of loss for other tests' };
 
   // The time until that restart, and with it the state of the log, depends on the other tests.
@@ -139,6 +140,19 @@ function apartFromChance(
     why: 'it did not recur when the test was repeated',
   };
 }
+
+/**
+ * Whether an attempt of the test has ended without violating the requirement of the failure. Rounds of faults
+ * that go on with a new cluster repeat nothing.
+ */
+const isAbsentOnce = ({ requirement }: Failure, result: CaseResult): boolean =>
+  !isGone(result) &&
+  attemptsOf(result).some(
+    (attempt) =>
+      ['pass', 'warn', 'fail'].includes(attempt.verdict) &&
+      attempt.firstRound === undefined &&
+      !failedChecks(attempt).some(({ req }) => req === requirement),
+  );
 
 /**
  * Whether the test had a result when the baseline was written. For a crash it is enough that the broker had
