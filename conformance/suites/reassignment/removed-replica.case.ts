@@ -12,6 +12,8 @@ export default defineCase({
   id: 'reassignment/removed-replica',
   why: 'A broker deletes a replica that it has lost. If it gets the partition again, it begins with an empty log.',
   checks: ['ELE-038', 'ELE-002'],
+  // Earlier releases refuse a write to a partition with fewer replicas than min.insync.replicas.
+  since: '3.7',
   nodes: 3,
   needs: ['lifecycle'],
   apis: { AlterPartitionReassignments: 0 },
