@@ -69,7 +69,9 @@ export const isr = area('ISR', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#maybeIncrementLeaderHW`, 'KIP-497'],
-    observed: ['3.9.2 and 2.8.2 in ZooKeeper mode: a member that has left the assignment does not count (FAULT-35)'],
+    observed: [
+      '3.9.2 and 2.8.2 in ZooKeeper mode: a member that has left the assignment does not count (FAULT-35)',
+    ],
   }),
   'ISR-005': must({
     title: 'The high watermark does not advance while the ISR is smaller than min.insync.replicas',
