@@ -1,22 +1,14 @@
 /** Decides whether the failures of a result are known to a baseline, new or gone. */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { isAboutData } from '../../driver/checks/consequences.ts';
-import { attemptsOf, failedChecks, hasFailed, isGone } from '../../judging/attempts.ts';
+import { hasFailed, isGone } from '../../judging/attempts.ts';
 import { hasWorsened, ofRequirement } from '../../judging/diagnosis/named-checks.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
-import { type Conditions, isRandomScenario, whyNotRepeated } from '../../judging/verdict/comparison.ts';
-import {
-  type Baseline,
-  type BaselineRow,
-  recordedFor,
-  requirementsOf,
-  seenBy,
-  standsFor,
-} from './baseline.ts';
-import { isGrave, mechanismWithKnownBugs, withRepeatedChecks } from './by-chance.ts';
-import { coveringRow, covers, isOfFinalRestart, isRegression, wasPartOf } from './covering-row.ts';
+import { type Conditions, whyNotRepeated } from '../../judging/verdict/comparison.ts';
+import { type Baseline, type BaselineRow, recordedFor, seenBy, standsFor } from './baseline.ts';
+import { apartFromChance } from './by-chance.ts';
+import { coveringRow, covers, isRegression, wasPartOf } from './covering-row.ts';
 import {
   causeOfVerdict,
   type Failure,
@@ -26,7 +18,6 @@ import {
   isOfVerdict,
   unreadDiagnosis,
 } from './diagnoses.ts';
-import { harmsData, hasKnownKinds, hasOnlyListedKinds } from './known-losses.ts';
 
 /** What a result is, compared with the baseline. */
 export type Comparison =
@@ -81,9 +72,7 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const unlisted = failures.filter((_, at) => covering[at] === undefined);
   if (unlisted.length === 0) return { kind: 'known', rows: known };
 
-  const { unknown, why } = staysInconclusive(rows, result)
-    ? { unknown: [], why: 'the test was inconclusive for another reason when the baseline was written' }
-    : apartFromChance(baseline, unlisted, result);
+  const { unknown, why } = apartFromChance(baseline, unlisted, result);
   if (unknown.length === 0) return { kind: 'chance', rows: known, failures: unlisted, why };
   if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
   if (unknown.every(isOfPreparation)) return { kind: 'undecided', rows: known, why: unknown[0]!.cause! };
@@ -94,65 +83,6 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
 }
-
-/**
- * Whether a test that had no verdict has none again. A race decides where such a test stops. Records that
- * could not be read back, and wrong ones, are never put down to that.
- */
-const staysInconclusive = (rows: readonly BaselineRow[], result: CaseResult): boolean =>
-  result.verdict === 'inconclusive' &&
-  rows.some(isOfPreparation) &&
-  result.ending?.cause !== 'not-read' &&
-  !result.checks.some(({ consequence }) => isAboutData(consequence));
-
-/** Returns the unlisted failures that chance does not explain, and how it explains the others. */
-function apartFromChance(
-  baseline: Baseline,
-  unlisted: readonly FoundFailure[],
-  result: CaseResult,
-): { readonly unknown: readonly FoundFailure[]; readonly why: string } {
-  const mechanism = baseline.coversAllTests
-    ? undefined
-    : mechanismWithKnownBugs(result, requirementsOf(baseline));
-  if (mechanism !== undefined)
-    return {
-      unknown: unlisted.filter((failure) => isGrave(failure, result)),
-      why: `random steps have found it in ${mechanism}, which has known failures`,
-    };
-
-  const isListedHarm = unlisted.some(harmsData) && hasOnlyListedKinds(baseline, result);
-  if (isListedHarm && unlisted.every((each) => isAbsentOnce(each, result)))
-    return { unknown: [], why: 'it did not recur, and the baseline lists this kind of loss for other tests' };
-
-  // The time until that restart, and with it the state of the log, depends on the other tests.
-  if (unlisted.every((each) => isOfFinalRestart(each, result) && hasKnownKinds(baseline, each, result)))
-    return {
-      unknown: [],
-      why: 'the restart after the test has shown a kind of loss that the baseline lists',
-    };
-
-  const repeated = withRepeatedChecks(result);
-  const isChanged = repeated.checks.length < result.checks.length && !isRandomScenario(result);
-  return {
-    unknown: isChanged
-      ? failuresOf(repeated).filter((each) => !coveringRow(baseline, each, repeated))
-      : unlisted,
-    why: 'it did not recur when the test was repeated',
-  };
-}
-
-/**
- * Whether an attempt of the test has ended without violating the requirement of the failure. Rounds of faults
- * that go on with a new cluster repeat nothing.
- */
-const isAbsentOnce = ({ requirement }: Failure, result: CaseResult): boolean =>
-  !isGone(result) &&
-  attemptsOf(result).some(
-    (attempt) =>
-      ['pass', 'warn', 'fail'].includes(attempt.verdict) &&
-      attempt.firstRound === undefined &&
-      !failedChecks(attempt).some(({ req }) => req === requirement),
-  );
 
 /**
  * Whether the test had a result when the baseline was written. For a crash it is enough that the broker had
