@@ -5,6 +5,7 @@
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { ClassicRequests, subscription } from '../../testkit/groups/classic-requests.ts';
 import type { Request, RequestOf } from '../../wire/messages.ts';
+import type { Tree } from '../../wire/tree.ts';
 import type { Sent } from '../scenarios/concurrent-requests.ts';
 import type { Stage } from '../scenarios/model.ts';
 
@@ -25,6 +26,8 @@ export class ClassicMember {
   assignment = '';
   /** Its JoinGroup or SyncGroup that the broker has not answered yet. */
   waiting: readonly Sent[] | undefined;
+  /** The response to that request, if it has arrived before the model expected it. */
+  earlyAnswer: Tree | undefined;
   readonly instanceId: string | undefined;
   readonly #stage: Stage;
   readonly #groupId: string;

@@ -60,13 +60,18 @@ export class ClassicGroup {
       this.members.set(at, one);
       await this.#send(one, one.joinRequest(version));
       if (this.members.size > 1) break;
-      const answer = await this.#answer(one);
+      let answer = await this.#answer(one);
+      if (await this.#joinAgainIfAsked(one, version, answer)) answer = await this.#answer(one);
       if (answer.errorCode !== unknownMember || attempt === mostJoins) return this.#joined([answer]);
       one.id = '';
     }
     // Requests on different connections have no order, so the next step must not begin before this one has
     // its effect.
-    const count = async (): Promise<number> => rowsOf((await this.describe()).members).length;
+    const count = async (): Promise<number> => {
+      const { length } = rowsOf((await this.describe()).members);
+      if (length < this.members.size) await this.#pollFirstJoin(one, version);
+      return length;
+    };
     await this.#stage.reaches('GRP-022.1', 'the number of members', count, this.members.size);
     await this.rebalanceBegins('GRP-006');
   }
@@ -162,6 +167,27 @@ export class ClassicGroup {
     one.id = memberId as string;
   }
 
+  /**
+   * Repeats the first JoinGroup of a static member with an id, if the answer asks for that (GRP-049). Returns
+   * whether it has.
+   */
+  async #joinAgainIfAsked(one: ClassicMember, version: number, answer: Tree): Promise<boolean> {
+    if (one.id !== '' || one.instanceId === undefined || answer.errorCode !== memberIdRequired) return false;
+    one.id = answer.memberId as string;
+    await this.#send(one, one.joinRequest(version));
+    return true;
+  }
+
+  /** Looks without waiting whether the first JoinGroup of a static member has an answer, and acts on it. */
+  async #pollFirstJoin(one: ClassicMember, version: number): Promise<void> {
+    if (one.id !== '' || one.instanceId === undefined || one.earlyAnswer) return;
+    const { connection } = one.waiting![0]!;
+    const reply = await connection.receive(1);
+    if (reply.kind !== 'answer') return;
+    await connection.close();
+    if (!(await this.#joinAgainIfAsked(one, version, reply.body))) one.earlyAnswer = reply.body;
+  }
+
   /** Sends a request of a member to the coordinator, without waiting for the response. */
   async #send(one: ClassicMember, request: Request): Promise<void> {
     one.waiting = await sendInOrder(this.#stage, await this.#stage.client.coordinatorOf('group', this.id), [
@@ -171,9 +197,10 @@ export class ClassicGroup {
 
   /** Awaits the response to a member's waiting request. */
   async #answer(one: ClassicMember): Promise<Tree> {
-    const [answer] = await answersTo(one.waiting!);
+    const answer = one.earlyAnswer ?? (await answersTo(one.waiting!))[0]!;
     one.waiting = undefined;
-    return answer!;
+    one.earlyAnswer = undefined;
+    return answer;
   }
 
   /**

@@ -1,7 +1,7 @@
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, responseTimeoutMs } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/new-static-member',
@@ -12,7 +12,8 @@ export default defineCase({
   async run(context) {
     const group = await findGroup(context);
     const member = await group.member({ instanceId: 'new' });
-    const { errorCode } = await member.join();
+    const request = member.joinRequest(context.client.version('JoinGroup'));
+    const { errorCode } = await member.connection.call(...request, { timeoutMs: responseTimeoutMs });
     if (errorCode !== MEMBER_ID_REQUIRED) mustSucceed('JoinGroup', errorCode);
     const label = 'error code of the first JoinGroup of a static member';
     context.expect('GRP-049', errorCode, label, { consequence: 'code' }).isError('NONE');

@@ -44,7 +44,7 @@ export const groupApis = {
   OffsetFetch: 1,
 };
 /** Longer than the first rebalance of a group waits with any usual setting. */
-const responseTimeoutMs = 40_000;
+export const responseTimeoutMs = 40_000;
 export const admittedAtOnce = 'the coordinator admits a new member without MEMBER_ID_REQUIRED (GRP-003)';
 const maxJoins = 10;
 const retryBackoffMs = 100;
@@ -78,6 +78,10 @@ export class Member extends ClassicRequests {
   readonly #client: Client;
   #followsCoordinator = false;
   #unsent: Request<'JoinGroup' | 'SyncGroup'> | undefined;
+  /** Its last request is the JoinGroup of a static member without member id. */
+  #mayBeAskedForId = false;
+  /** A reply that has arrived before the case asked for it. */
+  #earlyReply: Reply | undefined;
 
   constructor(client: Client, connection: Connection, groupId: string, options: MemberOptions) {
     super(groupId, options);
@@ -125,6 +129,14 @@ export class Member extends ClassicRequests {
     const isDynamic = this.options.instanceId === undefined;
     if (this.id === '' && isDynamic && this.#joinVersion >= 4) await this.takeId();
     await this.#send(this.joinRequest(this.#joinVersion));
+    this.#mayBeAskedForId = this.id === '' && !isDynamic;
+  }
+
+  /** Repeats the first JoinGroup of a static member with an id, if the coordinator has asked for that. */
+  async joinAgainIfAsked(): Promise<void> {
+    if (!this.#mayBeAskedForId || this.#followsCoordinator) return;
+    const reply = await this.#reply(1);
+    if (reply.kind !== 'timeout') this.#earlyReply = reply;
   }
 
   /** Waits for the response to `sendJoin`, and takes the member id and the generation from it. */
@@ -178,14 +190,15 @@ export class Member extends ClassicRequests {
 
   /**
    * Sends heartbeats until one fails and returns its error, or NONE after five seconds: a request on another
-   * connection may take a moment to have its effect.
+   * connection may take a moment to have its effect. `meanwhile` runs after each heartbeat without an error.
    */
-  async heartbeatUntilError(): Promise<number> {
-    return await this.#client.within(
-      5_000,
-      async () => await this.heartbeat(),
-      (code) => code !== NONE,
-    );
+  async heartbeatUntilError(meanwhile?: () => Promise<void>): Promise<number> {
+    const beat = async (): Promise<number> => {
+      const code = await this.heartbeat();
+      if (code === NONE) await meanwhile?.();
+      return code;
+    };
+    return await this.#client.within(5_000, beat, (code) => code !== NONE);
   }
 
   /** Sends LeaveGroup, and returns the error code of the request, or else that of this member. */
@@ -244,10 +257,27 @@ export class Member extends ClassicRequests {
     else await this.connection.send(...request);
   }
 
-  /** Waits for the next reply, after sending the request that `#send` has kept, if any. */
+  /**
+   * Waits for the reply to the last request. If a coordinator asks a static member to take an id first
+   * (GRP-049), it joins again with that id, as clients do.
+   */
   async #reply(timeoutMs: number): Promise<Reply> {
-    const request = this.#unsent;
+    const reply = await this.#nextReply(timeoutMs);
+    if (!this.#mayBeAskedForId || reply.kind === 'timeout') return reply;
+
+    this.#mayBeAskedForId = false;
+    if (reply.kind !== 'answer' || reply.body.errorCode !== MEMBER_ID_REQUIRED) return reply;
+    this.id = (reply.body as Joined).memberId;
+    await this.#send(this.joinRequest(this.#joinVersion));
+    return await this.#nextReply(timeoutMs);
+  }
+
+  /** Waits for the next reply, after sending the request that `#send` has kept, if any. */
+  async #nextReply(timeoutMs: number): Promise<Reply> {
+    const [early, request] = [this.#earlyReply, this.#unsent];
+    this.#earlyReply = undefined;
     this.#unsent = undefined;
+    if (early) return early;
     return await (request
       ? this.#client.tryRequest(...request, { timeoutMs })
       : this.connection.receive(timeoutMs));
@@ -316,13 +346,7 @@ export class Group {
   /** Lets new members join one after the other, until all are in one generation. It sends no SyncGroup. */
   async gather(members: readonly Member[]): Promise<void> {
     for (const [index, newcomer] of members.entries()) {
-      const present = members.slice(0, index);
-      await admit(newcomer, present);
-      // Clients go on if a coordinator also asks a static member to take an id first (GRP-049).
-      if (newcomer.joined.errorCode === MEMBER_ID_REQUIRED) {
-        newcomer.id = newcomer.joined.memberId!;
-        await admit(newcomer, present);
-      }
+      await admit(newcomer, members.slice(0, index));
       if (index === 0) await rejoinIfGroupDeleted(this.#client, newcomer);
     }
     const refusal = members.find(({ joined }) => joined.errorCode !== NONE)?.joined.errorCode;
@@ -370,7 +394,7 @@ export class Group {
 /** Lets a new member join: the present ones notice the rebalance, and all join again. */
 async function admit(newcomer: Member, present: readonly Member[]): Promise<void> {
   await newcomer.sendJoin();
-  for (const member of present) await member.heartbeatUntilError();
+  for (const member of present) await member.heartbeatUntilError(() => newcomer.joinAgainIfAsked());
   for (const member of present) await member.sendJoin();
   for (const member of [...present, newcomer]) await member.receiveJoin();
 }
