@@ -68,7 +68,7 @@ interface Slot {
   readonly everSet: Set<string>;
   readonly ofDeleted: Set<string>;
   /**
-   * Apache Kafka brings the settings of a deleted topic back at a restart (AMB-CFG-6). `config/deleted-topic`
+   * Apache Kafka brings the settings of a deleted topic back at a restart (FAULT-36). `config/deleted-topic`
    * is about that.
    */
   readonly mayReturn: Set<string>;
@@ -165,18 +165,33 @@ async function verify({ stage, slots }: State, requirement: RequirementId): Prom
  */
 const outdated: readonly unknown[] = [3, 17, 36];
 
+const requestTimedOut = 7;
+/** The errors for a deletion, a creation and a growth that have already happened. */
+const alreadyDone: readonly unknown[] = [3, 36, 37];
+
 /** The error code of the first topic or resource in a response. */
 const errorIn = (answer: Tree | undefined): unknown =>
   rowsOf(answer?.topics ?? answer?.responses)[0]?.errorCode;
 
-/** Sends the request until it gets the expected error code, or one that no delay explains. */
+/**
+ * Sends the request until it gets the expected error code, or one that no delay explains. A request that has
+ * timed out may have had its effect, which the next one then finds.
+ */
 async function expectCode(
   { stage }: State,
   requirement: RequirementId,
   expected: number,
   ask: () => Promise<unknown>,
 ): Promise<void> {
-  const code = await stage.eventually(ask, (now) => now === expected || !outdated.includes(now));
+  let hasTimedOut = false;
+  const outcome = async (): Promise<unknown> => {
+    const code = await ask();
+    hasTimedOut ||= code === requestTimedOut;
+    return hasTimedOut && expected === 0 && alreadyDone.includes(code) ? expected : code;
+  };
+  const isFinal = (code: unknown): boolean =>
+    code === expected || (code !== requestTimedOut && !outdated.includes(code));
+  const code = await stage.eventually(outcome, isFinal);
   stage.check(requirement, 'the error code', code, expected, 'error');
 }
 
@@ -211,7 +226,7 @@ async function created(state: State, step: Creation): Promise<void> {
   const inherited = [...slot.ofDeleted].filter(
     (key) => !slot.mayReturn.has(key) && !(key in slot.topic!.settings),
   );
-  // A setting of the deleted topic is a warning. The other checks then leave it out.
+  // A setting of the deleted topic is reported once. The other checks then leave it out.
   for (const key of inherited) slot.mayReturn.add(key);
   await verify(state, 'GUA-002');
   const entries = await described(state.stage.client, TOPIC, slot.name, names);
