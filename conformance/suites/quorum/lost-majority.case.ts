@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 
@@ -18,24 +19,29 @@ export default defineCase({
     const before = await untilLed(context);
     const followers = followersOf(context, before);
     const leader = await ControllerConnection.open(context, before.leader);
+    const creating = await client.connect(before.leader);
     for (const follower of followers) await cluster.pause(follower);
 
-    const body = { topics: [aTopic(topicName())], timeoutMs: 30_000 };
-    const answer = await leader.call('CreateTopics', body, { timeoutMs: 60_000 });
-    const result = answer.topics.find(({ name }) => name === topicName());
-    expect('QUO-064', result?.errorCode, 'error code of CreateTopics without a majority', 'error').notEquals(
-      NONE,
-    );
-    evidence('unacknowledged');
+    // A leader that keeps its epoch may never answer, so its state is checked first.
+    await creating.send('CreateTopics', 7, { topics: [aTopic(topicName())], timeoutMs: 30_000 });
     const state = await client.eventually(
       async () => await describeQuorum(leader),
       (found) => typeof found === 'number',
     );
-    expect('QUO-064', state, 'response of the leader to DescribeQuorum').isError('NOT_LEADER_OR_FOLLOWER');
+    expect('QUO-064.2', state, 'response of the leader to DescribeQuorum').isError('NOT_LEADER_OR_FOLLOWER');
+    const reply = await creating.receive(60_000);
+    const result = reply.kind === 'answer' ? rowsOf(reply.body.topics)[0] : undefined;
+    expect(
+      'QUO-064.1',
+      result?.errorCode,
+      'error code of CreateTopics without a majority',
+      'error',
+    ).notEquals(NONE);
+    evidence('unacknowledged');
 
     for (const follower of followers) await cluster.resume(follower);
     const after = await untilLed(context);
-    expect('QUO-064', after.epoch, 'epoch when the majority is back', 'cluster-state').atLeast(
+    expect('QUO-064.2', after.epoch, 'epoch when the majority is back', 'cluster-state').atLeast(
       before.epoch + 1,
     );
   },
