@@ -7,6 +7,7 @@ import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
+import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
@@ -48,9 +49,13 @@ const endings = {
 /** From the response with this number after its first fault on, the case gets only `ending`. */
 async function runUntil(inner, definition, last, ending) {
   const witness = new Witness();
-  let [isRunning, responses, nodes, hasLost] = [false, undefined, [], false];
+  let [isRunning, responses, nodes, hasLost] = [false, undefined, [], undefined];
   const call = async (operation, args) => {
-    if (operation === 'cluster.stop') hasLost = await witness.hasSeenLoss(inner, nodes, allProfiles.release);
+    // The runner deletes the topics of a case in which it has found no loss.
+    const isCleaningUp =
+      responses !== undefined && !isRunning && nameOfCall(operation, args) === 'DeleteTopics';
+    if (isCleaningUp || operation === 'cluster.stop')
+      hasLost ??= await witness.hasSeenLoss(inner, nodes, allProfiles.release);
     if (isRunning && faults.includes(operation)) responses ??= 0;
     if (isRunning && operation === 'wire.receive' && responses !== undefined && responses++ >= last)
       return ending();
