@@ -91,8 +91,7 @@ export const cfgAmbiguities = [
     permitted: ['only its own'],
     rationale: `In KRaft mode a starting broker replays the metadata log since its last snapshot as one delta. Deleting a
       topic removes only configurations that are older than this delta, so one that was set within it remains.
-      AutoMQ has corrected the same code (its issue 3556). This is a bug, which ktck reports as a warning as long as
-      releases have it.`,
+      AutoMQ has corrected the same code (its issue 3556). This is the known bug FAULT-36.`,
     requirements: ['CFG-038'] satisfies readonly RequirementId[],
   },
   {

@@ -483,11 +483,12 @@ export const cfg = area('CFG', {
     source: ['KIP-1142'],
     observed: ['4.3.1: as stated'],
   }),
-  'CFG-038': should({
+  'CFG-038': must({
     title: 'A recreated topic does not inherit the configuration of the deleted one',
-    text: `A topic that is created under the name of a deleted one SHOULD NOT have a configuration of the deleted one, even
+    text: `A topic that is created under the name of a deleted one MUST NOT have a configuration of the deleted one, even
       after a restart of the broker.`,
-    why: 'The retention or the compaction of the deleted topic removes records that the new topic should keep.',
+    why: `The retention or the compaction of the deleted topic removes records that the new topic should keep. The Java consumer
+      then gets OFFSET_OUT_OF_RANGE for records that its producer has written a moment before.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -495,7 +496,7 @@ export const cfg = area('CFG', {
     seenBy: ['wire', 'lifecycle'],
     source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ConfigurationsDelta.java#replay'],
     observed: [
-      '4.3.1: as stated until the restart; after it the new topic has the configuration of the deleted one',
+      '4.3.1: as stated until the restart; after it the new topic has the configuration of the deleted one (FAULT-36)',
     ],
     ambiguity: 'AMB-CFG-6',
   }),

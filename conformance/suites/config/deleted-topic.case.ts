@@ -1,11 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { valuesOf } from '../../testkit/admin/configs.ts';
-import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-
-const key = 'retention.bytes';
-/** No broker has this default. */
-const ofDeleted = '2000000001';
+import { key, ofDeleted, recreateTopic, valueOfKey } from './recreation.ts';
 
 export default defineCase({
   id: 'config/deleted-topic',
@@ -16,16 +11,15 @@ export default defineCase({
   destructive: true,
   sharesFaults: true,
 
-  async run({ client, cluster, expect, topicName }) {
-    const topic = topicName();
-    await client.createTopic(topic, { subjectDefaults: true, configs: { [key]: ofDeleted } });
-    await client.deleteTopic(topic);
-    await waitForDeletion(client, topic);
-    await client.createTopic(topic, { subjectDefaults: true });
-    const value = async (): Promise<unknown> => (await valuesOf(client, topic, [key]))[key];
-    expect('CFG-038', await value(), `${key} of the new topic`).notEquals(ofDeleted);
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const topic = await recreateTopic(context);
+    expect('CFG-038', await valueOfKey(context, topic), `${key} of the new topic`).notEquals(ofDeleted);
+
     await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
-    expect('CFG-038', await value(), `${key} of the new topic after a restart`).notEquals(ofDeleted);
+    expect('CFG-038', await valueOfKey(context, topic), `${key} of the new topic after a restart`, {
+      key: 'after-restart',
+    }).notEquals(ofDeleted);
   },
 });

@@ -1,10 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { valuesOf } from '../../testkit/admin/configs.ts';
-import { waitForDeletion } from '../../testkit/admin/topics.ts';
-
-const key = 'retention.bytes';
-/** No broker has this default. */
-const ofDeleted = '2000000001';
+import { key, ofDeleted, recreateTopic, valueOfKey } from './recreation.ts';
 
 export default defineCase({
   id: 'config/recreated-topic',
@@ -12,13 +7,8 @@ export default defineCase({
   checks: ['CFG-053'],
   apis: { DescribeConfigs: 1, CreateTopics: 0, DeleteTopics: 0 },
 
-  async run({ client, expect, topicName }) {
-    const topic = topicName();
-    await client.createTopic(topic, { subjectDefaults: true, configs: { [key]: ofDeleted } });
-    await client.deleteTopic(topic);
-    await waitForDeletion(client, topic);
-    await client.createTopic(topic, { subjectDefaults: true });
-    const values = await valuesOf(client, topic, [key]);
-    expect('CFG-053', values[key], `${key} of the new topic`).notEquals(ofDeleted);
+  async run(context) {
+    const value = await valueOfKey(context, await recreateTopic(context));
+    context.expect('CFG-053', value, `${key} of the new topic`).notEquals(ofDeleted);
   },
 });

@@ -117,7 +117,7 @@ export async function describe(
 
 /**
  * Returns the value that a setting must have, or `undefined` if that is unknown. After a fault Apache Kafka
- * may bring back the settings of a deleted topic (AMB-CFG-6). `config/deleted-topic` is about that.
+ * may bring back the settings of a deleted topic (FAULT-36). `config/deleted-topic` is about that.
  */
 function valueIn(walk: Walk, resource: Resource, name: string): string | null | undefined {
   const ofDeleted = walk.slots.find(({ topic }) => topic?.settings === resource)?.ofDeleted ?? [];
