@@ -99,10 +99,11 @@ export const gua = area('GUA', {
     seenBy: withoutFault,
     source: [design],
   }),
-  'GUA-007': should({
+  'GUA-007': must({
     title: 'A lost broker disappears from Metadata',
-    text: 'After a broker is lost, the other brokers SHOULD stop listing it among the brokers in Metadata.',
-    why: 'Clients send requests that any broker can answer to one of the listed brokers.',
+    text: 'After a broker is lost, the other brokers MUST eventually stop listing it among the brokers in Metadata.',
+    why: `Clients send requests that any broker can answer to one of the listed brokers. The Java admin client asks all of them
+      for their groups, so listGroups fails for as long as a lost broker is listed.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'node-loss',
@@ -164,8 +165,10 @@ export const gua = area('GUA', {
   'GUA-012': must({
     title: 'A broker with an empty disk causes no loss of records',
     text: `If a broker starts with an empty disk under the id of a lost one, a durable topic MUST keep the records that were
-      acknowledged before, even if the leader is lost right after this start.`,
-    why: 'After a failed disk is replaced, the metadata still lists the broker as a replica although it has no records.',
+      acknowledged before, even if the leader is lost right after this start. If the lost broker led a Raft quorum of
+      the metadata, this applies once the other voters have elected a successor.`,
+    why: `After a failed disk is replaced, the metadata still lists the broker as a replica although it has no records. Raft
+      itself is safe only if a leader remembers its epoch.`,
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',

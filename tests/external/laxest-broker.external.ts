@@ -14,21 +14,21 @@ import type { Freedom } from '../laxest-broker/freedom.ts';
 import { freedomNamed, laxestBrokers } from '../laxest-broker/freedoms.ts';
 import type { Difference } from '../laxest-broker/permitted-differences.ts';
 import { failuresIn, harmfulDifferences } from '../laxest-broker/results.ts';
-import { runWorkloads, type Workload, workloads } from '../laxest-broker/workloads.ts';
+import { type Layout, runWorkloads, type Workload, workloads } from '../laxest-broker/workloads.ts';
 import { conclude } from '../support/external-session.ts';
 
 const mostShown = 10;
 
-interface Cluster {
+interface Cluster extends Layout {
   readonly name: string;
   readonly versions: keyof typeof laxestBrokers;
-  readonly brokers: number;
 }
 
 const clusters: readonly Cluster[] = [
   { name: 'newest', versions: 'newest', brokers: 1 },
   { name: 'oldest', versions: 'oldest', brokers: 1 },
   { name: 'three-brokers', versions: 'oldest', brokers: 3 },
+  { name: 'lost-broker', versions: 'oldest', brokers: 4, losesBroker: true },
 ];
 
 const { values } = parseArgs({
@@ -45,14 +45,15 @@ const textOf = ({ path, onReference = 'missing', found = 'missing' }: Difference
 
 /** Returns a sentence for each workload that the cluster harms. */
 async function harmsOf(
-  { name, versions, brokers }: Cluster,
+  cluster: Cluster,
   added: readonly Freedom[],
   expected: ReadonlyMap<Workload, readonly string[]>,
 ): Promise<string[]> {
+  const { name, versions, brokers } = cluster;
   const freedoms = [...laxestBrokers[versions], ...added];
   // The results of the calls name brokers and replicas, and the reference has only one.
   const chosen = [...expected.keys()].filter((workload) => brokers === 1 || workload.name !== 'calls');
-  const results = await runWorkloads(chosen, freedoms, brokers);
+  const results = await runWorkloads(chosen, freedoms, cluster);
 
   const harms: string[] = [];
   for (const [at, workload] of chosen.entries()) {
@@ -65,7 +66,7 @@ async function harmsOf(
     if (!first) continue;
 
     const shows = async (some: readonly Freedom[]): Promise<boolean> =>
-      compare((await runWorkloads([workload], some, brokers))[0]!).some(({ path }) => path === first.path);
+      compare((await runWorkloads([workload], some, cluster))[0]!).some(({ path }) => path === first.path);
     const cause = (await shows(freedoms))
       ? `with ${(await firstHarmful(freedoms, shows)).name}`
       : 'in one of two runs';
@@ -86,7 +87,7 @@ await conclude(async () => {
     throw new Error(`--cluster takes one of ${clusters.map(({ name }) => name).join(', ')}`);
   const added = values.with.map(freedomNamed);
 
-  const results = await runWorkloads(chosen, [], 1);
+  const results = await runWorkloads(chosen, [], { brokers: 1 });
   const expected = new Map(chosen.map((workload, at) => [workload, results[at]!]));
   for (const [workload, lines] of expected) {
     const [failure] = failuresIn(lines);

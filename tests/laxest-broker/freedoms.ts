@@ -28,7 +28,7 @@ const limited = (name: string, ...departsFrom: RequirementId[]): Freedom => ({
 const mutantIds = [
   ...['META-022-a', 'PRD-029-a', 'PRD-033-a', 'PRD-015-a', 'FET-023-a', 'FET-037-a', 'FET-048-a'],
   ...['LOF-006-a', 'CFG-020-a', 'CFG-018-b', 'MARK-026-b', 'REG-041-a', 'WIRE-021-a', 'WIRE-021-b'],
-  ...['TOP-017-b'],
+  ...['TOP-017-b', 'GRP-049-a'],
   ...['META-012-a', 'META-018-a', 'TOP-014-a', 'TOP-028-a', 'TOP-029-a', 'TOP-035-a', 'TOP-039-a'],
   ...['TOP-043-a', 'TOP-044-a', 'TOP-049-a', 'VAL-017-a', 'VAL-023-a', 'FET-030-a', 'FET-031-a'],
   ...['FET-039-a', 'FSN-004-a', 'FSN-021-a', 'LOF-010-a', 'CFG-033-a', 'MARK-030-a', 'GRP-001-a'],
@@ -130,9 +130,9 @@ export const laxestBrokers: Readonly<Record<'newest' | 'oldest', readonly Freedo
   oldest: [...without('design:split-batches', 'design:filtered-aborts', 'TOP-029-a'), ...oldVersions()],
 };
 
-const inFault = 'Only a fault or a restart shows it.';
 const insideBatch = 'Clients see only a log that starts inside a batch, which prepared-state.ts gives them.';
-const ofVersions = 'The table of clients in a report says which libraries find no common version.';
+const ofVersions = `The brokers offer old versions, and this permits only new ones. The table of clients in a report says which
+  libraries then find no common version.`;
 
 /** The choices of the profile that the laxest brokers do not use, with the reason. */
 export const withoutSwitch: Readonly<Partial<Record<RequirementId, string>>> = {
@@ -145,9 +145,6 @@ export const withoutSwitch: Readonly<Partial<Record<RequirementId, string>>> = {
   'RET-002': insideBatch,
   'CMP-012': 'It changes only when a log is cleaned, and the clients end before any cleaning.',
   'RSP-006': 'TOP-020, TOP-061 and RSP-026 require nearly all of it.',
-  'GRP-049': 'A broker that departs from it fails the cases of GRP-004 and GRP-034, so it does not pass.',
-  'CFG-038': inFault,
   'GRP-002': 'The reference already answers a Heartbeat without an error while it loads a group.',
-  'GUA-007': inFault,
-  'GUA-100': inFault,
+  'GUA-100': 'It is about the connections of a broker to its services, and changes no response.',
 };

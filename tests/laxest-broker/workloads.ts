@@ -14,6 +14,7 @@ import { RunningProgram } from '../../cli/real-clients/running-program.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
+import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';
@@ -77,6 +78,7 @@ const applications: readonly Workload[] = playedClients
 
 export const workloads: readonly Workload[] = [
   program('java', () => inJava('kafka', 'Calls')),
+  program('java', () => inJava('kafka', 'Lists'), 'lists'),
   ...['librdkafka', 'kafka-python', 'aiokafka'].map((client) => program(client, inPython)),
   ...['franz-go', 'sarama', 'kafka-go'].map((client) => program(client, inGo)),
   ...['kafkajs', 'platformatic'].map((client) => program(client, inJavaScript)),
@@ -86,11 +88,32 @@ export const workloads: readonly Workload[] = [
   program('flink', () => inJava('flink', 'ExactlyOnce'), 'job'),
 ];
 
+export interface Layout {
+  readonly brokers: number;
+  /** The last broker is killed before the workloads begin. */
+  readonly losesBroker?: true;
+}
+
+/** Kills the last broker, and waits until no partition has it in its ISR beside another broker. */
+async function loseBroker({ subject, nodes }: Session, client: KafkaClient): Promise<void> {
+  const node = nodes.at(-1)!.id;
+  await perform(subject, 'node.stop', { node, how: 'kill' });
+  const connection = await client.connect(nodes[0]!.id);
+  await client.within(
+    limitMs,
+    async () => (await connection.call('Metadata', 4, { topics: null })).topics,
+    (topics) =>
+      topics
+        .flatMap(({ partitions }) => partitions)
+        .every(({ isrNodes }) => isrNodes.length === 1 || !isrNodes.includes(node)),
+  );
+}
+
 /** Runs the workloads on a new cluster with these freedoms, and returns the lines of each. */
 export async function runWorkloads(
   chosen: readonly Workload[],
   freedoms: readonly Freedom[],
-  brokers: number,
+  { brokers, losesBroker }: Layout,
 ): Promise<(readonly string[])[]> {
   // An installation blocks this process, which forwards the requests of the programs that already run.
   for (const workload of chosen) workload.install();
@@ -98,6 +121,7 @@ export async function runWorkloads(
     const client = new KafkaClient({ ...session, writesText: true }, new Transcript());
     try {
       await prepareState(client);
+      if (losesBroker) await loseBroker(session, client);
       const permits = new Permits(atOnce);
       return await Promise.all(chosen.map((workload) => permits.use(() => workload.run(session, client))));
     } finally {

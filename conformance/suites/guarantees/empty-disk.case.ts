@@ -5,15 +5,17 @@ import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
-/**
- * Waits while the lost node still leads the metadata quorum. Raft assumes that a leader remembers its epoch,
- * so such a node gets its empty disk only after an election.
- */
+/** Returns the leader of the metadata quorum, if a running broker names one. */
+async function quorumLeader(brokers: Brokers): Promise<number | undefined> {
+  if (!brokers.client.versions('DescribeQuorum')) return undefined;
+  const response = await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1);
+  return succeeded(response?.topics[0]?.partitions[0])?.leaderId;
+}
+
+/** Waits until a node other than the lost one leads the metadata quorum, as GUA-012 assumes. */
 async function awaitOtherQuorumLeader(brokers: Brokers, lost: number): Promise<void> {
-  if (!brokers.client.versions('DescribeQuorum')) return;
   await brokers.within(brokers.failoverMs, async () => {
-    const response = await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1);
-    const leader = succeeded(response?.topics[0]?.partitions[0])?.leaderId;
+    const leader = await quorumLeader(brokers);
     return leader === lost ? undefined : leader;
   });
 }
@@ -34,10 +36,11 @@ export default defineCase({
     const partition = new Partition(brokers, topicName());
     await createDurableTopic(brokers, partition.topic);
     const traffic = await Traffic.begin(partition);
+    const showsQuorum = (await quorumLeader(brokers)) !== undefined;
 
     // At once, so that the cluster may not yet have noticed that the leader was lost.
     const emptied = await traffic.killLeader();
-    await awaitOtherQuorumLeader(brokers, emptied);
+    if (showsQuorum) await awaitOtherQuorumLeader(brokers, emptied);
     const { noEffect } = await cluster.wipe(emptied);
     await brokers.start(emptied);
     evidence('emptiedDisks');

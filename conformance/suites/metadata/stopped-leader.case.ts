@@ -17,7 +17,7 @@ export default defineCase({
     const stopped = await client.leaderOf(name);
     await cluster.stop(stopped, 'clean');
 
-    // A cluster may keep the stopped broker in its list (GUA-007).
+    // Another case fails a cluster that keeps the stopped broker in its list (GUA-007).
     const version = client.version('Metadata', 12);
     const answer = await client.within(
       10_000,
