@@ -41,3 +41,19 @@ test('with the oldest versions another first leader epoch violates META-038', li
   const { results } = await simRun(subject, selected, {}, { claims }).finally(() => subject.stop());
   expect(results[0].checks.filter(isViolation).map(({ req }) => req)).toEqual(['META-038']);
 });
+
+test('a broker that asks static members for an id only gets a warning', limits, async () => {
+  const asking = laxestBrokers.newest.filter(({ departsFrom }) => departsFrom?.includes('GRP-049'));
+  const subject = await openSimulatedWith(asking, seed);
+  const selected = await loadCases([
+    'groups/new-static-member',
+    'groups/absent-static-member',
+    'groups/state-after-a-kill',
+    'properties/classic-groups',
+  ]);
+  const { results } = await simRun(subject, selected, {}, { claims }).finally(() => subject.stop());
+  const others = results.filter(({ verdict }) => verdict !== 'pass');
+  expect(others.map(({ caseId, verdict }) => [caseId, verdict])).toEqual([
+    ['groups/new-static-member', 'warn'],
+  ]);
+});

@@ -100,6 +100,22 @@ export const ownFreedoms: readonly Freedom[] = [
     },
   },
   {
+    name: 'ids-for-static-members',
+    departsFrom: ['GRP-049'],
+    change: {
+      file: 'reference/coordinators/groups/join.ts',
+      from: 'instanceId === null && command.idFirst',
+      to: 'command.idFirst',
+      also: [
+        {
+          file: 'reference/coordinators/groups/join.ts',
+          from: 'instanceId !== null && group.pendingJoin.has(memberId)',
+          to: "instanceId !== null && group.pendingJoin.has(memberId) && !memberId.startsWith(instanceId + '-')",
+        },
+      ],
+    },
+  },
+  {
     name: 'late-empty-fetches',
     departsFrom: ['PURG-003'],
     change: {
