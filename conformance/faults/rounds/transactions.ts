@@ -47,6 +47,8 @@ export class Transactions {
   readonly #mayLoseMarker: boolean;
   readonly #long: RoundTransactor;
   readonly #short: RoundTransactor | undefined;
+  /** The number of calls of `abortAll`. */
+  #aborts = 0;
 
   constructor(session: RoundSession, consumers: Consumers, states: LogStates) {
     const { avoidsKnownBug } = session.judge.cluster;
@@ -71,15 +73,21 @@ export class Transactions {
     if (isSafe || !this.#mayLoseMarker) await this.advance(leader);
   }
 
-  /** Reads the earlier outcomes, and advances both producers. */
+  /**
+   * Reads the earlier outcomes, and advances both producers. It may outlast its round, so it takes no step
+   * after `abortAll`.
+   */
   async work(leader: number): Promise<void> {
+    const aborts = this.#aborts;
+    const mayGoOn = (): boolean => this.#aborts === aborts;
     await this.#consumers.read(leader, 1);
-    if (this.#short) await this.#workBriefly(this.#short, leader);
-    await this.advance(leader);
+    if (this.#short) await this.#workBriefly(this.#short, leader, mayGoOn);
+    if (mayGoOn()) await this.advance(leader);
   }
 
   /** Tries once to abort the open transactions, and returns whether none is left. */
   async abortAll(): Promise<boolean> {
+    this.#aborts++;
     for (const writer of [this.#long, this.#short ?? []].flat())
       if (!(await writer.attempt(() => writer.fence().then(() => true)))) return false;
     return true;
@@ -93,7 +101,7 @@ export class Transactions {
   }
 
   /** Fetches the last short transactions one by one, and then tries to complete two more. */
-  async #workBriefly(short: RoundTransactor, leader: number): Promise<void> {
+  async #workBriefly(short: RoundTransactor, leader: number, mayGoOn: () => boolean): Promise<void> {
     const session = this.#session;
 
     // A Fetch of one batch needs a precise search among the aborted transactions.
@@ -102,7 +110,7 @@ export class Transactions {
       await session.ask(leader, session.partition.fetchRequest(offset, oneBatch));
 
     let steps = short.open ? 1 : 0;
-    for (let attempt = 0; attempt < shortAttempts && steps < shortSteps; attempt++) {
+    for (let attempt = 0; attempt < shortAttempts && steps < shortSteps && mayGoOn(); attempt++) {
       if (await this.#advance(short, leader)) steps++;
       else await session.sleep(session.intervalMs);
     }
