@@ -65,6 +65,14 @@ export default defineCase({
       controllerEpoch: 1,
       partitionEpoch: 1,
     });
+    const isAnnounced = (requests: readonly NodeRequest[]): boolean =>
+      requests
+        .filter(({ api }) => api === 'UpdateMetadata')
+        .flatMap(listed)
+        .some((state) => state.topicName === topic && (state.isr as readonly number[]).length === 1);
+    expect('STM-023', isAnnounced(await fake.eventually(isAnnounced)), 'UpdateMetadata has the smaller ISR')
+      .equals(true)
+      .orStop();
     expect(
       'STM-023',
       (await eventualIsr(client, topic, [node])).isr,

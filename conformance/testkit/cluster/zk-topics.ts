@@ -64,7 +64,7 @@ export interface StoredPartition {
 export const statePath = (topic: string, partition = 0): string =>
   `/brokers/topics/${topic}/partitions/${partition}/state`;
 
-/** Reads the state of a partition from ZooKeeper; `undefined` if it has none. */
+/** Reads the state of a partition from ZooKeeper; `undefined` if it has none, or a malformed one. */
 export async function storedPartition(
   zookeeper: ZooKeeper,
   topic: string,
@@ -73,9 +73,10 @@ export async function storedPartition(
   const znode = await zookeeper.get(statePath(topic, partition));
   if (znode === undefined) return undefined;
   const { leader, leader_epoch: leaderEpoch, isr, controller_epoch: controllerEpoch } = jsonOf(znode);
+  if (!Array.isArray(isr) || typeof leaderEpoch !== 'number') return undefined;
   return {
     leader: leader as number,
-    leaderEpoch: leaderEpoch as number,
+    leaderEpoch,
     isr: isr as readonly number[],
     controllerEpoch: controllerEpoch as number,
     partitionEpoch: znode.version,
