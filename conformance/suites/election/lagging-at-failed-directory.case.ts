@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import {
+  cutOffFollower,
+  requireSingleCuts,
+  rolesBesideController,
+  shortLag,
+  withCutOffFollower,
+} from '../../testkit/cluster/lagging-follower.ts';
+import { failing, topicIn, twoDirectories, untilOffline } from '../directories/failing-disk.ts';
+import { acknowledge, expectKept, untilReplaced } from './lagging-partition.ts';
+
+export default defineCase({
+  id: 'election/lagging-at-failed-directory',
+  why: 'When the log directory of a leader fails, the next replica may lack acknowledged records.',
+  checks: ['ELE-001'],
+  ...withCutOffFollower,
+  needs: [...withCutOffFollower.needs, 'disk', 'lifecycle'],
+  apis: { DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
+  config: { ...twoDirectories, ...shortLag },
+
+  async run(context) {
+    await requireSingleCuts(context);
+    const roles = await rolesBesideController(context);
+    const { leader, follower, other } = roles;
+    const lost = { broker: leader, directory: failing };
+    const { topic } = await topicIn(context, 'led', [leader, follower, other], lost);
+    const alone = await topicIn(context, 'alone', [leader], lost);
+    await cutOffFollower(context, topic, roles);
+    await acknowledge(context, topic, 'acknowledged');
+
+    await context.cluster.failDirectory(leader, failing);
+    await untilOffline(context, leader, alone.topic);
+    await untilReplaced(context, topic, roles);
+    await expectKept(context, topic, roles, 'acknowledged');
+  },
+});

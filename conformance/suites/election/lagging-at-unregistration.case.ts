@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import {
+  cutOffFollower,
+  requireSingleCuts,
+  rolesBesideController,
+  shortLag,
+  withCutOffFollower,
+} from '../../testkit/cluster/lagging-follower.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
+import { acknowledge, cleanElections, expectKept, untilReplaced } from './lagging-partition.ts';
+
+export default defineCase({
+  id: 'election/lagging-at-unregistration',
+  why: 'When an operator unregisters a killed leader, the next replica may lack acknowledged records.',
+  checks: ['ELE-001'],
+  ...withCutOffFollower,
+  needs: [...withCutOffFollower.needs, 'crash'],
+  apis: { UnregisterBroker: 0 },
+  optionalConfig: shortLag,
+
+  async run(context) {
+    const { client, cluster, topicName } = context;
+    await requireSingleCuts(context);
+    const roles = await rolesBesideController(context);
+    const { leader, follower, other } = roles;
+    const topic = topicName();
+    await client.createTopic(topic, { replicas: [leader, follower, other], configs: cleanElections });
+    await cutOffFollower(context, topic, roles);
+    await acknowledge(context, topic, 'acknowledged');
+
+    await cluster.stop(leader, 'kill');
+    const { errorCode } = await client.call('UnregisterBroker', 0, { brokerId: leader });
+    mustSucceed('UnregisterBroker', errorCode);
+    await untilReplaced(context, topic, roles);
+    await expectKept(context, topic, roles, 'acknowledged');
+  },
+});
