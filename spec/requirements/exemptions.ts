@@ -37,6 +37,9 @@ const notSetUp = (why: string): Exemption => ({
   why,
 });
 
+/** No case sets up what it takes, but a mutant fails a unit test of the reference. */
+const onlyUnitTests = (why: string): Exemption => ({ missing: ['case'], reason: 'environment', why });
+
 const overTls: Exemption = {
   missing: ['mutant'],
   reason: 'environment',
@@ -79,23 +82,20 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   ),
   'BAT-009': onlyVectors('Only a reader can observe where it stops. The damaged streams test both codecs.'),
   'BAT-010': onlyVectors('The OLD requirements cover the broker. The golden messages test both codecs.'),
-  'QUO-002': hidden(
-    'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
-  ),
-  'QUO-004': notSetUp('The runner starts no cluster that cannot work. A unit test covers it.'),
+  'QUO-002': {
+    missing: ['case'],
+    reason: 'not-observable',
+    why: 'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
+  },
+  'QUO-004': onlyUnitTests('The runner starts no cluster that cannot work. A unit test covers it.'),
   'FSN-020': {
     missing: ['case', 'mutant'],
     reason: 'environment',
     why: 'A session reaches its highest epoch only after 2,147,483,647 requests. A unit test covers it.',
   },
-  'IDX-006': onlyVectors(
-    'A lookup that returns an earlier entry still finds the batch. The vectors test the entry itself.',
+  'LOG-008': onlyUnitTests(
+    'No adapter operation starts a second process on a directory. Tests of the node host and of the command cover it.',
   ),
-  'LOG-008': {
-    missing: ['case', 'mutant'],
-    reason: 'environment',
-    why: 'No adapter operation starts a second process on a directory. Tests of the node host and of the command cover it.',
-  },
   'META-026': {
     missing: ['case', 'mutant'],
     reason: 'environment',
@@ -106,34 +106,22 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     reason: 'environment',
     why: 'No adapter operation limits the file handles of a running process. A test with the simulated disk covers it.',
   },
-  'DIR-018': {
-    missing: ['case', 'mutant'],
-    reason: 'environment',
-    why: 'No adapter operation makes a single disk call fail. The crash-point tests do so at every call of the reference.',
-  },
-  'ISR-007': {
-    missing: ['mutant'],
-    reason: 'not-observable',
-    why: 'The controller refuses the replica as well (ELE-010). A unit test plays the controller.',
-  },
-  'RET-008': {
-    missing: ['mutant'],
-    reason: 'environment',
-    why: 'The simulated network accepts a response at once. A unit test reads from a deleted segment.',
-  },
-  'REG-012': notSetUp(
+  'DIR-018': onlyUnitTests(
+    'No adapter operation makes a single disk call fail. The crash-point tests do so at every call of the reference.',
+  ),
+  'REG-012': onlyUnitTests(
     'It requires starting a node on the directory of a node with another role. A unit test covers it.',
   ),
-  'REG-046': notSetUp(
+  'REG-046': onlyUnitTests(
     'A case cannot hold a node between its registration and the arrival of that record in its metadata.',
   ),
-  'LEC-003': notSetUp(
+  'LEC-003': onlyUnitTests(
     'No adapter operation crashes a broker between a truncation or a flush and its next write of the epochs.',
   ),
-  'RET-017': notSetUp(
+  'RET-017': onlyUnitTests(
     'Only a power failure between two disk operations shows it, on a file system that reorders the changes of a directory.',
   ),
-  'REP-032': notSetUp(
+  'REP-032': onlyUnitTests(
     'Only a power failure between two disk operations shows it. The crash-point tests cut the power at every call of the reference.',
   ),
   'MEM-002': {
@@ -143,7 +131,9 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   },
   'STM-001': hidden('Only the controller knows these states. A unit test covers the table.'),
   'STM-002': hidden('Only the controller knows these states. A unit test covers the table.'),
-  'SNP-003': notSetUp('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
+  'SNP-003': onlyUnitTests(
+    'Only a power failure shows it. A unit test cuts the power at every disk operation.',
+  ),
   'ACL-026': hidden(
     'A case cannot hold a node in the middle of its start. Unit tests and the intruder of the simulator check it.',
   ),
@@ -153,7 +143,7 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'MIG-001': hidden(
     'Responses do not name the state. A unit test compares the table of the reference with that of the chapter.',
   ),
-  'MIG-011': notSetUp(
+  'MIG-011': onlyUnitTests(
     'It requires a write that is in flight while another controller takes over. A unit test covers it.',
   ),
   'MIG-019': notSetUp(

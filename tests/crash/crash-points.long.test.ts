@@ -33,6 +33,20 @@ test.each([6, 1017, 1138, 259])('seed %i, a former failure', (seed) => {
   expect(points.size).toBeGreaterThan(3);
 });
 
+test('REP-032: a power loss during a truncation leaves no gap', () => {
+  const steps = [
+    'produce-much',
+    'produce-much',
+    'produce-much',
+    'produce-much',
+    'flush',
+    'truncate',
+  ] as const;
+  const points = new Map();
+  for (let seed = 0; seed < 20; seed++) tryHistory({ steps, seed, lastOnly: true }, points);
+  expect(points.size).toBeGreaterThan(0);
+});
+
 test('the check finds a lost record and one that was never appended', () => {
   const random = seededRandom(1);
   const history = new History(random);

@@ -17,6 +17,7 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { openInSharedThread } from '../../tests/support/shared-thread.ts';
 import { allProfiles, lineOf, simRun } from '../../tests/support/sim-run.ts';
+import { isKilledByUnitTest, tryOnUnitTest } from './kill-by-unit-test.ts';
 import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
 import { isOfClient, tryOnClient } from './kill-client.ts';
 import type { Kill, KillResult } from './kill-result.ts';
@@ -49,7 +50,8 @@ export async function tryMutant(
   const beganMs = performance.now();
   const kill = await killOf(mutant, cases, options);
   let last = kill;
-  for (const further of [killBySecondCase, killByFallback])
+  // Only the mutants of requirements decide which forms of a case can meet one.
+  for (const further of mutant.step === undefined ? [killBySecondCase, killByFallback] : [])
     if (last.killed) last = (await further(mutant, cases, options)) ?? last;
 
   const { killed, failedControl } = last;
@@ -88,6 +90,7 @@ async function killByFallback(
 
 async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options: Options): Promise<Kill> {
   if (isKilledByVectors(mutant)) return await tryOnVectors(mutant);
+  if (isKilledByUnitTest(mutant)) return await tryOnUnitTest(mutant);
   if (isOfClient(mutant)) return await tryOnClient(mutant);
   const { untilKilled, seed = 1 } = options;
   const subject = await openInSharedThread(mutant, `builtin:mutant/${mutant.id}`, seed);

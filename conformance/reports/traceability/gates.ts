@@ -5,9 +5,11 @@
  * Source  The rules follow those of duvet: resolve ids, hash texts, and report outdated exemptions.
  */
 import { createHash } from 'node:crypto';
+import { featureOf } from '../../../spec/features/index.ts';
 import { clausesOf } from '../../../spec/requirements/clauses.ts';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import type { Evidence } from '../../../spec/requirements/exemptions.ts';
+import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
 import { soundChallenges } from './challenges.ts';
 import type { Finding, Ledger } from './model.ts';
 
@@ -120,17 +122,22 @@ const mustHasEvidence: Gate = (ledger) => {
   return findings;
 };
 
+/** Whether the requirement protects data, and is a rule of the design or of a core mechanism. */
+function needsEachClause(id: string, { harm, designRule, level, status }: Requirement): boolean {
+  const feature = featureOf(id)?.id;
+  const isCore = feature === 'durability' || coreMechanisms.some((each) => each === feature);
+  return harm === 'data' && level !== 'MAY' && !status && (isCore || designRule !== undefined);
+}
+
 /**
- * A rule of the design whose violation harms data has a mutant for each of its clauses, and no mutant names a
- * clause that its requirement lacks.
+ * Each clause of such a requirement has a mutant, and no mutant names a clause that its requirement lacks.
  */
 const clausesHaveMutants: Gate = (ledger) =>
   [...ledger.requirements].flatMap(([id, requirement]) => {
     const clauses = clausesOf(requirement).map((_, at) => at + 1);
     const named = ledger.mutants.flatMap((mutant) => (mutant.requirement === id && mutant.clause) || []);
-    const needsEach =
-      requirement.designRule !== undefined && requirement.harm === 'data' && clauses.length > 1;
-    const missing = needsEach ? clauses.filter((clause) => !named.includes(clause)) : [];
+    if (clauses.length === 1 && evidenceOf(ledger, id).mutant) named.push(1);
+    const missing = needsEachClause(id, requirement) ? clauses.filter((each) => !named.includes(each)) : [];
     const messages = [
       ...missing.map((clause) => `clause ${clause} of ${id} has no mutant: add one with "clause": ${clause}`),
       ...named
@@ -216,8 +223,9 @@ const soundMutants: Gate = (ledger) => {
     if (fits !== 1)
       say(`"from" occurs ${fits} times in ${mutant.file}: change it to a text that occurs there once`);
     if (mutant.from === mutant.to) say('"from" and "to" are the same: write the mistake in "to"');
-    const checks = killers.get(mutant.killedBy);
-    if (checks === undefined) say(`its case ${mutant.killedBy} does not exist: correct "killedBy"`);
+    // A file of unit tests checks the requirements that it names.
+    const checks = killers.get(mutant.killedBy) ?? ledger.source(mutant.killedBy)?.match(/\b[A-Z]+-\d{3}\b/g);
+    if (!checks) say(`its case ${mutant.killedBy} does not exist: correct "killedBy"`);
     else if (!checks.includes(mutant.requirement))
       say(`${mutant.killedBy} does not check ${mutant.requirement}: add the id to the "checks" of that case`);
   }

@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { nonAsciiId } from '../../driver/client/ids.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
+import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -23,6 +24,7 @@ export default defineCase({
     const producer = await IdempotentProducer.open(client, topic);
     const batch = producer.nextBatch(records(3, await wallClock(client)));
     await client.store(topic, 0, batch);
+    const group = nonAsciiId(topicName('group'));
     const holders = new Set<number>();
     try {
       const retry = await client.produce(topic, 0, batch);
@@ -33,8 +35,8 @@ export default defineCase({
         await grown(client, topic, 2);
       }
       if (canCheck(offsetApis)) {
-        await storeOffsets(client, nonAsciiId(topicName('group')), [{ topic, offset: 2n }]);
-        const coordinator = await client.coordinatorOf('group', nonAsciiId(topicName('group')));
+        await storeOffsets(client, group, [{ topic, offset: 2n }]);
+        const coordinator = await client.coordinatorOf('group', group);
         if (cluster.nodes.includes(coordinator)) holders.add(coordinator);
       }
       if (canCheck(transactionApis)) {
@@ -42,6 +44,10 @@ export default defineCase({
         for (const isCommit of [false, true]) {
           await transactional.add(topic);
           await transactional.write(topic, isCommit ? 'committed' : 'aborted');
+          if (!isCommit && canCheck({ ...offsetApis, AddOffsetsToTxn: 0, TxnOffsetCommit: 0 })) {
+            await transactional.addOffsets(group);
+            await transactional.commitOffsets(group, offsetsOf(topic, 0, 3n));
+          }
           await transactional.finish(isCommit);
         }
       }

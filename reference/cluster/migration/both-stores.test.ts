@@ -113,7 +113,7 @@ test('a controller of the same or an earlier quorum epoch does not take over aga
   expect(claimOf(8, 6)).toEqual({ epoch: 5, epochVersion: 3 });
 });
 
-test('what a former controller writes has no effect', () => {
+test('MIG-011: what a former controller writes has no effect', () => {
   const former = guardOf(claimOf(9, 5));
   const write = { op: 'setData', path: '/brokers/seqid', data: new Uint8Array([1]), version: -1 } as const;
   expect(carryOut(writeGuarded(former, [write]))).toBeUndefined();

@@ -119,7 +119,7 @@ test.each([
   ['1@a:1,1@b:2', 'names node 1 twice'],
   ['1@a', 'each voter as <id>@<host>:<port>'],
   ['1@a:70000', 'each voter as <id>@<host>:<port>'],
-])('controller.quorum.voters=%s is refused', (text, why) => {
+])('QUO-004: controller.quorum.voters=%s is refused', (text, why) => {
   expect(VoterSet.parse(text)).toMatchObject({ refused: expect.stringContaining(why) });
 });
 

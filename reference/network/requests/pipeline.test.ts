@@ -182,6 +182,15 @@ test('handles requests without a response, closed connections and disconnected c
   expect(seen).toEqual(['mute', 'versions c2', 'bad', 'slow']);
 });
 
+test('PIPE-006: a request that is still queued when its client disconnects is carried out', () => {
+  const { network, pipeline, seen, work } = bench();
+  pipeline.server.opened(1, '');
+  pipeline.server.received(1, versions(1));
+  pipeline.server.closed(1);
+  work();
+  expect([seen, network.take()]).toEqual([['versions c1'], []]);
+});
+
 test.each([
   ['an unknown api key', Uint8Array.of(0, 0, 0, 10, 0x7d, 0, 0, 0, 0, 0, 0, 1, 0, 0)],
   [

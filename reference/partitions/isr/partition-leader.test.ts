@@ -147,7 +147,7 @@ test('with fewer in-sync replicas than min.insync.replicas the high watermark st
   expect(fetch(-1, 0)).toBe('hw 2 bytes true');
 });
 
-test('only living replicas with their current registration join, and only with the records of earlier leaders', () => {
+test('ISR-007: only living replicas with their current registration and all earlier records join', () => {
   produce('a', 1);
   rig.topic('orders', TOPIC, { ...shape, isr: [1, 2], leaderEpoch: 1 });
   fetch(3, 0, { epoch: 1 }); // At the high watermark, but below the start of the leader epoch.

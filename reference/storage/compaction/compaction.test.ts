@@ -303,6 +303,32 @@ describe('scheduling', () => {
     expect(disk.sizeOf(segment.path('log'))).toBe(before);
     expect(disk.list('data/orders-0').filter(({ name }) => name.includes('.cleaned'))).toEqual([]);
   });
+
+  const damage = (log: PartitionLog, number: number): void =>
+    log.segments[number]!.file.write(header.RECORDS_AT + 10, [Uint8Array.from([0x55])]);
+
+  test('CMP-038: the keys of a damaged batch remove no earlier record', () => {
+    const { manager, log } = start();
+    const first = log.segments[0];
+    damage(log, log.segments.length - 2);
+    const cleaner = cleanerOf(manager);
+    for (let turn = 0; turn < 50; turn++) cleaner.turn(at(0));
+    expect(log.segments[0]).toBe(first);
+  });
+
+  test('CMP-038: a damaged batch in the clean part makes the log uncleanable', () => {
+    const { manager, log } = start();
+    const cleaner = cleanerOf(manager);
+    for (let turn = 0; turn < 50; turn++) cleaner.turn(at(0));
+    const damaged = log.segments.findIndex(({ sizeBytes }) => sizeBytes > 0);
+    const segment = log.segments[damaged];
+    damage(log, damaged);
+    fill(log, 'w');
+    const warn = vi.spyOn(manager, 'warn');
+    for (let turn = 0; turn < 50; turn++) cleaner.turn(at(20_000));
+    expect(log.segments).toContain(segment);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/wrong checksum/)]]);
+  });
 });
 
 test('CMP-022: allocates no memory for a wrong record count with a valid checksum', () => {

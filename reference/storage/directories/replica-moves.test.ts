@@ -90,6 +90,21 @@ describe('moving', () => {
     expect(valuesOf(log)).toEqual(['4:next']);
   });
 
+  test('REP-003: a truncation of the replica also cuts its copy', () => {
+    const broker = { 'replica.fetch.max.bytes': '1' };
+    const manager = startManager(newDisk(), { directories, config, broker });
+    const old = filled(manager, 3);
+    manager.moveTo('orders', 0, 'b', at());
+    for (const _batch of [0, 1]) manager.advanceMoves(at());
+    old.truncateTo(offset(1), at());
+    manager.truncated([old], at());
+    for (const value of ['new1', 'new2']) put(old, batchOf([record(value)]), 2);
+    const expected = valuesOf(old);
+    moveAll(manager);
+    const log = manager.get('orders', 0)!;
+    expect([log.logDir.path, valuesOf(log)]).toEqual(['b', expected]);
+  });
+
   test('DIR-015: a second wish replaces the first, and the directory it lies in ends the move', () => {
     const disk = newDisk();
     const manager = start(disk);

@@ -168,3 +168,19 @@ test('RET-006: a power failure after all segments expired never repeats an offse
     expect(again.logEndOffset).toBe(5);
   }
 });
+
+// The simulated disk keeps the changes of one directory in order, so a power failure cannot show this.
+test('RET-017: the name of the new segment is durable before the last old one is removed', () => {
+  const disk = newDisk();
+  const { log } = fiveRecords(disk, { 'retention.ms': '1000' });
+  const durable: string[][] = [];
+  const syncDirectory = disk.syncDirectory.bind(disk);
+  disk.syncDirectory = (path) => {
+    syncDirectory(path);
+    durable.push(names(disk));
+  };
+  log.applyRetention(at(5_000));
+  expect(durable).toContainEqual(
+    expect.arrayContaining(['00000000000000000004.log', '00000000000000000005.log']),
+  );
+});

@@ -182,7 +182,7 @@ describe('reading', () => {
     ).toBeUndefined();
   });
 
-  test('a region stays readable after its log was deleted, until it is released', () => {
+  test('RET-008: a region stays readable after its log was deleted, until it is released', () => {
     const disk = newDisk();
     const { manager, log } = startLog(disk);
     put(log, batchOf([record('still here')]));

@@ -5,7 +5,7 @@ import { roleRules } from './rules.ts';
 
 const chapter = readFileSync(new URL('../../../../spec/text/34-quorum.md', import.meta.url), 'utf8');
 
-test('the roles of the reference follow each other as the chapter says', () => {
+test('QUO-002: the roles of the reference follow each other as the chapter says', () => {
   const section = chapter.split('### Roles\n')[1]!.split('\n###')[0]!;
   const rows = section.split('\n').map((line) => line.split('|').map((cell) => cell.trim()));
   const shown = rows
