@@ -19,6 +19,15 @@ Mutants have changed source, and a case that must fail on them and pass on the u
   npm run mutants -- --own --share 2/4    the second of four shares, in this process
   npm run mutants -- --share 2/4 --ndjson its outcomes as lines of JSON
 
+Each condition of the core mechanisms on which data depends needs a mutant. With --own those of the origin safety run too:
+
+  npm run mutants -- --conditions                  removes each condition without a mutant, and prints those that do harm
+  npm run mutants -- --conditions --only log/      in the files with this in their path; takes --jobs and --continue
+      --rounds 5      the number of tests on which each removal runs at the most
+
+  Add a printed line to its list in conformance/mutants/source/safety, with the step of the chapter that has the condition.
+  If the chapter has no such step, write it.
+
 Mutants that a program makes show how many unknown bugs the cases find:
 
   npm run mutants -- --generated --sample 300 --seed 7   mechanical changes of conditions, bounds, statements and error codes
@@ -94,10 +103,10 @@ const [on, text] = [{ type: 'boolean', default: false }, { type: 'string' }] as 
 
 export const { values: flags } = flagsOf(help, {
   options: {
-    ...named(on, 'generated', 'library', 'fields', 'reports', 'limited', 'many-faults'),
+    ...named(on, 'conditions', 'generated', 'library', 'fields', 'reports', 'limited', 'many-faults'),
     ...named(on, 'own', 'changed', 'alone', 'quick', 'subject-file', 'continue', 'write', 'ndjson'),
     ...named(text, 'bugs', 'share', 'jobs', 'sample', 'seed', 'from', 'runs', 'minutes'),
-    ...named(text, 'count', 'cases', 'mutants', 'brokers'),
+    ...named(text, 'rounds', 'count', 'cases', 'mutants', 'brokers'),
     ...named({ type: 'string', multiple: true }, 'only', 'id', 'select'),
   },
 });

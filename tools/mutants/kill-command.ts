@@ -12,6 +12,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
+import { readBugs } from '../../conformance/mutants/source/catalogue.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -20,6 +21,7 @@ import { changedNeedsGit, changesIn } from '../changed-files.ts';
 import { withCompileCache } from '../compile-cache.ts';
 import { flags, jobs, only, usageError } from './command-line.ts';
 import { tryMutant } from './kill.ts';
+import { isKilledByUnitTest } from './kill-by-unit-test.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
 import { type Outcome, summary } from './kill-matrix.ts';
 import type { KillResult } from './kill-result.ts';
@@ -139,7 +141,8 @@ function say(outcomes: readonly Outcome[]): void {
 
 /** The command that runs a mutant on its own case again. */
 function repeating(mutant: Mutant): string {
-  if (isKilledByVectors(mutant)) return `npm run mutants -- --own --only ${mutant.id}`;
+  if (isKilledByVectors(mutant) || isKilledByUnitTest(mutant))
+    return `npm run mutants -- --own --only ${mutant.id}`;
   const release = mutant.release === undefined ? '' : ` --release ${mutant.release}`;
   return `npm run ktck -- run builtin:mutant/${mutant.id} --select ${mutant.killedBy}${release}`;
 }
@@ -157,7 +160,8 @@ function selected(mutants: readonly Mutant[]): readonly Mutant[] {
 }
 
 export async function runMutants(): Promise<number> {
-  const all = await loadMutants();
+  const ofRequirements = await loadMutants();
+  const all = [...ofRequirements, ...(flags.own ? (readBugs('safety') as Mutant[]) : [])];
   const known = selected(all.filter((mutant) => mutant.id.includes(only)));
   const mutants = flags.id
     ? known.filter(({ id }) => flags.id!.includes(id))
@@ -171,6 +175,6 @@ export async function runMutants(): Promise<number> {
   if (outcomes === null) return 1;
   if (!flags.ndjson) say(outcomes);
   const survived = outcomes.some(({ result }) => !result.killed);
-  if (flags.write) recordKillingTests(outcomes, all);
+  if (flags.write) recordKillingTests(outcomes, ofRequirements);
   return survived ? 1 : 0;
 }

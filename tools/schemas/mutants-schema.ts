@@ -31,6 +31,7 @@ const mutant = fields(
     mode: oneOf('zk', 'combined'),
     requirement: requirementId,
     clause: whole(1),
+    step: text,
     killedBy: text,
     axis: text,
     secondCase: text,
@@ -61,6 +62,7 @@ export const mutantsSchema = (): [string, string] =>
       allOf: [
         // The package and the site compile these with one change each.
         entriesOf('requirement', { required: ['requirement', 'killedBy'], properties: { also: false } }),
+        entriesOf('safety', { required: ['requirement', 'step', 'killedBy'] }),
         entriesOf('planted', { required: ['simulation'] }),
       ],
     },

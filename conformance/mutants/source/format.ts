@@ -18,7 +18,7 @@ export interface SourceChange extends Replacement {
 }
 
 /** Why the entries of a file were written. Only those for a `requirement` decide which cases can meet it. */
-export const origins = ['requirement', 'public-fix', 'known', 'held-out', 'planted'] as const;
+export const origins = ['requirement', 'safety', 'public-fix', 'known', 'held-out', 'planted'] as const;
 export type Origin = (typeof origins)[number];
 
 /**
@@ -46,7 +46,9 @@ export interface Bug extends SourceChange {
   readonly requirement?: string;
   /** The clause of that requirement, from 1: one of its sentences that have its level, such as MUST. */
   readonly clause?: number;
-  /** The case that must fail on it, or a file of `spec/vectors` if no case can. */
+  /** For the origin `safety`: the section of `spec/text` that has the rule, such as `13-index.md#entries`. */
+  readonly step?: string;
+  /** The case that must fail on it, or, if no case can, a file of `spec/vectors` or of unit tests. */
   readonly killedBy?: string;
   /** The only part of that case that runs, such as `held=Fetch-response`. */
   readonly axis?: string;

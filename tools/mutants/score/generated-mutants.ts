@@ -86,7 +86,7 @@ async function searchByProfile(
   return { caseRuns, unusable: [...new Set(unusable)], mutants: [...mutants.values()] };
 }
 
-function candidateOf(
+export function candidateOf(
   { id, file, chapter, requirements: named }: SampledMutation,
   hasOneMode: boolean,
 ): Candidate {

@@ -57,6 +57,11 @@ test('a change that no longer fits the reference is reported', () => {
   expect(faultsOfBugs([{ ...recorded[0]!, from: 'no such code' }])).toHaveLength(1);
 });
 
+test('a step that its chapter lacks is reported', () => {
+  expect(faultsOfBugs([{ ...recorded[0]!, step: '13-index.md#entries' }])).toEqual([]);
+  expect(faultsOfBugs([{ ...recorded[0]!, step: '13-index.md#none' }])).toHaveLength(1);
+});
+
 test('two bugs with one id are reported', () => {
   expect(faultsOfBugs([recorded[0]!, { ...recorded[1]!, id: recorded[0]!.id }])).toHaveLength(1);
 });

@@ -37,7 +37,7 @@ const otherOperators = [
 /** Names of functions that change nothing. */
 const readsOnly = /(^|\.)#?((is|has)[A-Z]\w*|get|has|includes|at|min|max|some|every|startsWith|endsWith)$/;
 
-interface Change {
+export interface Change {
   readonly node: ts.Node;
   readonly operator: string;
   readonly to: string;
@@ -46,7 +46,12 @@ interface Change {
 export async function mutationsOf(file: string, text: string): Promise<Mutation[]> {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
   const nodes = decidingNodes(source);
-  const changes = [...(await changesOfStryker(source, nodes)), ...nodes.flatMap(ownChanges)];
+  return identified(source, [...(await changesOfStryker(source, nodes)), ...nodes.flatMap(ownChanges)]);
+}
+
+/** Gives each change an id and a position. */
+export function identified(source: ts.SourceFile, changes: readonly Change[]): Mutation[] {
+  const { fileName: file, text } = source;
   const lines = text.split('\n');
   const seen = new Map<string, number>();
   return changes.map(({ node, operator, to }) => {
@@ -69,7 +74,8 @@ export async function mutationsOf(file: string, text: string): Promise<Mutation[
   });
 }
 
-function decidingNodes(source: ts.SourceFile): ts.Node[] {
+/** Returns all expressions outside of assertions and thrown errors. */
+export function decidingNodes(source: ts.SourceFile): ts.Node[] {
   const nodes: ts.Node[] = [];
   const visit = (node: ts.Node): void => {
     if (isAssertion(node) || ts.isThrowStatement(node) || ts.isTypeNode(node)) return;

@@ -5,6 +5,7 @@
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
 import type { Claims } from '../../../conformance/judging/claims.ts';
+import { isViolation } from '../../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { assess } from '../../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../../conformance/mutants/messages/changed-messages.ts';
@@ -18,7 +19,7 @@ import { openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { simRun } from '../../../tests/support/sim-run.ts';
 import { openLikeExample } from './example-cluster.ts';
 import type { Switches } from './instrument.ts';
-import type { Trial, TrialVerdict } from './trial.ts';
+import type { Trial, TrialResult, TrialVerdict } from './trial.ts';
 
 export interface Bench {
   readonly switches: Switches;
@@ -26,7 +27,10 @@ export interface Bench {
   operationBegins(): void;
 }
 
-export async function runTrial(trial: Trial, bench: Bench): Promise<{ verdict: TrialVerdict }> {
+export async function runTrial(
+  trial: Trial,
+  bench: Bench,
+): Promise<Pick<TrialResult, 'verdict' | 'violated'>> {
   const { caseId, release, mode, exampleProfiles, hasEqualNodes, isQuick } = trial;
   const claims: Claims = { profiles: exampleProfiles ?? ['protocol', 'disk', 'apache'], release, mode };
   const cases = await loadCases(isQuick ? await quickIdsOf(caseId, claims) : [caseId.split('[')[0]!]);
@@ -50,7 +54,9 @@ export async function runTrial(trial: Trial, bench: Bench): Promise<{ verdict: T
   const options = { select: [caseId], claims, allowCrash, seed: 1, failFast: true, openReference };
   const scope = isQuick ? 'quick' : undefined;
   try {
-    return { verdict: verdictOf((await simRun(subject, cases, { started }, { ...options, scope })).results) };
+    const { results } = await simRun(subject, cases, { started }, { ...options, scope });
+    const violations = results.flatMap(({ checks }) => checks.filter(isViolation));
+    return { verdict: verdictOf(results), violated: [...new Set(violations.map(({ req }) => req))] };
   } catch (error) {
     // A whole run ends with an error only if its first cluster, the plain one, does not start.
     const { config = {}, nodes = 1, controllers } = cases[0]!;

@@ -27,16 +27,18 @@ export interface SampledMutation extends Mutation {
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
+export const brokerFiles = (): string[] =>
+  globSync('reference/*/**/*.ts', { cwd: root })
+    .filter((file) => !leftOut.test(file))
+    .sort();
+
 export async function drawSample(
   size: number,
   seed: number,
   changes: (file: string) => boolean,
 ): Promise<{ readonly population: number; readonly sample: SampledMutation[] }> {
-  const files = globSync('reference/*/**/*.ts', { cwd: root }).filter(
-    (file) => changes(file) && !leftOut.test(file),
-  );
   const all: Mutation[] = [];
-  for (const file of files.sort()) all.push(...(await cachedMutationsOf(file)));
+  for (const file of brokerFiles().filter(changes)) all.push(...(await cachedMutationsOf(file)));
   const sample = all
     .map((mutation) => ({ mutation, lot: digest(`${seed} ${mutation.id}`) }))
     .sort((a, b) => (a.lot < b.lot ? -1 : 1))
@@ -55,7 +57,8 @@ async function cachedMutationsOf(file: string): Promise<Mutation[]> {
   return mutations;
 }
 
-function placed(mutation: Mutation): SampledMutation {
+/** Adds the chapter and the nearby requirements to a mutation. */
+export function placed(mutation: Mutation): SampledMutation {
   const distance = ({ index }: RegExpExecArray): number => Math.abs(index - mutation.start);
   const nearestFirst = [...read(mutation.file).matchAll(/\b[A-Z]{3,4}-\d{3}\b/g)]
     .sort((a, b) => distance(a) - distance(b))

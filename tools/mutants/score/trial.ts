@@ -2,6 +2,7 @@
 
 import type { SourceChange } from '../../../conformance/mutants/source/format.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Mutation } from './instrument.ts';
 
 /** The first message to the process. */
@@ -30,6 +31,8 @@ export interface Trial extends Target, Switching {
   readonly hasEqualNodes?: boolean;
   /** `caseId` is a pattern, and the trial has the tests of `ktck run --quick` that match it. */
   readonly isQuick?: boolean;
+  /** The whole case counts as one operation, so that a subject which keeps it busy forever is ended too. */
+  readonly isOneOperation?: boolean;
 }
 
 /** One case for libraries. The whole case counts as one operation. */
@@ -58,6 +61,8 @@ export interface TrialResult {
   readonly verdict: TrialVerdict;
   readonly reached: readonly string[];
   readonly cpuMs: number;
+  /** The requirements whose checks have failed, in the order of the checks. */
+  readonly violated?: readonly RequirementId[];
   /** For a library: the requirement of the first failed check, and a digest of all responses. */
   readonly failure?: string | undefined;
   readonly responses?: string;
