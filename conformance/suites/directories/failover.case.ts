@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
 import {
+  failing,
+  topicIn,
+  twoDirectories,
+  untilOffline,
+  working,
+} from '../../testkit/cluster/failing-disk.ts';
+import {
   eventualPartition,
   partitionState,
   readUpTo,
@@ -8,7 +15,6 @@ import {
   untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
-import { failing, topicIn, twoDirectories, untilOffline, working } from './failing-disk.ts';
 
 export default defineCase({
   id: 'directories/failover',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { failing, topicIn, twoDirectories, untilOffline } from '../../testkit/cluster/failing-disk.ts';
 import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { failing, topicIn, twoDirectories, untilOffline } from './failing-disk.ts';
 
 /** For the election of the empty replica, which must not happen. */
 const aloneMs = 3_000;

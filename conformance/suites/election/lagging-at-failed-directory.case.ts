@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { failing, topicIn, twoDirectories, untilOffline } from '../../testkit/cluster/failing-disk.ts';
 import {
   cutOffFollower,
   requireSingleCuts,
@@ -6,7 +7,6 @@ import {
   shortLag,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
-import { failing, topicIn, twoDirectories, untilOffline } from '../directories/failing-disk.ts';
 import { acknowledge, expectKept, untilReplaced } from './lagging-partition.ts';
 
 export default defineCase({

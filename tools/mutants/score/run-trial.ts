@@ -15,6 +15,7 @@ import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { quickCases } from '../../../conformance/runner/scheduling/quick-tests.ts';
 import { selectCases } from '../../../conformance/runner/selection.ts';
 import { loadCases, outlineSuite } from '../../../conformance/runner/suite.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { simRun } from '../../../tests/support/sim-run.ts';
 import { openLikeExample } from './example-cluster.ts';
@@ -56,7 +57,10 @@ export async function runTrial(
   try {
     const { results } = await simRun(subject, cases, { started }, { ...options, scope });
     const violations = results.flatMap(({ checks }) => checks.filter(isViolation));
-    return { verdict: verdictOf(results), violated: [...new Set(violations.map(({ req }) => req))] };
+    return {
+      verdict: verdictOf(results),
+      violated: [...new Set(violations.map(({ req }) => req as RequirementId))],
+    };
   } catch (error) {
     // A whole run ends with an error only if its first cluster, the plain one, does not start.
     const { config = {}, nodes = 1, controllers } = cases[0]!;

@@ -2,11 +2,11 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { describe, directoryNumber, move } from '../../testkit/admin/log-dirs.ts';
-import { untilInSync } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
+import { describe, directoryNumber, move } from '../admin/log-dirs.ts';
+import { IdempotentProducer } from '../producers/idempotent-producer.ts';
+import { wallClock } from '../records/appends.ts';
+import { batch, records } from '../records/batches.ts';
+import { untilInSync } from './replicas.ts';
 
 /** Entries of log.dirs. The first one has the metadata log. */
 export const [working, failing] = [0, 1];
