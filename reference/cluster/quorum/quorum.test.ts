@@ -100,6 +100,15 @@ test('every start begins a new leader epoch with a LeaderChange record', () => {
   });
 });
 
+test('GUA-086: a record whose flush has failed is not committed', () => {
+  const quorum = open();
+  const committed = lead(quorum);
+  quorum.node.append([topic('lost')], now);
+  disk.inject({ code: 'EIO', call: 'sync' });
+  expect(() => quorum.node.flush(now)).toThrow('EIO');
+  expect(committed.flatMap(({ records }) => records)).toEqual([]);
+});
+
 test('committed records survive a power failure', () => {
   const quorum = open();
   lead(quorum);

@@ -68,9 +68,10 @@ function answer(change: Partial<IsrAnswer> = {}) {
 }
 const proposed = () => rig.proposals.map(({ isr }) => isr.map(({ brokerId }) => brokerId));
 
-test('a lower minimum commits nothing while a newer state of the partition waits for its slice', () => {
+test('ELE-017: a lower minimum commits nothing while a newer state of the partition waits', () => {
   rig.image.features.set('metadata.version', 30);
   rig.topic('orders', TOPIC, { ...shape, isr: [1] });
+  rig.advance(60_000); // Until they lag, the former members hold the high watermark back too.
   const { partitions } = rig.image.topics.get('orders');
   partitions.set(0, { ...partitions.get(0), leader: 2, isr: [2], leaderEpoch: 1, partitionEpoch: 2 });
   rig.image.configs.set('2:orders', new Map([['min.insync.replicas', '1']]));

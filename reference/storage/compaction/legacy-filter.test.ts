@@ -9,8 +9,10 @@ import { readLegacy } from '../../core/records/legacy.ts';
 import { readRecords, type StoredRecord } from '../../core/records/read-batch.ts';
 import { compression, digest, T0 } from '../../testing/disk-log.ts';
 import { messageSet, type SetForm } from '../legacy/write-messages.ts';
+import { BatchFilter } from './batch-filter.ts';
 import { CannotClean } from './cannot-clean.ts';
 import { filterLegacy } from './legacy-filter.ts';
+import { OffsetMap } from './offset-map.ts';
 
 const text = new TextEncoder();
 const ports = { compression, digest };
@@ -93,4 +95,21 @@ test('does not clean a message with a wrong checksum', () => {
   bytes[bytes.length - 1]! ^= 1;
   const rules = { convertsOldFormats: true, deleteHorizonMs: horizon, keeps: () => true };
   expect(() => filterLegacy({ bytes, at: 0, sizeBytes: bytes.length }, ports, rules)).toThrow(CannotClean);
+});
+
+test('CMP-013: a tombstone beyond the offset map stays, because older values of its key do too', () => {
+  const bytes = messageSet(
+    three.slice(1, 2),
+    { format: 1, codec: 'none', logAppendTime: false },
+    compression,
+  );
+  const isKeptWith = (mapEnd: number): boolean => {
+    const filter = new BatchFilter(
+      { map: new OffsetMap(240, 0.9), mapEnd, convertsOldFormats: false },
+      ports,
+    );
+    filter.keepsLegacyTombstones = false;
+    return filter.filter({ bytes, at: 0, sizeBytes: bytes.length }) !== undefined;
+  };
+  expect([8, 9].map(isKeptWith)).toEqual([true, false]);
 });

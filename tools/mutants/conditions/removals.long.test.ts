@@ -1,7 +1,7 @@
 /** Tests how conditions are removed, and that a sample of the mutants of safety is still killed. */
 import { expect, test } from 'vitest';
 import { readBugs } from '../../../conformance/mutants/source/catalogue.ts';
-import { loadCases } from '../../../conformance/runner/suite.ts';
+import { loadSuite } from '../../../conformance/runner/suite.ts';
 import { everyNth, limits } from '../../../tests/support/sim-run.ts';
 import { sourceText } from '../../case-sources.ts';
 import { tryMutant } from '../kill.ts';
@@ -35,6 +35,10 @@ test('the mutant of a removal changes the same place, and no other condition', (
 });
 
 test.for(everyNth(100, readBugs('safety')))('$id fails $killedBy', limits, async (mutant) => {
-  const { killed } = await tryMutant(mutant, await loadCases([mutant.killedBy]), { untilKilled: true });
+  const { killed } = await tryMutant(
+    mutant,
+    (await loadSuite()).filter(({ id }) => id === mutant.killedBy),
+    { untilKilled: true },
+  );
   expect(killed, `npm run mutants -- --own --id ${mutant.id}`).toBe(true);
 });
