@@ -4,10 +4,11 @@
  *         release. Signatures in generated cases are tried in the same way, on a release that avoids nothing.
  */
 import { describe, expect, test } from 'vitest';
-import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
+import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { knownFaults, withKnownFault } from '../../conformance/judging/verdict/known-faults.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
+import { openInSharedThread } from '../support/shared-thread.ts';
 import { repeating, seed, simRun } from '../support/sim-run.ts';
 
 /** The mutants that put a known bug into the reference. The list is model-labelled. */
@@ -66,7 +67,7 @@ const zeroAfterElection = {
 const addressOf = (fault) => `apache-kafka@${fault.reproducedOn.at(-1)}`;
 
 async function resultsOf(mutant, pattern, facts = {}) {
-  const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
+  const subject = await openInSharedThread(mutant, `builtin:mutant/${mutant.id}`, seed);
   try {
     const cases = await loadCases([pattern.split('[')[0]]);
     const select = pattern.includes('[') ? [pattern] : [];
