@@ -78,7 +78,10 @@ export class Member extends ClassicRequests {
   readonly #client: Client;
   #followsCoordinator = false;
   #unsent: Request<'JoinGroup' | 'SyncGroup'> | undefined;
-  /** Its last request is the JoinGroup of a static member without member id. */
+  /**
+   * Its last request is a JoinGroup without member id: it is static, or the coordinator has admitted another
+   * member at once.
+   */
   #mayBeAskedForId = false;
   /** A reply that has arrived before the case asked for it. */
   #earlyReply: Reply | undefined;
@@ -129,10 +132,10 @@ export class Member extends ClassicRequests {
     const isDynamic = this.options.instanceId === undefined;
     if (this.id === '' && isDynamic && this.#joinVersion >= 4) await this.takeId();
     await this.#send(this.joinRequest(this.#joinVersion));
-    this.#mayBeAskedForId = this.id === '' && !isDynamic;
+    this.#mayBeAskedForId = this.id === '' && (!isDynamic || this.#joinVersion >= 4);
   }
 
-  /** Repeats the first JoinGroup of a static member with an id, if the coordinator has asked for that. */
+  /** Repeats the first JoinGroup of a member with an id, if the coordinator has asked for that. */
   async joinAgainIfAsked(): Promise<void> {
     if (!this.#mayBeAskedForId || this.#followsCoordinator) return;
     const reply = await this.#reply(1);
@@ -258,8 +261,8 @@ export class Member extends ClassicRequests {
   }
 
   /**
-   * Waits for the reply to the last request. If a coordinator asks a static member to take an id first
-   * (GRP-049), it joins again with that id, as clients do.
+   * Waits for the reply to the last request. If a coordinator asks the member to take an id first (GRP-003,
+   * GRP-049), it joins again with that id, as clients do.
    */
   async #reply(timeoutMs: number): Promise<Reply> {
     const reply = await this.#nextReply(timeoutMs);
