@@ -5,14 +5,15 @@
  * `N passed, N failed`, for programs.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseCLI } from 'vitest/node';
 import { quoted } from '../reference/hosts/node/launch/cleanup.ts';
 import { repetitionLine, sampleSeed } from '../tests/support/sample-seed.ts';
 import { withCompileCache } from './compile-cache.ts';
-import { committedTimings, measuredTimings } from './test/timings.ts';
+import { leftOutFiles } from './test/sampled-files.ts';
+import { committedTimings, measuredTimings, readTimings } from './test/timings.ts';
 
 const help = `Runs tests with vitest, which gets all other arguments (npx vitest --help). They need nothing but npm.
 
@@ -22,6 +23,7 @@ const help = `Runs tests with vitest, which gets all other arguments (npx vitest
   npm run test:unit                   only the unit tests
   npm run test:long                   the files *.long.test.ts
   npm run test:long -- --shard=1/4    a quarter of these, by their timings
+  npm run test:long -- --sample-files leaves out two thirds of the slow files that do not guard the verdict, as .ci/run does
 
 The long tests run the ordinary cases with all their versions on the reference, and test commands, guides and the
 packed package. They take samples of the cases situations/*, random histories, campaigns and large tables, and of the cases in
@@ -46,19 +48,27 @@ const out = mkdtempSync(join(tmpdir(), 'ktck-test-'));
 const summaryPath = join(out, 'vitest.json');
 const vitest = join(root, 'node_modules/vitest/vitest.mjs');
 const given = process.argv.slice(2);
-const { filter, options } = parseCLI(['vitest', 'run', ...given], { allowUnknownOptions: true });
+const leftOut = given.includes('--sample-files')
+  ? leftOutFiles(readTimings(join(root, committedTimings)), sampleSeed())
+  : [];
+// The projects of vitest ignore its flag --exclude.
+const inSample = (): string[] =>
+  globSync('**/*.long.test.ts', { cwd: root, exclude: ['node_modules', ...leftOut] });
+const forVitest = given.flatMap((word) => (word === '--sample-files' ? inSample() : word));
+const { filter, options } = parseCLI(['vitest', 'run', ...forVitest], { allowUnknownOptions: true });
 const isChosen = filter.length > 0 || options.project !== undefined;
 const projects = isChosen ? [] : ['--project=smoke', '--project=unit'];
 const quiet = [`--reporter=${join(root, 'tools/test/quiet-reporter.ts')}`, '--silent=passed-only'];
 const shown = given.length > 0 ? ['--reporter=default'] : quiet;
 const timing = `--reporter=${join(root, 'tools/test/timing-reporter.ts')}`;
 const reporters = [...shown, timing, '--reporter=json', `--outputFile.json=${summaryPath}`];
-const args = [vitest, 'run', ...reporters, ...projects, ...given];
+const args = [vitest, 'run', ...reporters, ...projects, ...forVitest];
 
 // Only long tests take samples. A commit during the run must not change them.
 const env = { ...withCompileCache(), KTCK_SAMPLE: String(sampleSeed()) };
 const repetition = isChosen ? repetitionLine(['npm test --', ...given.map(quoted)].join(' ')) : '';
 process.stdout.write(repetition);
+if (leftOut.length > 0) process.stdout.write(`This sample leaves out:\n  ${leftOut.sort().join('\n  ')}\n`);
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env });
 if (run.status !== 0) process.stdout.write(repetition);
 

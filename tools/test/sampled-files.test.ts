@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { leftOutFiles } from './sampled-files.ts';
+
+const sampled = ['cli/a.long.test.ts', 'cli/b.long.test.ts', 'tests/subjects/library.long.test.ts'];
+const timings = {
+  ...Object.fromEntries(sampled.map((file) => [file, 60])),
+  'cli/short.long.test.ts': 5,
+  'tests/smoke/core.test.ts': 60,
+  'tests/guarantees/earned-pass.long.test.ts': 60,
+  'tests/subjects/seen-once.long.test.ts': 60,
+};
+
+test('three seeds in a row run each slow file once, and leave out no guard or short file', () => {
+  const leftOut = [7, 8, 9].flatMap((seed) => leftOutFiles(timings, seed));
+  expect(leftOut.sort()).toEqual(sampled.flatMap((file) => [file, file]));
+});
