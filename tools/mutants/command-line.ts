@@ -26,7 +26,8 @@ Each condition of the core mechanisms on which data depends needs a mutant. With
       --rounds 5      the number of tests on which each removal runs at the most
 
   Add a printed line to its list in conformance/mutants/source/safety, with the step of the chapter that has the condition.
-  If the chapter has no such step, write it.
+  If the chapter has no such step, write it. The search is not exhaustive: it tries the fastest related tests first, so more
+  rounds or another run can find further conditions. It does not print a removal that ends or hangs a node.
 
 Mutants that a program makes show how many unknown bugs the cases find:
 
