@@ -162,10 +162,8 @@ export class LeaderEpochStore {
     this.#written = this.cache.entries;
   }
 
-  /** Records that an epoch begins at `start`, unless it is older than the latest epoch. */
+  /** Records that an epoch begins at `start`, as `LeaderEpochCache.assign` does. */
   begin(epoch: LeaderEpoch, start: Offset): undefined {
-    const { latest } = this.cache;
-    if (latest !== undefined && epoch < latest.epoch) return;
     if (this.cache.assign(epoch, start)) this.changed(); // LEC-001
   }
 

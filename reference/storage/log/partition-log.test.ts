@@ -249,6 +249,14 @@ describe('epochs', () => {
     expect(log.endOffsetForEpoch(leaderEpoch(0))).toEqual({ leaderEpoch: 0, endOffset: 1 });
     expect(log.endOffsetForEpoch(leaderEpoch(3))).toEqual({ leaderEpoch: 3, endOffset: 1 });
   });
+
+  test('CKP-006: a batch of an earlier epoch replaces the entry of a later one', () => {
+    const log = fresh();
+    put(log, batchOf([record('a')]), 0);
+    log.assignEpochStartOffset(leaderEpoch(3));
+    put(log, batchOf([record('b')]), 2);
+    expect([log.latestEpoch, log.epochAt(1)]).toEqual([2, 2]);
+  });
 });
 
 describe('a failing disk', () => {

@@ -210,8 +210,8 @@ export class PartitionLog {
   }
 
   /**
-   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415). An
-   * epoch that is not above the latest one is ignored.
+   * Records that `epoch` starts at the log end offset, when this replica becomes leader (KAFKA-7415). The
+   * latest epoch keeps its start.
    * @requirement LOF-009 OLE-003
    */
   assignEpochStartOffset(epoch: LeaderEpoch): LogError | undefined {
