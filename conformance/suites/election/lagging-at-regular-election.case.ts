@@ -5,14 +5,13 @@ import {
   rolesBesideController,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
-import { partitionState, untilInSync, untilLeader, untilListed } from '../../testkit/cluster/replicas.ts';
+import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { acknowledge, cleanElections, expectKept } from './lagging-partition.ts';
 
 const everySecond = {
   'auto.leader.rebalance.enable': 'true',
   'leader.imbalance.check.interval.seconds': '1',
 };
-const threeChecksMs = 3_000;
 
 export default defineCase({
   id: 'election/lagging-at-regular-election',
@@ -28,22 +27,21 @@ export default defineCase({
       if ((await brokerSetting(context, name)) !== value) untestable(`${name} is not ${value}`);
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);
-    const { leader, follower } = roles;
-    const topic = topicName();
+    const { leader, follower, other } = roles;
+    const [topic, inSync] = [topicName('lagging'), topicName('in-sync')];
     await client.createTopic(topic, { replicas: [follower, leader], configs: cleanElections });
+    await client.createTopic(inSync, { replicas: [follower, other], configs: cleanElections });
     await untilInSync(client, topic, [follower, leader]);
+    await untilInSync(client, inSync, [follower, other]);
     await cluster.stop(follower, 'clean');
     await untilLeader(context, topic, [leader], 'ELE-033');
+    await untilLeader(context, inSync, [other], 'ELE-033');
     await acknowledge(context, topic, 'acknowledged');
 
     await cluster.cut(leader, follower);
     await cluster.start(follower);
-    await untilListed(client, follower);
-    await client.within(
-      threeChecksMs,
-      async () => await partitionState(client, topic),
-      (state) => state.leader === follower,
-    );
+    // The follower can catch up with the second topic, whose leader shows that the controller has checked.
+    await untilLeader(context, inSync, [follower], 'ELE-022');
     await expectKept(context, topic, roles, 'acknowledged');
   },
 });

@@ -6,6 +6,7 @@ import {
   shortLag,
   withCutOffFollower,
 } from '../../testkit/cluster/lagging-follower.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { acknowledge, cleanElections, expectKept, untilReplaced } from './lagging-partition.ts';
 
@@ -19,7 +20,7 @@ export default defineCase({
   optionalConfig: shortLag,
 
   async run(context) {
-    const { client, cluster, topicName } = context;
+    const { client, cluster, topicName, untestable } = context;
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);
     const { leader, follower, other } = roles;
@@ -29,6 +30,9 @@ export default defineCase({
     await acknowledge(context, topic, 'acknowledged');
 
     await cluster.stop(leader, 'kill');
+    const connection = await client.connect(other);
+    if ((await partitionState(client, topic, { connection })).leader !== leader)
+      untestable('the killed leader was replaced before it could be unregistered');
     const { errorCode } = await client.call('UnregisterBroker', 0, { brokerId: leader });
     mustSucceed('UnregisterBroker', errorCode);
     await untilReplaced(context, topic, roles);

@@ -9,8 +9,7 @@ import {
 } from '../../testkit/cluster/lagging-follower.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
+import { acknowledge } from './lagging-partition.ts';
 
 type Occasion = (cluster: CaseContext['cluster'], leader: number) => Promise<unknown>;
 
@@ -39,9 +38,7 @@ export default defineCase({
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [leader, follower, other], configs });
     await cutOffFollower(context, topic, roles);
-    const write = async (prefix: string): Promise<bigint> =>
-      (await client.store(topic, 0, batch(records(1, await wallClock(client), prefix)))).baseOffset;
-    await write('acknowledged');
+    await acknowledge(context, topic, 'acknowledged');
     const before = await partitionState(client, topic);
 
     await occasions[String(axis.occasion)]!(cluster, leader);
@@ -64,7 +61,7 @@ export default defineCase({
       stateAtOther,
       ({ isr }) => isr.length >= 2,
     );
-    const read = valuesOf(await readUpTo(client, topic, (await write('later')) + 1n));
+    const read = valuesOf(await readUpTo(client, topic, (await acknowledge(context, topic, 'later')) + 1n));
     const what = `records after an election with the ISR [${before.isr.join(', ')}]`;
     expect('ELE-001', [...new Set(read)], what, 'log').equals(['behind0', 'acknowledged0', 'later0']);
   },
