@@ -20,9 +20,7 @@ import { newestRelease } from '../../spec/protocol/releases.ts';
 import { changedNeedsGit, changesIn } from '../changed-files.ts';
 import { withCompileCache } from '../compile-cache.ts';
 import { flags, jobs, only, usageError } from './command-line.ts';
-import { tryMutant } from './kill.ts';
-import { isKilledByUnitTest } from './kill-by-unit-test.ts';
-import { isKilledByVectors } from './kill-by-vectors.ts';
+import { isKilledByFile, tryMutant } from './kill.ts';
 import { type Outcome, summary } from './kill-matrix.ts';
 import type { KillResult } from './kill-result.ts';
 import { recordKillingTests } from './killing-tests.ts';
@@ -141,8 +139,7 @@ function say(outcomes: readonly Outcome[]): void {
 
 /** The command that runs a mutant on its own case again. */
 function repeating(mutant: Mutant): string {
-  if (isKilledByVectors(mutant) || isKilledByUnitTest(mutant))
-    return `npm run mutants -- --own --only ${mutant.id}`;
+  if (isKilledByFile(mutant)) return `npm run mutants -- --own --only ${mutant.id}`;
   const release = mutant.release === undefined ? '' : ` --release ${mutant.release}`;
   return `npm run ktck -- run builtin:mutant/${mutant.id} --select ${mutant.killedBy}${release}`;
 }

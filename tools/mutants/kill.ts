@@ -36,6 +36,10 @@ export function isKill(result: CaseResult, requirement: string): boolean {
   );
 }
 
+/** Whether `killedBy` names a file of vectors or of unit tests, instead of a case. */
+export const isKilledByFile = (mutant: Mutant): boolean =>
+  isKilledByVectors(mutant) || isKilledByUnitTest(mutant);
+
 interface Options {
   /** The first failure ends the run. */
   readonly untilKilled: boolean;

@@ -7,8 +7,7 @@ import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { currentCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { caseFile, sourceText } from '../case-sources.ts';
 import type { Changes } from '../changed-files.ts';
-import { isKilledByUnitTest } from './kill-by-unit-test.ts';
-import { isKilledByVectors } from './kill-by-vectors.ts';
+import { isKilledByFile } from './kill.ts';
 import { isOfClient } from './kill-client.ts';
 
 const sampleSize = 15;
@@ -22,7 +21,7 @@ export interface Selection {
 
 /** Returns the files or folders of the tests that must fail on the mutant. */
 function killersOf(mutant: Mutant): string[] {
-  if (isKilledByVectors(mutant) || isKilledByUnitTest(mutant)) return [mutant.killedBy];
+  if (isKilledByFile(mutant)) return [mutant.killedBy];
   if (isOfClient(mutant)) return ['conformance/other-subjects/client-cases/'];
   return [mutant.killedBy, mutant.secondCase ?? []].flat().map(caseFile);
 }
