@@ -9,7 +9,6 @@ import { featureOf } from '../../../spec/features/index.ts';
 import { clausesOf } from '../../../spec/requirements/clauses.ts';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import type { Evidence } from '../../../spec/requirements/exemptions.ts';
-import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
 import { soundChallenges } from './challenges.ts';
 import type { Finding, Ledger } from './model.ts';
 
@@ -122,11 +121,13 @@ const mustHasEvidence: Gate = (ledger) => {
   return findings;
 };
 
-/** Whether the requirement protects data, and is a rule of the design or of a core mechanism. */
-function needsEachClause(id: string, { harm, designRule, level, status }: Requirement): boolean {
-  const feature = featureOf(id)?.id;
-  const isCore = feature === 'durability' || coreMechanisms.some((each) => each === feature);
-  return harm === 'data' && level !== 'MAY' && !status && (isCore || designRule !== undefined);
+/** The features whose requirements are not about the data that a broker keeps. */
+const besideStoredData: readonly (string | undefined)[] = ['authentication', 'authorization', 'clients'];
+
+/** Whether the requirement protects the data of a broker, and can have a mutant. */
+function needsEachClause({ exemptions }: Ledger, id: string, { harm, level, status }: Requirement): boolean {
+  if (exemptions.get(id)?.missing.includes('mutant')) return false;
+  return harm === 'data' && level !== 'MAY' && !status && !besideStoredData.includes(featureOf(id)?.id);
 }
 
 /**
@@ -137,7 +138,9 @@ const clausesHaveMutants: Gate = (ledger) =>
     const clauses = clausesOf(requirement).map((_, at) => at + 1);
     const named = ledger.mutants.flatMap((mutant) => (mutant.requirement === id && mutant.clause) || []);
     if (clauses.length === 1 && evidenceOf(ledger, id).mutant) named.push(1);
-    const missing = needsEachClause(id, requirement) ? clauses.filter((each) => !named.includes(each)) : [];
+    const missing = needsEachClause(ledger, id, requirement)
+      ? clauses.filter((each) => !named.includes(each))
+      : [];
     const messages = [
       ...missing.map((clause) => `clause ${clause} of ${id} has no mutant: add one with "clause": ${clause}`),
       ...named

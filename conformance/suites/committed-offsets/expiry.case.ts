@@ -27,7 +27,8 @@ export default defineCase({
     const [simple, renewed] = [await findGroup(context, 'simple'), await findGroup(context, 'renewed')];
     const seconds = async (): Promise<number> => (await client.now()).monotonicMs / 1_000;
     const simpleAt = await seconds();
-    for (const { id } of [renewed, simple]) await storeOffsets(client, id, [{ topic, offset: 4n }]);
+    const both = [topic, other].map((name) => ({ topic: name, offset: 4n }));
+    for (const { id } of [renewed, simple]) await storeOffsets(client, id, both);
     const left = await findGroup(context, 'left');
     const [leaving] = await left.stable({});
     await leaving!.storeOffset(topic, 1n);
@@ -97,6 +98,12 @@ export default defineCase({
     // The second commit came at least 40 seconds after the first one, and is kept for 60.
     if (isRenewed && (await seconds()) < simpleAt + 95)
       expect('GOF-023', again, 'offset that was committed again').equals(5n);
+    if (isRenewed && gone.has(simple.id)) {
+      const { committedOffset } = await fetchOffset(client, renewed.id, other);
+      expect('GOF-023.2', committedOffset, 'offset of the same group that was not committed again').equals(
+        -1n,
+      );
+    }
     const { groupState: state, protocolType } = await read.describe();
     expect(
       'GOF-023',

@@ -1,4 +1,6 @@
+import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
@@ -7,6 +9,9 @@ import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
 const produceVersion = 12;
+
+const isFinal = ({ errorCode }: { readonly errorCode: number }): boolean =>
+  !transactionErrors.has(errorCode) && errorRow(errorCode)?.retriable !== true;
 
 export default defineCase({
   id: 'transactions/raised-epochs',
@@ -32,8 +37,16 @@ export default defineCase({
       ['b', false],
       ['c', true],
     ] as const) {
-      for (const partition of [0, 1])
-        await producer.write(topic, value, { partition, version: produceVersion });
+      for (const partition of [0, 1]) {
+        const options = { partition, version: produceVersion };
+        const written = await client.eventually(
+          async () => await producer.tryWrite(topic, value, options),
+          isFinal,
+        );
+        expect('TXN-016.1', written.errorCode, 'error code of Produce without AddPartitionsToTxn')
+          .isError('NONE')
+          .orStop();
+      }
       const { producerId, producerEpoch } = producer;
       const next = { errorCode: 0, producerId, producerEpoch: producerEpoch + 1 };
       expect('TXN-015', await end(producer, committed), 'response to EndTxn').equals(next);
@@ -45,7 +58,10 @@ export default defineCase({
       evidence('ended');
       producer.take(next);
     }
-    const empty = await end(producer, false);
+    const empty = await client.eventually(async () => await producer.tryEnd(false, endVersion), isFinal);
+    expect('TXN-015.3', empty.errorCode, 'error code of an abort without a transaction')
+      .isError('NONE')
+      .orStop();
     expect('TXN-015', empty.producerEpoch, 'epoch after EndTxn without a transaction').equals(
       producer.producerEpoch + 1,
     );
