@@ -16,6 +16,7 @@ import { type AlterPartitionRequest, decideAlterPartition } from './alter-partit
 import { ClusterView } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { decideElectLeaders } from './elect-leaders.ts';
+import { offlineDirectoryRecords } from './log-directories.ts';
 import { clearElrRecords, keptCandidateRecords, oneMinIsrRecords } from './min-isr-changes.ts';
 import { partitionRecord } from './partition-record.ts';
 import { decideReassignments, listReassignments } from './reassignments.ts';
@@ -84,20 +85,23 @@ const eligibleLeadersAt = (featureLevel: number): MetadataRecord => ({
   value: { name: 'eligible.leader.replicas.version', featureLevel },
 });
 
-test('enabling eligible leaders removes the minimum of a broker that is not registered', () => {
+test('ELE-031: enabling eligible leaders removes the minimum of a broker that is not registered', () => {
   apply([eligibleLeadersAt(0), minimum('2', 4, ''), minimum('1', 4, '9')]);
   expect(oneMinIsrRecords([eligibleLeadersAt(1)], loader.image, 1)).toEqual([minimum(null, 4, '9')]);
 });
 
-test.for([[2], [2, 1]])('a crash ends eligibility after the feature was disabled, fenced %j', (fenced) => {
-  apply([minimum('2')]);
-  for (const id of fenced) apply(fenceRecords(view, id));
-  apply([eligibleLeadersAt(0)]);
-  expect(partition().eligibleLeaders).toContain(2);
+test.for([[2], [2, 1]])(
+  'ELE-015: a crash ends eligibility after the feature was disabled, fenced %j',
+  (fenced) => {
+    apply([minimum('2')]);
+    for (const id of fenced) apply(fenceRecords(view, id));
+    apply([eligibleLeadersAt(0)]);
+    expect(partition().eligibleLeaders).toContain(2);
 
-  register(registration(2, { incarnationId: 'bb'.repeat(16) }));
-  expect(partition().eligibleLeaders).toEqual(fenced.slice(1));
-});
+    register(registration(2, { incarnationId: 'bb'.repeat(16) }));
+    expect(partition().eligibleLeaders).toEqual(fenced.slice(1));
+  },
+);
 
 test.for([
   [minimum('3'), [1, 2]],
@@ -203,6 +207,13 @@ test('FEN-002: a heartbeat with another epoch is refused', () => {
     'NONE',
     ...Array(3).fill('STALE_BROKER_EPOCH'),
   ]);
+});
+
+test('FEN-002: the failed directory of an earlier process takes no replica offline', () => {
+  const recordsFor = (brokerEpoch) =>
+    offlineDirectoryRecords({ brokerId: 1, brokerEpoch, offlineLogDirs: ['d1'.repeat(16)] }, view);
+  expect(recordsFor(epochOf(1))).not.toEqual([]);
+  expect(recordsFor(epochOf(1) - 1)).toEqual([]);
 });
 
 interface Asked {

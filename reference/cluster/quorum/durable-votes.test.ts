@@ -49,7 +49,7 @@ const ask = (election: Election, epoch: number, candidate: number, isPreVote = f
     now,
   );
 
-test('no power failure makes a voter forget an epoch or a vote', () => {
+test('QUO-051, QUO-055: no power failure makes a voter forget an epoch or a vote', () => {
   const disk = new SimDisk({ random: seededRandom(3) });
   disk.makeDirectory(DIRECTORY);
   disk.syncDirectory('.');
@@ -101,7 +101,7 @@ test('a pre-vote leaves epoch, vote and file as they are', () => {
   expect(readQuorumState(disk, DIRECTORY)).toEqual(before);
 });
 
-test('a leader that starts again neither votes nor leads in its old epoch', () => {
+test('QUO-003: a leader that starts again neither votes nor leads in its old epoch', () => {
   const disk = new SimDisk({ random: seededRandom(3) });
   disk.makeDirectory(DIRECTORY);
   const election = start(disk);

@@ -68,6 +68,15 @@ test('a voter with a new disk counts with what it has now', () => {
   expect(state.highWatermark).toBeUndefined();
 });
 
+test('QUO-081: a node with the id of a voter and another directory does not count', () => {
+  const state = leading(new VoterSet([1, 2, 3].map((id) => ({ ...key(id, 'a'), endpoints: [] }))));
+  fetch(state, 2, 20, 0, 'b');
+  expect(state.highWatermark).toBeUndefined();
+  fetch(state, 2, 15, 0, 'a');
+  fetch(state, 3, 15, 0, 'a');
+  expect(state.highWatermark).toBe(15);
+});
+
 test('a majority has to fetch again and again', () => {
   const state = leading(votersOf(5));
   fetch(state, 2, 11, 1_000);

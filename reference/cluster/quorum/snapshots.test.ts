@@ -188,6 +188,15 @@ test('SNP-007, SNP-005: deletes the log before a snapshot, and the next start ne
   });
 });
 
+test('QUO-057: a log that ends where the snapshot does diverges if its last epoch is another', () => {
+  const node = startNode(emptyDisk());
+  for (let number = 0; number < 30; number++) write(node, [topic(number)]);
+  const [id] = node.snapshots.ids;
+  node.log.deleteBefore(id, at());
+  expect(node.log.divergence(id.epoch, id.endOffset)).toBeUndefined();
+  expect(node.log.divergence(id.epoch + 1, id.endOffset)).toBeDefined();
+});
+
 test('SNP-005: refuses a damaged snapshot, and one without its end', () => {
   const disk = emptyDisk();
   const node = startNode(disk);

@@ -163,7 +163,7 @@ test('a reassignment is cancelled, and a later controller completes another', ()
   expect(cluster.state(TOPIC, 0)).toMatchObject({ leader: 2, isr: [2, 3], controllerEpoch: 2 });
 });
 
-test('a reassignment is not cancelled or replaced while only a replica that it added is in sync', () => {
+test('RAS-015: a reassignment is not cancelled or replaced while only a replica that it added is in sync', () => {
   cluster.start(4);
   move([3, 4]);
   alterIsr([1, 3]);

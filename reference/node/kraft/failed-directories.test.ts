@@ -133,7 +133,7 @@ test('the log of a topic that was created again during the failure becomes a str
   );
 });
 
-test('a replica that is removed and added again during the failure gets no second log', () => {
+test('DIR-017: a replica that is removed and added again during the failure gets no second log', () => {
   const cluster = start([1, 2]);
   fail(cluster);
   for (const replicas of [[2], [2, 1]]) {

@@ -21,7 +21,7 @@ const epochEnd = (leaderEpoch: number, endOffset: number) => ({
   endOffset,
 });
 
-test('of two segments for one offset it takes the one with the epoch of the leader', () => {
+test('TIR-047: of two segments for one offset it takes the one with the epoch of the leader', () => {
   const start = new RemoteStart(offset(0), false, withOffset);
   expect(start.step).toEqual({ asks: 'offset', timestamp: -4 });
   start.foundOffset(10);
@@ -38,6 +38,13 @@ test('if the segment before the local start ends with lost records, it begins af
   start.foundOffset(11);
   expect(start.foundEpochEnd(epochEnd(1, 14))).toBe(true);
   expect(start.step).toEqual({ asks: 'state', segment: OF_NEW_LEADER });
+});
+
+test('TIR-047: it refuses a segment of an epoch that the leader never had', () => {
+  const start = new RemoteStart(offset(0), false, () => [OF_NEW_LEADER]);
+  start.foundOffset(12);
+  start.foundEpochEnd(epochEnd(0, 14));
+  expect(start.step).toEqual({ asks: 'offset', timestamp: -5 });
 });
 
 test('it gives up if the segment is not known yet, or nothing is remote any more', () => {

@@ -289,6 +289,20 @@ describe('scheduling', () => {
     expect(borders(disk, 'data')).toEqual([]);
   });
 
+  test('CMP-036: lowers the checkpoint at a truncation before its first turn', () => {
+    const { disk, manager, config } = start();
+    const cleaner = cleanerOf(manager);
+    for (let turn = 0; turn < 50; turn++) cleaner.turn(at(0));
+    manager.close({ brokerEpoch: 1 }, at(0));
+
+    const next = startManager(disk, { config });
+    cleanerOf(next);
+    const log = next.get('orders', 0)!;
+    log.truncateTo(offset(0), at(0));
+    next.truncated([log], at(0));
+    expect(borders(disk, 'data')).toEqual(['orders 0 0']);
+  });
+
   test('CMP-022: skips a log with a wrong checksum, says so, and leaves its files unchanged', () => {
     const { disk, manager, log } = start();
     const warn = vi.spyOn(manager, 'warn');
@@ -314,6 +328,15 @@ describe('scheduling', () => {
     const cleaner = cleanerOf(manager);
     for (let turn = 0; turn < 50; turn++) cleaner.turn(at(0));
     expect(log.segments[0]).toBe(first);
+  });
+
+  test('CMP-022: a batch with an invalid length makes the log uncleanable', () => {
+    const { manager, log } = start();
+    const segments = [...log.segments];
+    segments[1]!.file.write(header.BATCH_LENGTH_AT, [Uint8Array.of(0x7f)]);
+    const cleaner = cleanerOf(manager);
+    for (let turn = 0; turn < 50; turn++) cleaner.turn(at(0));
+    expect(log.segments).toContain(segments[1]);
   });
 
   test('CMP-038: a damaged batch in the clean part makes the log uncleanable', () => {

@@ -3,9 +3,11 @@
  * Method  every format, codec and timestamp type; sets are written by `legacy/`, filtered, and read back as
  *         records.
  */
+import { crc32 } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { writeInt32 } from '../../core/protocol/int64.ts';
 import * as header from '../../core/records/batch-header.ts';
-import { readLegacy } from '../../core/records/legacy.ts';
+import { CRC_AT, CRC_FROM, readLegacy } from '../../core/records/legacy.ts';
 import { readRecords, type StoredRecord } from '../../core/records/read-batch.ts';
 import { compression, digest, T0 } from '../../testing/disk-log.ts';
 import { messageSet, type SetForm } from '../legacy/write-messages.ts';
@@ -89,12 +91,25 @@ describe.each(forms)('a wrapper of format $format, $codec, LogAppendTime $logApp
   });
 });
 
-test('does not clean a message with a wrong checksum', () => {
+test('CMP-038: does not clean a message with a wrong checksum', () => {
   const form = { format: 1, codec: 'none', logAppendTime: false } as const;
   const bytes = messageSet(three.slice(0, 1), form, compression);
   bytes[bytes.length - 1]! ^= 1;
   const rules = { convertsOldFormats: true, deleteHorizonMs: horizon, keeps: () => true };
   expect(() => filterLegacy({ bytes, at: 0, sizeBytes: bytes.length }, ports, rules)).toThrow(CannotClean);
+});
+
+test('CMP-022: does not clean a wrapper with a valid checksum whose messages cannot all be read', () => {
+  const form = { format: 1, codec: 'none', logAppendTime: false } as const;
+  const inner = messageSet(three, form, compression);
+  const secondAt = messageSet(three.slice(0, 1), form, compression).length;
+  writeInt32(inner, secondAt + header.BATCH_LENGTH_AT, 1);
+  const bytes = messageSet([{ ...three[2], value: compression.compress('gzip', inner) }], form, compression);
+  bytes[CRC_FROM + 1] = 1;
+  writeInt32(bytes, CRC_AT, crc32(bytes.subarray(CRC_FROM)));
+
+  const rules = { convertsOldFormats: true, deleteHorizonMs: horizon, keeps: () => true };
+  expect(() => filterLegacy({ bytes, at: 0, sizeBytes: bytes.length }, ports, rules)).toThrow(/invalid size/);
 });
 
 test('CMP-013: a tombstone beyond the offset map stays, because older values of its key do too', () => {

@@ -89,6 +89,18 @@ test('a lost snapshot at the new local start is made again before the records go
   expect(shown(start(disk).log)).toEqual(TRIMMED);
 });
 
+test('TIR-060: local retention waits while the snapshot at the local start is lost', () => {
+  const disk = newDisk();
+  trimmed(disk);
+  disk.crash();
+  disk.remove(`data/orders-0/${'4'.padStart(20, '0')}.snapshot`);
+  const { log } = start(disk);
+  put(log, batchOf([record('later')]), 1);
+  log.updateHighWatermark(log.logEndOffset);
+  log.highestCopiedOffset = 5;
+  expect([log.lacksProducers, log.applyRetention(at())]).toEqual([true, 0]);
+});
+
 test('a follower that begins at a local start has all of its state after a power failure, or is empty', () => {
   const leader = trimmed().log;
   const { logStartOffset, localLogStartOffset, epochs } = leader;

@@ -238,6 +238,15 @@ describe('finding by time', () => {
   });
 });
 
+test('MARK-008: a new segment does not inherit a transaction index with its name', () => {
+  const disk = newDisk();
+  const { log } = startLog(disk, { config: logConfig({ 'internal.segment.bytes': '100' }) });
+  const path = `${log.directory}/${'1'.padStart(20, '0')}.txnindex`;
+  disk.open(path, 'create').close();
+  for (const value of ['a', 'b']) put(log, batchOf([record(value)]));
+  expect([log.segments.at(-1)!.path('txnindex'), disk.exists(path)]).toEqual([path, false]);
+});
+
 describe('epochs', () => {
   test('an epoch begins where the log ends, before anything is appended in it', () => {
     const log = fresh();
