@@ -89,6 +89,21 @@ test('QUO-051, QUO-055: no power failure makes a voter forget an epoch or a vote
   }
 });
 
+test('QUO-001: an epoch without a leader or a vote is stored too', () => {
+  const disk = new SimDisk({ random: seededRandom(3) });
+  disk.makeDirectory(DIRECTORY);
+  start(disk).learn(quorumEpoch(5), undefined, now);
+  expect(start(disk).epoch).toBe(5);
+});
+
+test('QUO-093: a follower that has not heard its leader grants a pre-vote, but no vote', () => {
+  const disk = new SimDisk({ random: seededRandom(3) });
+  disk.makeDirectory(DIRECTORY);
+  const election = start(disk);
+  election.learn(quorumEpoch(5), { id: 2, address: { host: 'b', port: 2 } }, now);
+  expect([ask(election, 5, 3, true), ask(election, 5, 3)]).toEqual([true, false]);
+});
+
 test('a pre-vote leaves epoch, vote and file as they are', () => {
   const disk = new SimDisk({ random: seededRandom(3) });
   disk.makeDirectory(DIRECTORY);

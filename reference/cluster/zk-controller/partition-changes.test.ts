@@ -3,6 +3,7 @@
  * Method: as in `zk-controller.test.ts`. The topic `moves` has one partition.
  */
 import { beforeEach, expect, test } from 'vitest';
+import { seededRandom } from '../../testing/disk-random.ts';
 import { ZkCluster } from '../../testing/zk-cluster.ts';
 import { brokerPath, partitionStatePath } from '../../zookeeper/znodes/paths.ts';
 import { type AlterPartitionAnswer, alterPartitions } from './alter-partition.ts';
@@ -103,6 +104,27 @@ test.each<[string, readonly number[], object, number | undefined, number]>([
 ])('AlterPartition with %s is refused', (_, isr, wrong, sender, errorCode) => {
   expect(alterIsr(isr, wrong, sender)).toMatchObject({ errorCode });
   expect(cluster.state(TOPIC, 0)).toMatchObject({ leader: 1, isr: [1, 2] });
+});
+
+test.each([
+  ['its state znode changes', (path) => cluster.write(path, cluster.read(path))],
+  ['its connection is lost', () => cluster.leader.client.cut()],
+])('ELE-033: the controller completes an election although %s before the write', (_, disturb) => {
+  cluster.createTopic('led', [[2, 3]]);
+  const path = partitionStatePath('led', 0);
+  const { client } = cluster.leader;
+  let isWriting = false;
+  cluster.asked = (_id, { operations = [] }) => {
+    isWriting ||= operations.some((each) => each.path === path);
+  };
+  cluster.isStepped = true;
+  cluster.kill(2);
+  for (const random = seededRandom(1); !isWriting; ) cluster.step(random);
+
+  disturb(path);
+  client.restore();
+  cluster.settle();
+  expect(cluster.state('led', 0)).toMatchObject({ leader: 3, isr: [3] });
 });
 
 test('a replica is added, and the old leader removed', () => {

@@ -64,7 +64,7 @@ test.each([
   expect(warn.mock.calls).toEqual([[expect.stringMatching(/directory data-2 is offline: .*ENOSPC/)]]);
 });
 
-test('an offline follower of an idle partition does not return to the ISR', () => {
+test('DIR-027: an offline follower of an idle partition does not return to the ISR', () => {
   const cluster = start([2, 1]);
   const propose = vi.spyOn(IsrChanges.prototype, 'propose');
   fail(cluster);

@@ -1,7 +1,7 @@
 /**
  * Tests what a follower asks its leader and does with the answers, with a leader that the test plays.
  */
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import { codec } from '../../core/protocol/codec.ts';
@@ -125,6 +125,15 @@ test('diverging records go; where the leader has an epoch that is missing here, 
   expect(question().partitions).toMatchObject([{ fetchOffset: 4, lastFetchedEpoch: 0 }]);
   answer({ divergingEpoch: { epoch: 0, endOffset: 3 } });
   expect(valuesOf(log())).toEqual(['0:a', '1:b', '2:c']);
+});
+
+test('REP-003: the checkpoints learn that a log without epochs was cut to its high watermark', () => {
+  metadata();
+  const log = rig.replicas.logs.get('orders', 0);
+  put(log, batchOf([record('uncommitted')]), -1);
+  const truncated = vi.spyOn(rig.replicas.logs, 'truncated');
+  metadata({ leaderEpoch: 1 });
+  expect([log.logEndOffset, truncated.mock.calls.length]).toEqual([0, 1]);
 });
 
 test('a follower that the leader cannot serve looks for the ends of its log', () => {

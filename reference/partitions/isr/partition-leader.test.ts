@@ -83,6 +83,18 @@ test('ELE-017: a lower minimum commits nothing while a newer state of the partit
   expect(fetch(-1, 0)).toBe('hw 0 bytes false');
 });
 
+test('ISR-004: metadata that is older than the AlterPartition response does not shrink the ISR', () => {
+  rig.topic('orders', TOPIC, { ...shape, isr: [1, 2], partitionEpoch: 1 });
+  fetch(3, 0);
+  answer();
+  rig.topic('orders', TOPIC, { ...shape, isr: [1, 2], partitionEpoch: 1 });
+
+  rig.advance(31_000); // Outside the ISR, a follower that lags no longer holds the high watermark back.
+  const waiting = produce('a');
+  fetch(2, 1);
+  expect(waiting.isDone()).toBe(false);
+});
+
 test('acks=all is answered when every in-sync replica has the record, which followers learn one Fetch later', () => {
   const waiting = produce('a');
   expect(fetch(2, 0)).toBe('hw 0 bytes true');

@@ -1,6 +1,8 @@
 /** Tests that a flush covers all that it promises, with many outcomes of the power loss that follows. */
 import { expect, test } from 'vitest';
+import { offset } from '../../core/base/ids.ts';
 import {
+  at,
   batchOf,
   logConfig,
   newDisk,
@@ -34,4 +36,11 @@ test.each([
     disk.crash();
     expect(valuesOf(reopened(disk)), `seed ${seed}`).toEqual(fiveRecords);
   }
+});
+
+test('RCV-001: a truncation does not count unflushed records as flushed', () => {
+  const { log } = startLog(newDisk(), { config: logConfig() });
+  for (const _record of fiveRecords) put(log, batch());
+  log.truncateTo(offset(3), at());
+  expect([log.logEndOffset, log.recoveryPoint]).toEqual([3, 0]);
 });
