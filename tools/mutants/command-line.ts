@@ -23,11 +23,11 @@ Each condition of the core mechanisms on which data depends needs a mutant. With
 
   npm run mutants -- --conditions                  removes each condition without a mutant, and prints those that do harm
   npm run mutants -- --conditions --only log/      in the files with this in their path; takes --jobs and --continue
-      --rounds 5      the number of tests on which each removal runs at the most
+      --rounds 5      the number of tests on which each removal runs alone, before it runs in groups on all others
 
   Add a printed line to its list in conformance/mutants/source/safety, with the step of the chapter that has the condition.
-  If the chapter has no such step, write it. The search is not exhaustive: it tries the fastest related tests first, so more
-  rounds or another run can find further conditions. It does not print a removal that ends or hangs a node.
+  If the chapter has no such step, write it. A node that ends or hangs counts as harm. The search sees only the harm that a
+  case shows, and misses two removals of a group that cancel each other.
 
 Mutants that a program makes show how many unknown bugs the cases find:
 

@@ -20,6 +20,7 @@ import { removalsOf } from './removals.ts';
 export async function runConditions(): Promise<number> {
   const files = brokerFiles().filter((file) => bySubjectFile.changes(file) && file.includes(only));
   if (files.length === 0) usageError(`No file of the core mechanisms has '${only}' in its path.`);
+  const rounds = numberOf('rounds', 5);
   const mutants = readBugs('requirement', 'safety');
   const all = files.flatMap((file) => removalsOf(file, sourceText(file)));
   const removals = all.filter((each) => !mutants.some((mutant) => isChangedBy(each, mutant))).map(placed);
@@ -28,10 +29,13 @@ export async function runConditions(): Promise<number> {
   const journal = openJournal(`conditions-${only.replaceAll('/', '-')}`, flags.continue);
   const trials = new Trials({ journal, jobs, mutations: removals, isOneOperation: true });
   const cases = (await loadSuite()).filter(showsHarm);
-  const search = searchHarms(trials, removals, cases, numberOf('rounds', 5));
-  const { harms, unreached } = await search.finally(() => trials.stop());
+  const search = searchHarms(trials, removals, cases, rounds);
+  const { harms, unreached, disturbing } = await search.finally(() => trials.stop());
 
   for (const harm of harms) say(JSON.stringify(mutantOf(harm)));
-  progress(`${harms.length} removals do harm, and ${unreached} make no difference in any of the tests.`);
+  progress(
+    `${harms.length} removals do harm, and ${unreached.length} make no difference in any of the tests.`,
+  );
+  progress(`${disturbing.length} make several tests fail without harm, and ran only on some of the others.`);
   return harms.length > 0 ? 1 : 0;
 }

@@ -2,7 +2,7 @@
 import type { Mutant, Replacement } from '../../../conformance/mutants/source/format.ts';
 import { sourceText } from '../../case-sources.ts';
 import type { Mutation } from '../score/instrument.ts';
-import type { Harm } from './removal-search.ts';
+import type { Harm } from './harm.ts';
 
 /** Whether the part in which `from` and `to` of the mutant differ touches the condition. */
 export function isChangedBy({ file, start, end }: Mutation, mutant: Replacement): boolean {
@@ -18,7 +18,7 @@ export function isChangedBy({ file, start, end }: Mutation, mutant: Replacement)
 }
 
 /** Returns the entry for a list of mutants, without its `step`. */
-export function mutantOf({ removal, test, requirement }: Harm): Mutant {
+export function mutantOf({ removal, test, requirement, endsNode }: Harm): Mutant {
   const [, killedBy, axis] = /^(.*?)(?:\[(.*)\])?$/.exec(test.caseId)!;
   return {
     id: `${requirement}-${removal.id}`,
@@ -27,6 +27,7 @@ export function mutantOf({ removal, test, requirement }: Harm): Mutant {
     killedBy: killedBy!,
     ...(axis !== undefined && { axis }),
     ...(test.mode === 'zk' && { release: test.release, mode: test.mode }),
+    ...(endsNode && { endsNode }),
   };
 }
 
