@@ -27,7 +27,7 @@ Each condition of the core mechanisms on which data depends needs a mutant. With
 
   Add a printed line to its list in conformance/mutants/source/safety, with the step of the chapter that has the condition.
   If the chapter has no such step, write it. A node that ends or hangs counts as harm. The search sees only the harm that a
-  case shows, and misses two removals of a group that cancel each other.
+  case shows, and misses two removals of a group that cancel each other. A whole search takes about an hour on two cores.
 
 Mutants that a program makes show how many unknown bugs the cases find:
 

@@ -6,17 +6,17 @@ import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { TrialProcess } from './score/trial-process.ts';
 
-/** A test counts as endless after this processor time, and some times that of a run without the mutant. */
+/** A test counts as endless after this processor time plus a multiple of its time without the mutant. */
 const leastEndlessAfterMs = 8_000;
 const timesOfControl = 4;
 
 /**
- * Returns whether a node ends or hangs, or the requirement fails. Without the mutant the test takes
- * `controlMs`.
+ * Returns whether the test does not pass. A node that is busy without progress lets it end at either limit,
+ * that of the test or that of the processor time. Without the mutant the test takes `controlMs`.
  */
 export async function failsInProcess(mutant: Mutant, caseId: string, controlMs: number): Promise<boolean> {
   const running = new TrialProcess({ onAtLoad: [mutant.id], replacements: [mutant], mutations: [] });
-  const { verdict, violated = [] } = await running
+  const { verdict } = await running
     .run({
       caseId,
       release: mutant.release ?? newestRelease,
@@ -27,5 +27,5 @@ export async function failsInProcess(mutant: Mutant, caseId: string, controlMs: 
       endlessAfterMs: leastEndlessAfterMs + timesOfControl * controlMs,
     })
     .finally(() => running.stop());
-  return verdict === 'crash' || verdict === 'endless' || violated.some((id) => id === mutant.requirement);
+  return ['crash', 'endless', 'fail', 'inconclusive'].includes(verdict);
 }

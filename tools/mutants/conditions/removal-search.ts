@@ -22,6 +22,10 @@ import { passingTests, type Test, testsFor } from './removal-tests.ts';
 const mostDisturbedTests = 3;
 /** The number of tests on which such a removal runs. */
 const testsOfDisturbing = 20;
+/**
+ * A run that decides about one removal gets so many times as long, so that a slow one does not seem to hang.
+ */
+const patienceAlone = 4;
 
 export interface Outcome {
   readonly harms: readonly Harm[];
@@ -63,7 +67,7 @@ export async function searchHarms(
     name: string,
     items: readonly Item[],
     trial: (item: Item) => Promise<unknown>,
-  ) => {
+  ): Promise<void> => {
     const lines = (_result: unknown, _item: Item, done: number): string[] =>
       done % 50 === 0 || done === items.length ? [`${name}: ${done}/${items.length}`] : [];
     await tryBugs(items, trial, { jobs: trials.jobs, lines, print: progress });
@@ -93,7 +97,7 @@ async function tryAlone(trials: Trials, candidate: Candidate, count: number): Pr
 }
 
 async function passesAlone(trials: Trials, test: Test, candidate: Candidate): Promise<boolean> {
-  const result = await trials.run(test, [candidate.removal.id]);
+  const result = await trials.run({ ...test, cpuMs: patienceAlone * test.cpuMs }, [candidate.removal.id]);
   candidate.untried.delete(test);
   candidate.harm ??= harmOf(candidate.removal, test, result);
   if (result.verdict !== 'pass') candidate.disturbedTests++;
