@@ -14,6 +14,7 @@ import { repeating, seed, simRun } from '../support/sim-run.ts';
 /** The mutants that put a known bug into the reference. The list is model-labelled. */
 const sameCause = {
   'TIR-044-a': 'FAULT-1',
+  'TIR-044-b': 'FAULT-1',
   'TIR-019-a': 'FAULT-2',
   'TIR-035-a': 'FAULT-3',
   'TIR-060-a': 'FAULT-5',
