@@ -26,7 +26,7 @@ export interface PipedProcess {
 /** File descriptors. */
 type Pipe = Record<'read' | 'write', number>;
 
-/** Enough for nine processes. The runner stands still while it starts `mkfifo`. */
+/** Enough for nine processes. Each call of `mkfifo` blocks the runner. */
 const pipesAtOnce = 27;
 const sparePipes: Pipe[] = [];
 

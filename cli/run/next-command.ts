@@ -4,7 +4,6 @@ import type { Report } from '../../conformance/judging/report.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { preventsPass } from '../../conformance/judging/verdict/gap-rules.ts';
-import { hasOpenAnswer } from '../../conformance/judging/verdict/open-answers.ts';
 import type { Finding } from '../../conformance/reports/findings.ts';
 import { notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
@@ -49,25 +48,21 @@ export function nextCommand(
         runCommand(['baseline', 'prune', folder, '--baseline', staleBaseline]),
         'removes the fixed failures',
       ),
-    summary.exitCode === undecided && !isUnfinished && afterGap(report, report.cases.filter(hasOpenAnswer)),
     isRepeatable &&
       (isUnfinished || isUndecided) &&
       line(
         runCommand([...withoutFlags(argv, selecting), '--continue', folder]),
         isUnfinished ? 'runs the rest' : 'repeats the undecided tests',
       ),
-    summary.exitCode === undecided &&
-      !isUnfinished &&
-      failures.length === 0 &&
-      afterGap(report, report.cases),
+    summary.exitCode === undecided && !isUnfinished && failures.length === 0 && afterGap(report),
     summary.exitCode === 0 && npmStart && line(asTyped('ktck run tcp:127.0.0.1:9092'), 'tests your broker'),
     summary.exitCode === 0 && isRepeatable && !isUnfinished && afterPass(report),
   ];
   return commands.find((command): command is string => !!command);
 }
 
-/** Proposes the tests that can close a gap of these results which has left the run undecided. */
-function afterGap({ header }: Report, cases: Report['cases']): string | undefined {
+/** Proposes the tests that can close a gap which has left the run undecided. It has no entry. */
+function afterGap({ header, cases }: Report): string | undefined {
   const { argv } = header.invocation;
   const open = cases.find(({ gaps }) => gaps?.some(preventsPass));
   if (open === undefined) return undefined;

@@ -71,8 +71,6 @@ export const endingCauses = {
     // See `Excuse`.
     'leader-moved',
     'stalled',
-    // It has seen a wrong answer, and no test of the run has failed that requirement.
-    'wrong-answer',
     // Data that was acknowledged could not be read back.
     'not-read',
     // A full disk or a blocked runner explains its failure, or a connection took too long.

@@ -296,6 +296,8 @@ export interface CaseResult {
   readonly held?: Readonly<Record<string, number>>;
   /** Of a case that has a violation or unread data, and did not run to its end. */
   readonly endedEarly?: true;
+  /** Of a test that is inconclusive only because of a wrong answer among its gaps: what its checks give. */
+  readonly ownVerdict?: Verdict;
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
     readonly got: Readonly<Record<string, number>>;

@@ -123,7 +123,6 @@ const hintsOfEndings: Readonly<Record<string, string>> = {
   'leader-moved': 'Find out why leaders move although no fault was injected.',
   stalled: 'Find out why nodes stall although no fault was injected.',
   'not-repeated': 'Look for a race: run the case several times with --jobs 1.',
-  'wrong-answer': 'Run the tests of that requirement with --req.',
   'no-topic':
     'Make CreateTopics accept the topic, or create empty topics yourself and name each with --topic.',
 };

@@ -9,6 +9,7 @@ import { totalReadBack } from '../judging/attempts.ts';
 import type { ReadBack } from '../judging/result.ts';
 import { checkedState } from '../judging/verdict/case-outcomes.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { ownResult } from '../judging/verdict/open-answers.ts';
 import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
 import type { Findable } from './findings.ts';
 import { awaitsData } from './open-waits.ts';
@@ -86,9 +87,9 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     return checkedState('RCV-001', cases) === 'covered-pass' ? ofKilledLibrary : undefined;
   if (lost + unread > 0) return { state: 'unclear', text: `${unknown}${counts}` };
   // A case that has met a loss waits longest, so it is the likeliest to be unfinished.
-  const isUndecided = cases.some(({ verdict }) =>
-    ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict),
-  );
+  const isUndecided = cases
+    .map(ownResult)
+    .some(({ verdict }) => ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict));
   if (found > 0 && (summary?.leftOut || summary?.notRun || isUndecided))
     return {
       state: 'not tested',

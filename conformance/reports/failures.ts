@@ -24,6 +24,7 @@ import type { Account } from '../judging/timeline/account.ts';
 import { printedCause } from '../judging/timeline/node-output.ts';
 import { isOutage } from '../judging/verdict/crashes.ts';
 import { isOfChecker } from '../judging/verdict/data.ts';
+import { ownResult } from '../judging/verdict/open-answers.ts';
 import { accountLines, accountOf } from './account-text.ts';
 import { frequencyText } from './attempts-text.ts';
 import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';
@@ -120,7 +121,7 @@ const symptomOf = (check: CheckResult): string | undefined =>
 
 /** Derives the failures of a result from its violated requirements and from its early end. */
 export function failuresOf(result: CaseResult): Failure[] {
-  const { caseId, verdict, checks } = result;
+  const { caseId, verdict, checks } = ownResult(result);
   const hasEnded = verdict !== 'fail' && verdict !== 'warn';
   // The end of a broker explains other failed checks, but no wrong records.
   const broken = checks.filter(
@@ -146,7 +147,7 @@ export function failuresOf(result: CaseResult): Failure[] {
   });
 
   const cell = cellOf(result);
-  return [...ofChecks, ...endingOf(result)].map((failure) => ({
+  return [...ofChecks, ...endingOf(ownResult(result))].map((failure) => ({
     ...failure,
     ...(cell?.state === 'breaks' && { cell }),
     caseId,

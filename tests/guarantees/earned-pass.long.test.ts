@@ -4,6 +4,7 @@
  * Method  runs on mutants, and on clusters that ignore faults or change responses. `KTCK_SEED` draws mutants,
  *         selections and budgets. A few draws run on processes.
  */
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,7 +20,12 @@ import { isEnforced } from '../../conformance/judging/claims.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
+import { emptyBaseline } from '../../conformance/reports/baseline/baseline.ts';
+import { marked } from '../../conformance/reports/baseline/marked-result.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
+import { summaryRows } from '../../conformance/reports/summary-rows.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { totalsText } from '../../conformance/reports/verdict-words.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { splitClause } from '../../spec/requirements/clauses.ts';
@@ -160,10 +166,18 @@ describe('a wrong answer', () => {
     expect([exitCode, report.cases[0].verdict, stateOf('FET-009')]).toEqual([2, 'inconclusive', 'undecided']);
     expect(reason).toContain('--req FET-009');
 
-    // Beside a test of that requirement it is one failure, and the first test keeps it.
+    // Beside a test of that requirement it is one failure, and the first test has the same result.
     const both = await run(open, ['produce/read-your-write', 'fetch/ends-agree']);
     const first = both.report.cases.find(({ caseId }) => caseId === 'produce/read-your-write');
-    expect([both.exitCode, first.verdict, first.gaps[0].requirements]).toEqual([1, 'pass', ['FET-009']]);
+    expect(first).toMatchObject({ verdict: 'inconclusive', ownVerdict: 'pass' });
+    expect([both.exitCode, first.gaps[0].requirements]).toEqual([1, ['FET-009']]);
+    expect(findingsOf(both.report).map(({ requirement }) => requirement)).toEqual(['FET-009']);
+    expect(summaryRows(both.report)[0].lines[1]).toMatch(/^1 inconclusive .*: FET-009$/);
+
+    // A row for the bug covers the tests that only see it.
+    const failures = [{ requirement: 'FET-009', reason: 'known' }];
+    expect(totalsText([marked({ ...emptyBaseline, failures }, first)])).toBe('1 failed as expected');
+    expect(totalsText([marked(emptyBaseline, first)])).toBe('1 inconclusive');
   });
 });
 

@@ -12,11 +12,11 @@ import type { RequirementState } from '../report.ts';
 import type { CaseResult } from '../result.ts';
 import { failsFirstTest } from './first-tests.ts';
 import { gapRules } from './gap-rules.ts';
-import { hasOpenAnswer } from './open-answers.ts';
+import { ownResult } from './open-answers.ts';
 import { unplayedFaults } from './unplayed-faults.ts';
 
 export interface CaseOutcome {
-  /** The number of its results with each verdict. */
+  /** The number of its results with each verdict of their own checks. */
   readonly counts: Readonly<Record<string, number>>;
   /**
    * The `checkedState` of each of its requirements, and `disputed` for those that its failures or gaps
@@ -44,7 +44,7 @@ export const hasOnly = ({ counts }: CaseOutcome, ...verdicts: string[]): boolean
  * that a check has held; assessment.ts says what is met.
  */
 export function checkedState(id: string, results: readonly CaseResult[], claims?: Claims): RequirementState {
-  const mine = results.filter((result) => result.reqs.includes(id));
+  const mine = results.filter((result) => result.reqs.includes(id)).map(ownResult);
   if (mine.length === 0) return 'not-selected';
   const requirement = requirements[id as RequirementId];
   if (claims && !mine.some(({ testedAs }) => isEnforced(requirement, { ...claims, ...testedAs })))
@@ -62,9 +62,7 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
     return 'undecided';
 
   const ended = mine.filter(
-    (result) =>
-      (['pass', 'warn', 'fail'].includes(result.verdict) || hasOpenAnswer(result)) &&
-      (!result.endedEarly || result.isDrawn),
+    (result) => ['pass', 'warn', 'fail'].includes(result.verdict) && (!result.endedEarly || result.isDrawn),
   );
   if (has('pass', ended)) return 'covered-pass';
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
@@ -135,4 +133,9 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
 
 /** Groups the results by case id, and combines those of each case into its outcome. */
 export const caseOutcomes = (results: readonly CaseResult[], claims?: Claims): CaseOutcomes =>
-  new Map([...grouped(results, ({ caseId }) => caseId)].map(([id, own]) => [id, outcomeOf(own, claims)]));
+  new Map(
+    [...grouped(results.map(ownResult), ({ caseId }) => caseId)].map(([id, own]) => [
+      id,
+      outcomeOf(own, claims),
+    ]),
+  );

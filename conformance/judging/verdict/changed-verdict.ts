@@ -19,7 +19,7 @@ export function attributionOf(verdict: Verdict): Attribution {
  * verdict; the known bugs and the required gaps are dropped.
  */
 export function withVerdict(result: CaseResult, verdict: Verdict, more: Partial<CaseResult>): CaseResult {
-  const { knownFault: _fault, shownFaults: _shown, ...rest } = withoutRequiredGaps(result);
+  const { knownFault: _fault, shownFaults: _shown, ownVerdict: _own, ...rest } = withoutRequiredGaps(result);
   const expectation = verdict === 'pass' ? 'expected' : 'unexpected';
   return { ...rest, ...more, verdict, attribution: attributionOf(verdict), expectation };
 }

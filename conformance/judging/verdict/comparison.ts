@@ -16,6 +16,7 @@ import { isCutShort, isViolation, showsWrongData, triggerOfCheck } from '../diag
 import { type Attempt, type CaseResult, type CheckResult, caseName, idOf } from '../result.ts';
 import { harmsData } from './data-rule.ts';
 import { repeatsLoss } from './one-loss.ts';
+import { ownResult } from './open-answers.ts';
 import { classifyResponse } from './rule.ts';
 
 /** What has become of a failure, from the worst. */
@@ -53,7 +54,8 @@ export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId,
 /** Whether the test has failed, but no repetition has confirmed that. */
 const isSeenOnce = ({ ending }: CaseResult): boolean => ending?.cause === 'not-repeated';
 
-const hasVerdict = ({ verdict }: CaseResult): boolean => ['pass', 'warn', 'fail'].includes(verdict);
+const hasVerdict = (result: CaseResult): boolean =>
+  ['pass', 'warn', 'fail'].includes(ownResult(result).verdict);
 
 /** Whether the check did not hold, even if it was excused or only warns. */
 const isBroken = ({ diag, verdict }: CheckResult): boolean =>

@@ -1,46 +1,47 @@
 /**
  * Decides what follows from a wrong answer that a test has seen and could not judge.
  *
- * Shape   pure functions. If a test of the run has failed the requirement, the answer belongs to that
- *         failure, so that one wrong field does not fail every test that sees it. Otherwise it is open.
+ * Shape   pure functions. The test is inconclusive. What it has shown about its own requirements still
+ *         counts, so that one wrong field does not hide the results of every test that sees it.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { type Gap, isUndecided } from '../../driver/gaps.ts';
-import { failedChecks } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { CaseResult, Verdict } from '../result.ts';
-import { withVerdict } from './changed-verdict.ts';
-import { isSkipped } from './first-tests.ts';
+import { attributionOf } from './changed-verdict.ts';
 
 const withoutFailure: readonly Verdict[] = ['pass', 'warn', 'untestable', 'inapplicable'];
 
-/** Returns a function that tells whether a gap concerns an enforced MUST which none of these has failed. */
-export function openGapsIn(
-  results: readonly CaseResult[],
-  claims: Claims | undefined,
-): (gap: Gap) => boolean {
-  // A known bug of Apache Kafka explains only the failures that have its signature.
-  const failing = results.filter(({ knownFault }) => !knownFault);
-  const failed = new Set(failing.flatMap(failedChecks).map(({ req }) => req));
-  const isOpen = (id: string): boolean => {
-    const requirement = requirements[id as RequirementId];
-    const isClaimed = claims === undefined || isEnforced(requirement, claims);
-    return requirement.level === 'MUST' && isClaimed && !failed.has(id);
+/** Returns the requirements of a gap that can fail a subject with these claims. */
+export const enforcedMustsOf = (gap: Gap, claims: Claims | undefined): string[] =>
+  gap.requirements.filter((id) => {
+    const requirement = id in requirements ? requirements[id as RequirementId] : undefined;
+    return requirement?.level === 'MUST' && (claims === undefined || isEnforced(requirement, claims));
+  });
+
+/** Makes a test inconclusive if it would pass or be skipped although it has seen a wrong answer. */
+export function withOpenAnswer(result: CaseResult, claims?: Claims): CaseResult {
+  const { verdict, gaps = [] } = result;
+  const gap = gaps.find((each) => isUndecided(each) && enforcedMustsOf(each, claims).length > 0);
+  if (!gap || !withoutFailure.includes(verdict)) return result;
+  return {
+    ...result,
+    verdict: 'inconclusive',
+    ownVerdict: verdict,
+    attribution: attributionOf('inconclusive'),
+    expectation: 'unexpected',
+    reason: [result.reason ?? [], `it has left open ${gap.text}`].flat().join('; '),
   };
-  return (gap) => gap.requirements.some((id) => id in requirements && isOpen(id));
 }
 
-/** Whether the verdict depends on the other tests of the run, because it would hide a wrong answer. */
-export const mayHideAnswer = ({ verdict, gaps = [] }: CaseResult): boolean =>
-  withoutFailure.includes(verdict) && gaps.some(isUndecided);
+export const hasOpenAnswer = ({ ownVerdict }: CaseResult): boolean => ownVerdict !== undefined;
 
-/** Makes a test inconclusive if it would pass or be skipped with an open answer. */
-export function withOpenAnswer(result: CaseResult, isOpen: (gap: Gap) => boolean): CaseResult {
-  const gap = mayHideAnswer(result) && result.gaps!.filter(isUndecided).find(isOpen);
-  if (!gap) return result;
-  const reason = `it has left open ${gap.text}`;
-  const inconclusive = withVerdict(result, 'inconclusive', { ending: { cause: 'wrong-answer' }, reason });
-  return isSkipped(result) ? { ...inconclusive, endedEarly: true } : inconclusive;
+/** Returns the requirements of the wrong answers because of which a test is inconclusive. */
+export const openAnswersOf = (result: CaseResult): string[] =>
+  hasOpenAnswer(result) ? result.gaps!.filter(isUndecided).flatMap(({ requirements }) => requirements) : [];
+
+/** Returns the result with the verdict that its own checks give. The wrong answers remain as gaps. */
+export function ownResult(result: CaseResult): CaseResult {
+  const { ownVerdict, ...rest } = result;
+  return ownVerdict ? { ...rest, verdict: ownVerdict, attribution: attributionOf(ownVerdict) } : result;
 }
-
-export const hasOpenAnswer = ({ ending }: CaseResult): boolean => ending?.cause === 'wrong-answer';

@@ -18,6 +18,7 @@ import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from '.
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
+import { hasOpenAnswer, ownResult, withOpenAnswer } from './open-answers.ts';
 import { withGaps, withoutUndecidedGaps } from './result-gaps.ts';
 import { classifyResponse, mayMeanLoss, withTransient } from './rule.ts';
 
@@ -90,12 +91,14 @@ const withUndecidedGapsOf = (attempts: readonly CaseResult[], result: CaseResult
 export function resultAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
   const count = attemptsOf(earlier).at(-1)!.attempt;
   const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
-  const result = combineAttempts([earlier, renumbered(later)], () => ({}), earlier);
+  const first = ownResult(earlier);
+  const result = combineAttempts([first, renumbered(ownResult(later))], () => ({}), first);
   const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
-  return withUndecidedGapsOf([earlier, later], {
+  const joined = withUndecidedGapsOf([earlier, later], {
     ...result,
     otherAttempts: [...result.otherAttempts!, ...others],
   });
+  return [earlier, later].some(hasOpenAnswer) ? withOpenAnswer(joined) : joined;
 }
 
 /** Whether one more attempt can change the result. An attempt without a verdict gets one retry. */

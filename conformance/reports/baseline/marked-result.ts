@@ -3,7 +3,7 @@
  * code.
  */
 
-import { hasFailed } from '../../judging/attempts.ts';
+import { hasFailed, hasRequiredGap } from '../../judging/attempts.ts';
 import type { CaseResult, Explanation } from '../../judging/result.ts';
 import {
   type Change,
@@ -14,6 +14,7 @@ import {
   nameOf,
   type TestFailure,
 } from '../../judging/verdict/comparison.ts';
+import { openAnswersOf } from '../../judging/verdict/open-answers.ts';
 import { withoutRequiredGaps } from '../../judging/verdict/result-gaps.ts';
 import { type Baseline, type BaselineRow, idOfRow, rowFor } from './baseline.ts';
 import { isNoLongerTested } from './tested-cases.ts';
@@ -40,7 +41,9 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
   const explanations = failures.flatMap((failure) => explanationOf(failure, rowFor(baseline, failure)));
   const explained = { ...result, ...(explanations.length > 0 && { explanations }) };
   const deciding = hasFailed(result) ? failures.filter(failsRun) : failures;
-  if (deciding.some((failure) => !rowFor(baseline, failure)))
+  const rowOf = (failure: TestFailure): BaselineRow | undefined =>
+    rowFor(baseline, failure) ?? rowOfOpenAnswers(baseline, result);
+  if (deciding.some((failure) => !rowOf(failure)))
     return hasFailed(result) ? { ...explained, expectation: 'new' } : explained;
 
   const test = nameOf(result);
@@ -48,13 +51,19 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
     (row) => changeOfRow(row, test, [result]).state === 'fixed',
   );
   const hasPassed = result.verdict === 'pass' || result.verdict === 'warn';
-  const row = fixed ?? (deciding[0] && !hasPassed ? rowFor(baseline, deciding[0]) : undefined);
+  const row = fixed ?? (deciding[0] && !hasPassed ? rowOf(deciding[0]) : undefined);
   if (row === undefined) return explained;
   return {
     ...explained,
     expectation: fixed ? 'stale' : 'expected',
     baselineRow: `${idOfRow(row)}: ${row.reason}`,
   };
+}
+
+/** Returns a row of the wrong answers that leave a test inconclusive, if the baseline lists each of them. */
+function rowOfOpenAnswers({ failures }: Baseline, result: CaseResult): BaselineRow | undefined {
+  const rows = openAnswersOf(result).map((id) => failures.find((row) => idOfRow(row) === id));
+  return rows.every(Boolean) && !hasRequiredGap(result) ? rows[0] : undefined;
 }
 
 /** Returns what a report keeps of the row that covers a failure; nothing without a row. */

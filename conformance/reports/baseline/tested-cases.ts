@@ -10,6 +10,7 @@ import { type Claims, isEnforced } from '../../judging/claims.ts';
 import { type CaseResult, idOf } from '../../judging/result.ts';
 import { nameOf } from '../../judging/verdict/comparison.ts';
 import { isSkipped } from '../../judging/verdict/first-tests.ts';
+import { ownResult } from '../../judging/verdict/open-answers.ts';
 import { withRequiredGap } from '../../judging/verdict/result-gaps.ts';
 import type { Baseline } from './baseline.ts';
 
@@ -26,7 +27,7 @@ export const wasTested = ({ tested = [] }: Baseline, result: CaseResult): boolea
  * leaves it. Cases that did not run, or whose subject was gone, stay as they are.
  */
 export function testedAfter(before: readonly string[], results: readonly CaseResult[]): string[] {
-  const telling = results.filter(({ ending }) => ending?.cause !== 'subject-gone');
+  const telling = results.map(ownResult).filter(({ ending }) => ending?.cause !== 'subject-gone');
   const listed = grouped(before, idOf);
   for (const [id, own] of grouped(telling, ({ caseId }) => caseId)) {
     const skipped = own.filter(isSkipped);
@@ -47,7 +48,7 @@ export function testedAfter(before: readonly string[], results: readonly CaseRes
  */
 export function markedIfUntested(baseline: Baseline, result: CaseResult, claims: Claims): CaseResult {
   const { reqs, isDrawn, ending, gaps = [] } = result;
-  if (!isSkipped(result) || gaps.some(({ isRequired }) => isRequired)) return result;
+  if (!isSkipped(ownResult(result)) || gaps.some(({ isRequired }) => isRequired)) return result;
   if (isDrawn && ending?.cause === 'declined') return result;
 
   const isClaimed = reqs.some((id) => isEnforced(requirements[id as RequirementId], claims));
@@ -57,4 +58,4 @@ export function markedIfUntested(baseline: Baseline, result: CaseResult, claims:
 
 /** Whether `markedIfUntested` has marked the result. */
 export const isNoLongerTested = (result: CaseResult): boolean =>
-  isSkipped(result) && result.expectation === 'new';
+  isSkipped(ownResult(result)) && result.expectation === 'new';

@@ -15,7 +15,7 @@ import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
 import { type SharedEnd, type Suspected, sharedEndOf } from '../../judging/verdict/crashes.ts';
-import { mayHideAnswer, openGapsIn, withOpenAnswer } from '../../judging/verdict/open-answers.ts';
+import { withOpenAnswer } from '../../judging/verdict/open-answers.ts';
 import { joinedRestart } from '../../judging/verdict/restart-result.ts';
 import { withGaps } from '../../judging/verdict/result-gaps.ts';
 import {
@@ -75,8 +75,6 @@ export class RunRecord {
   readonly #kept = new Set<CaseResult>();
   /** By the attempt that has written the data, what the restart has shown about it. */
   readonly #restarts = new Map<CaseResult, CaseResult>();
-  /** The final results that wait for the others, because they may hide a wrong answer. */
-  readonly #withAnswers: CaseResult[] = [];
   /** By name, how often a test has run again because it differs from the baseline. */
   readonly #repetitions = new Map<string, number>();
   /** The ids of the cases under way, by name. */
@@ -296,20 +294,15 @@ export class RunRecord {
     if (isComplete || isRepeated) this.overdue.noteResult(result);
   }
 
-  /** Ends a case with its result, which is published at once unless it may hide a wrong answer. */
-  #finalize(result: CaseResult): void {
+  /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
+  #finalize(own: CaseResult): void {
+    const result = withOpenAnswer(own, this.#options.claims);
     const name = nameOf(result);
     this.#attempts.delete(name);
     this.#complete.delete(name);
-    this.#names.add(name);
-    this.overdue.noteResult(result);
-    if (mayHideAnswer(result)) this.#withAnswers.push(result);
-    else this.#publish(result);
-  }
-
-  /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
-  #publish(result: CaseResult): void {
     this.results.push(result);
+    this.#names.add(name);
+    this.overdue.noteResult(own);
     this.#options.listener.judged(result);
     if (failures.includes(result.verdict) && !result.knownFault) this.#noteFailure();
   }
@@ -416,12 +409,12 @@ export class RunRecord {
     if (!isVoid(result) && !isOpen) this.#finalize(result);
   }
 
-  /** Returns the result of the restart after the tests, if that has taken place on any cluster. */
-  #resultOfRestart(): CaseResult[] {
-    if (this.#restarts.size === 0) return [];
+  /** Gives the restart after the tests its result, if it has taken place on any cluster. */
+  #finalizeRestart(): void {
+    if (this.#restarts.size === 0) return;
     const text = 'the data of some tests, because the run ended before its last read';
     const gaps: Gap[] = this.#kept.size > 0 ? [{ cause: 'time', text, requirements: [] }] : [];
-    return [withGaps(joinedRestart([...this.#restarts.values()]), gaps)];
+    this.#finalize(withGaps(joinedRestart([...this.#restarts.values()]), gaps));
   }
 
   /**
@@ -432,9 +425,7 @@ export class RunRecord {
     this.laterExits.close();
     this.lateWaits.close();
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
-    const last = [...this.#withAnswers, ...this.#resultOfRestart()];
-    const isOpen = openGapsIn([...this.results, ...last], this.#options.claims);
-    for (const result of last) this.#publish(withOpenAnswer(result, isOpen));
+    this.#finalizeRestart();
     this.#isClosed = true;
     const decided = new Set(this.results.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;

@@ -6,7 +6,7 @@ import { type CaseResult, caseName } from '../../result.ts';
 import { coreFaults, missingEffects, playsFault } from '../core-faults.ts';
 import { isKnownFailure } from '../exit-code.ts';
 import { isSkipped, provesClaim } from '../first-tests.ts';
-import { openGapsIn } from '../open-answers.ts';
+import { enforcedMustsOf } from '../open-answers.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** The requirement that promises a new leader, and its case. */
@@ -32,7 +32,11 @@ function requiredGapsOf(result: CaseResult): Gap[] {
 
 /** Returns the other gaps of the tests that concern an enforced MUST which no test has failed. */
 function gapsOfParts({ header, cases }: RunFacts): Gap[] {
-  const isOpen = openGapsIn(cases, header?.subject.claims);
+  // A known bug of Apache Kafka explains only the failures that have its signature.
+  const failing = cases.filter(({ knownFault }) => !knownFault);
+  const failed = new Set(failing.flatMap(failedChecks).map(({ req }) => req));
+  const isOpen = (gap: Gap): boolean =>
+    enforcedMustsOf(gap, header?.subject.claims).some((id) => !failed.has(id));
   return cases
     .filter(
       ({ knownFault, explanations }) =>

@@ -14,7 +14,7 @@ import type { Header } from '../../../judging/report.ts';
 import { type CaseResult, type CheckResult, type Evidence, restartTest } from '../../../judging/result.ts';
 import { withVerdict } from '../../../judging/verdict/changed-verdict.ts';
 import { isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
-import { hasOpenAnswer, mayHideAnswer } from '../../../judging/verdict/open-answers.ts';
+import { ownResult, withOpenAnswer } from '../../../judging/verdict/open-answers.ts';
 import { isVoid, resultOf } from '../../../judging/verdict/result-of.ts';
 import { caseResult } from '../../case-result.ts';
 import type { AxisValues } from '../../plan.ts';
@@ -41,7 +41,8 @@ const limitMs = 5_000;
  * Judges each attempt of the case that has a record, stores its evidence anew, and decides between them
  * again. If the attempt that the result shows cannot be judged, it returns the reason instead.
  */
-export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
+export const recheck: typeof recheckAttempt = async (stored, ...rest) => {
+  const recorded = { ...stored, result: ownResult(stored.result) };
   const shown = await recheckAttempt(recorded, ...rest);
   if (typeof shown === 'string') return shown;
 
@@ -63,8 +64,9 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   }
 
   const { readBack, faults, whyUnread } = recorded.result;
+  const result = resultOf(attempts.sort((a, b) => a.attempt - b.attempt).map((own) => ({ own })));
   return {
-    ...resultOf(attempts.sort((a, b) => a.attempt - b.attempt).map((own) => ({ own }))),
+    ...withOpenAnswer(result, stored.header.subject.claims),
     ...(readBack && { readBack }),
     ...(faults && { faults }),
     ...(whyUnread && { whyUnread }),
@@ -141,9 +143,7 @@ async function recheckAttempt(
 
     const cause = result.ending?.cause;
     // Nor does it show what the runner has seen after the case.
-    if (cause === 'not-repeated') return result;
-    if ((cause === 'not-read' && !hasFailed(own)) || (hasOpenAnswer(result) && mayHideAnswer(own)))
-      return result;
+    if (cause === 'not-repeated' || (cause === 'not-read' && !hasFailed(own))) return result;
     const held = Object.entries(result.held ?? {}).filter(([name]) =>
       ofData.some(({ req }) => req === requirementIn(name)),
     );
