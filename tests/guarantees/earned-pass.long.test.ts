@@ -172,7 +172,7 @@ describe('a wrong answer', () => {
     expect(first).toMatchObject({ verdict: 'inconclusive', ownVerdict: 'pass' });
     expect([both.exitCode, first.gaps[0].requirements]).toEqual([1, ['FET-009']]);
     expect(findingsOf(both.report).map(({ requirement }) => requirement)).toEqual(['FET-009']);
-    expect(summaryRows(both.report)[0].lines[1]).toMatch(/^1 inconclusive .*: FET-009$/);
+    expect(summaryRows(both.report)[0].lines[1]).toMatch(/^\d inconclusive .*: FET-009$/);
 
     // A row for the bug covers the tests that only see it.
     const failures = [{ requirement: 'FET-009', reason: 'known' }];

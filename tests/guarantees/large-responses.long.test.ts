@@ -3,8 +3,12 @@
  * Method  the reference behind a proxy that announces a huge response, and a simulated one that returns
  *         batches which decompress to gigabytes.
  */
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
@@ -70,10 +74,39 @@ test('batches that together decompress to more than the limit are no violation',
   expect(results).toMatchObject([
     {
       verdict: 'inconclusive',
-      reason: expect.stringContaining('more than 256 MiB, which is the limit of ktck'),
+      reason: expect.stringContaining('more than 64 MiB, which is the limit of ktck'),
     },
   ]);
 }, 60_000);
+
+test('a test that collects endless responses ends before the memory does', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ktck-memory-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const program = join(folder, 'collects.mjs');
+  const url = (path) => JSON.stringify(import.meta.resolve(path));
+  writeFileSync(
+    program,
+    `import { defineCase } from ${url('../../conformance/case.ts')};
+    import { buildBatch } from ${url('../../conformance/wire/batch.ts')};
+    import { faultyBroker } from ${url('../support/faulty-broker.ts')};
+    import { simRun } from ${url('../support/sim-run.ts')};
+    const records = buildBatch({ codec: 'gzip', records: [{ value: new Uint8Array(8e6) }] });
+    const subject = await faultyBroker([{ api: 'Fetch', response: (row) => 'records' in row && { records } }]);
+    const collects = defineCase({ id: 'fetch/x', why: 'It reads.', checks: ['FET-001'], async run({ client, topicName }) {
+      await client.createTopic(topicName());
+      const kept = [];
+      while (kept.length < 200) kept.push((await client.fetch(topicName(), 0, 0n, { maxWaitMs: 0 })).batches);
+    } });
+    const [{ verdict, reason }] = (await simRun(subject, [collects])).results;
+    console.log(verdict, reason);
+    process.exit();`,
+  );
+
+  const { stdout, stderr } = spawnSync(process.execPath, ['--max-heap-size=512', program], {
+    encoding: 'utf8',
+  });
+  expect(stdout, stderr).toMatch(/^inconclusive .*have filled \d+ MiB of memory, which is the limit of ktck/);
+}, 120_000);
 
 const headers = Array(300_000).fill({ key: '', value: null });
 const fetched = (records, codec) => {

@@ -4,6 +4,7 @@
  * Units   bytes.
  * Errors  a response beyond a limit makes the case inconclusive. It was not read, so it violates nothing.
  */
+import { getHeapStatistics } from 'node:v8';
 import { codecNames, decompressPartly } from '../../wire/compression.ts';
 import { Reader } from '../../wire/reader.ts';
 import { decodeResponse } from '../../wire/request.ts';
@@ -17,7 +18,7 @@ const mebibyte = 1024 * 1024;
 /** What a Fetch response may have beyond the limits of its request. */
 const marginBytes = 8 * mebibyte;
 /** For all compressed batches of one response. */
-const mostDecompressedBytes = 256 * mebibyte;
+const mostDecompressedBytes = 64 * mebibyte;
 /** That of zstd, in which four bytes can stand for a block of 128 KiB. */
 const highestRatio = 32 * 1024;
 /**
@@ -25,6 +26,9 @@ const highestRatio = 32 * 1024;
  * a few bytes on the wire, and several hundred in memory.
  */
 const mostElements = 250_000;
+
+/** A smaller response is read whatever memory is left, so that one faulty API does not end all tests. */
+const smallBytes = 16 * 1024;
 
 /** The first batch of a response may exceed the limits of the request, and any case may have written it. */
 let largestProduceBytes = 0;
@@ -52,8 +56,24 @@ export function raisedLimitOf({
   return limit > usualFrameBytes ? limit : undefined;
 }
 
-/** Ends the case if a response has too many elements or records, or decompresses to more than the limit. */
+/**
+ * Ends the case before it keeps that many further bytes, if the objects and buffers of the runner fill three
+ * quarters of the heap that Node.js allows it. A test may collect any number of responses.
+ */
+function requireMemoryFor(sizeBytes: number): void {
+  if (sizeBytes <= smallBytes) return;
+  const heap = getHeapStatistics();
+  const limitBytes = heap.heap_size_limit * 0.75;
+  if (heap.used_heap_size + heap.external_memory > limitBytes)
+    exceeds(`the responses have filled ${Math.round(limitBytes / mebibyte)} MiB of memory`);
+}
+
+/**
+ * Ends the case if a response has too many elements or records, decompresses to more than the limit, or finds
+ * the memory full.
+ */
 export function requireWithinLimits(api: string, version: number, frame: Uint8Array): void {
+  requireMemoryFor(frame.length);
   if (frame.length * (api === 'Fetch' ? highestRatio : 1) < mostElements) return;
   const { responses } = bodyWithinLimit(api, version, frame);
   if (api !== 'Fetch') return;
@@ -67,6 +87,7 @@ export function requireWithinLimits(api: string, version: number, frame: Uint8Ar
       leftBytes -= inner?.bytes.length ?? 0;
       if (inner?.isTooLarge || leftBytes <= 0)
         exceeds(`the fetched batches decompress to more than ${mostDecompressedBytes / mebibyte} MiB`);
+      requireMemoryFor(mostDecompressedBytes - leftBytes);
 
       if (magic === 2) leftElements -= 1 + elementsIn(inner?.bytes ?? payload, leftElements);
       else leftElements -= 1 + (inner ? batchesIn(inner.bytes).take(leftElements).toArray().length : 0);
