@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { openSession, sessionBody } from '../../testkit/records/fetch-session.ts';
@@ -42,14 +43,8 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const followers = [
-      await FakeBroker.open(context, unusedId(context)),
-      await FakeBroker.open(context, unusedId(context)),
-    ];
-    for (const follower of followers) {
-      await follower.register('first', { rack: rackId });
-      await follower.untilUnfenced();
-    }
+    const join = async (): Promise<PlayedBroker> => await joinCluster(context, { rack: rackId });
+    const followers = [await join(), await join()];
     await createOn(context, topic, [node, ...followers.map(({ id }) => id)]);
     // The log of a follower ends between two batches.
     const bytes = batch(records(1, await wallClock(client)));

@@ -7,8 +7,9 @@ import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { partitionState, untilLeader, untilLogStart } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { joinCluster } from '../../testkit/peers/played-broker.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 
 const axes = { event: ['elected', 'reassigned'] };
@@ -54,7 +55,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const follower = await FakeBroker.join(context);
+    const follower = await joinCluster(context);
     await createOn(context, topic, [node, follower.id]);
     await storeAtLeader(client, topic, 2);
     await fetchAsFollower(context, follower, { node, topic, offset: 2n, logStartOffset: 0n });

@@ -2,7 +2,8 @@ import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-
 import { type CaseContext, defineCase } from '../../case.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { joinCluster } from '../../testkit/peers/played-broker.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** Sends both topics in one request, in both orders, and returns the error codes in the order of `names`. */
@@ -38,7 +39,7 @@ export default defineCase({
   async run(context) {
     const { cluster, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const silent = await FakeBroker.join(context);
+    const silent = await joinCluster(context);
     const [alone, replicated] = [topicName('alone'), topicName('replicated')];
     await createOn(context, alone, [node]);
     await createOn(context, replicated, [node, silent.id]);

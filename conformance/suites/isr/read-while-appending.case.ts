@@ -5,8 +5,9 @@ import { preparation } from '../../driver/waits.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { valuesOf } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { joinCluster } from '../../testkit/peers/played-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
@@ -27,7 +28,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const follower = await FakeBroker.join(context);
+    const follower = await joinCluster(context);
     const topic = topicName();
     await createOn(context, topic, [node, follower.id]);
     const now = await wallClock(client);

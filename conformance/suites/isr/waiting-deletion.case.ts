@@ -6,8 +6,9 @@ import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { deleteAtLeader, untilLogStart } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -24,11 +25,11 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const quick = await FakeBroker.join(context);
-    const slow = await FakeBroker.join(context);
+    const quick = await joinCluster(context);
+    const slow = await joinCluster(context);
     await createOn(context, topic, [node, quick.id, slow.id]);
     await storeAtLeader(client, topic, 5);
-    const reportStart = async (follower: FakeBroker, logStartOffset: bigint) =>
+    const reportStart = async (follower: PlayedBroker, logStartOffset: bigint) =>
       await fetchAsFollower(context, follower, { node, topic, offset: 5n, logStartOffset });
     for (const follower of [quick, slow]) await reportStart(follower, 0n);
 
@@ -107,7 +108,7 @@ export default defineCase({
       'OFFSET_OUT_OF_RANGE',
     );
 
-    await slow.heartbeat({ wantFence: true });
+    await slow.leave();
     const without = await client.eventually(
       async () => await deleteAtLeader(client, topic, 5n, 100),
       ({ errorCode }) => errorCode === NONE,

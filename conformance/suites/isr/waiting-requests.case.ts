@@ -6,8 +6,9 @@ import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { holdBack, lagTimeOf, rolesOf } from '../../testkit/cluster/held-followers.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
-import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -16,7 +17,7 @@ import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 const waitMs = 60_000;
 const shortWaitMs = 3_000;
 
-type Event = (context: CaseContext, topic: string, follower: FakeBroker) => Promise<unknown>;
+type Event = (context: CaseContext, topic: string, follower: PlayedBroker) => Promise<unknown>;
 
 /** What happens while the request waits for the follower, and the errors that may follow. */
 const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {
@@ -36,7 +37,7 @@ const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {
     ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'],
   ],
   fenced: [
-    async (_context, _topic, follower) => await follower.heartbeat({ wantFence: true }),
+    async (_context, _topic, follower) => await follower.leave(),
     ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'],
   ],
 };
@@ -54,7 +55,7 @@ export default defineCase({
     const { client, cluster, expect, axis, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [happen, errors] = events[String(axis.event)]!;
-    const follower = await FakeBroker.join(context);
+    const follower = await joinCluster(context);
     const topic = topicName();
     await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '2' });
 

@@ -55,7 +55,7 @@ export class SessionLeader {
 
   static async open(context: CaseContext): Promise<SessionLeader> {
     const listener = await context.client.listen();
-    return new SessionLeader(context, listener, (await joinCluster(context, listener)).id);
+    return new SessionLeader(context, listener, (await joinCluster(context, { listener })).id);
   }
 
   /** Creates a topic that the first broker of the cluster follows, and returns its partitions. */

@@ -25,7 +25,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const listener = await client.listen();
-    const { id } = await joinCluster(context, listener);
+    const { id } = await joinCluster(context, { listener });
     const topic = topicName();
     await createOn(context, topic, [id, cluster.nodes[0]!]);
     const own = [topic, await client.topicId(topic)];

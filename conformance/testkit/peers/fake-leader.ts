@@ -84,7 +84,7 @@ export class FakeLeader {
   ): Promise<FakeLeader> {
     const { client, cluster } = context;
     const listener = await client.listen();
-    const { id } = await joinCluster(context, listener);
+    const { id } = await joinCluster(context, { listener });
     const leader = new FakeLeader(context, id, listener, topic, await absentBroker(context));
     const replicas = [id, cluster.nodes[0]!];
     await createOn(context, topic, replicas, replicas, configs);

@@ -18,15 +18,21 @@ export interface PlayedBroker {
  * listener, if there is one. In ZooKeeper mode the controller sends its requests there too, and needs no
  * response.
  */
-export async function joinCluster(context: CaseContext, listener?: Listener): Promise<PlayedBroker> {
+export async function joinCluster(
+  context: CaseContext,
+  { listener, rack }: { readonly listener?: Listener; readonly rack?: string } = {},
+): Promise<PlayedBroker> {
   const id = unusedId(context);
+  const place = rack === undefined ? {} : { rack };
   if (context.cluster.zookeeper === undefined) {
-    const broker = await FakeBroker.join(context, id, listener);
+    const broker = await FakeBroker.open(context, id, listener);
+    await broker.register('first', place);
+    await broker.untilUnfenced();
     return { id, epoch: broker.epoch, leave: () => broker.heartbeat({ wantFence: true }) };
   }
 
   const broker = await FakeZkBroker.open(context, id, listener);
-  await broker.register(context);
+  await broker.register(context, { ...(await broker.registration(context.cluster.nodes[0]!)), ...place });
   await untilListed(context.client, id, 'MEM-007');
   return { id, epoch: broker.epoch, leave: () => broker.leave() };
 }

@@ -10,11 +10,13 @@ import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
+import { chanceOf } from '../../driver/chance.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { labelOf } from '../../wire/labels.ts';
 import { patienceFor } from '../cluster/patience.ts';
+import { runsWith } from '../variants/with-topic-settings.ts';
 import { wallClock } from './appends.ts';
 import { batch, type Content, contents } from './batches.ts';
 import { special } from './list-offsets.ts';
@@ -32,6 +34,11 @@ const fillerKey = '~';
  */
 const pauseMs = (clock: Client['clock'], pauses: number): number =>
   clock === 'real' ? Math.min(1_000, (pauses + 1) * 100) : 100 * 4 ** pauses;
+
+function randomLetters(count: number): string {
+  const draw = chanceOf(1, 'filler');
+  return Array.from({ length: count }, () => String.fromCharCode('a'.charCodeAt(0) + draw(26))).join('');
+}
 
 /** For a topic that gets the policy `compact` later, so that the first cleaning finds all records dirty. */
 export const notYetCompacted = { 'cleanup.policy': 'delete' };
@@ -97,11 +104,17 @@ export class Table {
    */
   async sendRecords(records: readonly Keyed[], spec: BatchSpec = {}): Promise<bigint> {
     const { client, untestable } = this.#context;
-    const bytes = batch(records, spec);
+    const isAppendTime = runsWith(this.#context, 'append-time');
+    // The producer's times then differ from the broker's, however quickly that appends.
+    const bytes = batch(isAppendTime ? records.map((each) => ({ ...each, timestamp: 1n })) : records, spec);
     const answer = await client.produce(this.topic, 0, bytes);
     if (answer.errorCode !== NONE)
       untestable(`a Produce request was rejected with ${errorText(answer.errorCode)}`);
-    this.noteSent(records, answer.baseOffset);
+    const time = isAppendTime && { timestamp: answer.logAppendTimeMs };
+    this.noteSent(
+      records.map((record) => ({ ...record, ...time })),
+      answer.baseOffset,
+    );
     return answer.baseOffset;
   }
 
@@ -129,7 +142,12 @@ export class Table {
 
   /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
   async close(timestamp?: bigint): Promise<void> {
-    await this.sendRecords([this.filler(timestamp ?? (await wallClock(this.#context.client)))]);
+    const filler = this.filler(timestamp ?? (await wallClock(this.#context.client)));
+    // Random letters shrink by less than half, so two such batches do not fit into one segment.
+    const fillers = runsWith(this.#context, 'recompressed')
+      ? Array(2).fill({ ...filler, value: randomLetters(filler.value!.length) })
+      : [filler];
+    for (const record of fillers) await this.sendRecords([record]);
     this.closedBelow = this.sent.at(-1)!.offset;
   }
 

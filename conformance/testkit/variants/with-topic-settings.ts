@@ -1,14 +1,23 @@
-import type { CaseDefinition } from '../../case.ts';
+import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { changedClient } from './changed-client.ts';
 
 /** The topic settings that change a value on which rules of storage depend, by that value. */
 const settings = {
-  /** The broker builds each batch anew, with its size and its largest timestamp. Padding fills no segment. */
+  /**
+   * The broker builds each batch anew, with its size and its largest timestamp. Repeated bytes fill no
+   * segment.
+   */
   recompressed: { 'compression.type': 'gzip' },
+  /** The records get the time of the broker, which only the header of their batch has. */
+  'append-time': { 'message.timestamp.type': 'LogAppendTime' },
   /** The size of a segment is no longer that of its file. Use it only with small segments. */
   preallocated: { preallocate: 'true' },
 } as const;
+
+/** Whether the case runs as the variant with this setting. */
+export const runsWith = ({ axis }: Pick<CaseContext, 'axis'>, name: keyof typeof settings): boolean =>
+  axis.topic === name;
 
 /**
  * Derives the case that runs once under each of these settings, which all of its topics get. A subject that
