@@ -4,6 +4,7 @@ import type { Report, Summary } from '../../conformance/judging/report.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
 import { faultBehind, faultsMatching } from '../../conformance/judging/verdict/known-faults.ts';
+import { findingsOfReport } from '../../conformance/reports/derived-facts.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
@@ -50,7 +51,7 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
   // A command may have decided on another exit code than the report has.
   const report = { ...run.report, summary: run.summary };
   const { comparison = '', rows, verbose = false } = options;
-  const findings = findingsOf(report);
+  const findings = findingsOfReport(report);
 
   const blocks = [
     rows ?? (verbose && !isOfLibrary(report) ? featureTable(report, screen) : ''),

@@ -5,9 +5,10 @@
 
 import { grouped } from '../driver/grouped.ts';
 import type { Report } from '../judging/report.ts';
-import { assess, type FeatureResult } from '../judging/verdict/assessment.ts';
+import type { FeatureResult } from '../judging/verdict/assessment.ts';
 import { coreMechanisms } from '../judging/verdict/core-faults.ts';
 import { harmless } from '../wire/harmless.ts';
+import { assessmentOfReport } from './derived-facts.ts';
 import { counted, someOf } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
 import { hasEvidence, passedFaultsText, resultText } from './verdict-words.ts';
@@ -24,7 +25,7 @@ function coreFirst(features: readonly FeatureResult[]): FeatureResult[] {
  * Returns the lines of all features. The core mechanisms come first, each with the faults that it has met.
  */
 export function featureTable(report: Report, screen: Screen): string {
-  const results = coreFirst(assess(report).features);
+  const results = coreFirst(assessmentOfReport(report).features);
 
   const shown = results.filter(hasLine);
   const width = Math.max(...shown.map(({ title }) => title.length));

@@ -4,7 +4,7 @@ import type { Report } from '../judging/report.ts';
 import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
-import { durabilityOf } from './durability.ts';
+import { durabilityOfReport } from './derived-facts.ts';
 import { isOfLibrary } from './mechanism-results.ts';
 import { nothingTestedText } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
@@ -28,7 +28,7 @@ const answerWords = { passed: 'Passed', failed: 'Failed', undecided: 'Undecided'
 /** Words the result of a run. It follows the exit code of the report, which `--strict` may have changed. */
 export function headlineOf(report: Report, quote: Quote = (text) => text): Headline {
   const { cases, summary } = report;
-  const alarm = durabilityOf(report)?.alarm;
+  const alarm = durabilityOfReport(report)?.alarm;
   const nothing = nothingTestedText(cases);
   const answer = answerOf(summary.exitCode);
   const code = summary.exitCode === 0 ? '' : ` (exit code ${summary.exitCode})`;

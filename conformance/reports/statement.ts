@@ -5,6 +5,7 @@
  * Shape   pure functions. It counts the requirements of the claimed profiles and release. The reasons come
  *         from the baseline.
  */
+
 import { featureOf } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { grouped } from '../driver/grouped.ts';
@@ -14,12 +15,13 @@ import { isViolation } from '../judging/diagnosis/checks.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
 import type { CaseResult, CheckResult, Explanation } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
-import { type Assessment, assess, type FeatureResult, ownTitle } from '../judging/verdict/assessment.ts';
+import { type Assessment, type FeatureResult, ownTitle } from '../judging/verdict/assessment.ts';
 import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { losesRecords } from '../judging/verdict/one-loss.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
 import { wholeRowOf } from './baseline/baseline.ts';
+import { assessmentOfReport } from './derived-facts.ts';
 import { faultTitle } from './known-faults.ts';
 import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism-results.ts';
 import { leftOutCases } from './not-run.ts';
@@ -256,7 +258,7 @@ function applicableItems(report: Report, assessment: Assessment): Item[] {
 
 /** Counts the requirements of the statement, and those of them that the run has found met or violated. */
 export function coverageOf(report: Report): { covered: number; total: number } {
-  const assessment = assess(report);
+  const assessment = assessmentOfReport(report);
   const covered = assessment.requirements.filter(({ state }) => state.startsWith('covered')).length;
   return { covered, total: applicableItems(report, assessment).length };
 }
@@ -265,7 +267,7 @@ export function coverageOf(report: Report): { covered: number; total: number } {
 export function statementOf(report: Report): Statement {
   const { tool, startedAt, invocation, baseline } = report.header;
   const rows = baseline?.wholeRows ?? [];
-  const assessment = assess(report);
+  const assessment = assessmentOfReport(report);
   const isLibrary = isOfLibrary(report);
   const results = isLibrary ? [] : assessment.features;
   const mechanisms = isLibrary ? mechanismResults(report) : [];

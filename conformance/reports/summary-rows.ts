@@ -7,9 +7,9 @@
 import { attemptsOf } from '../judging/attempts.ts';
 import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { type Assessment, assess, type PlayedFault } from '../judging/verdict/assessment.ts';
+import type { Assessment, PlayedFault } from '../judging/verdict/assessment.ts';
 import { hasOpenAnswer, openAnswersOf } from '../judging/verdict/open-answers.ts';
-import { durabilityOf } from './durability.ts';
+import { assessmentOfReport, durabilityOfReport } from './derived-facts.ts';
 import { faultsIn } from './known-faults.ts';
 import { leftOutCases } from './not-run.ts';
 import { someOf } from './phrases.ts';
@@ -37,13 +37,13 @@ export function summaryRows(report: Report): SummaryRow[] {
     Tests: [totalsText(cases), openAnswersText(cases)],
     Data: dataText(report),
     'Left out': summary.leftOut && `${leftOutCases(summary.leftOut)}, for lack of time`,
-    Known: knownBugLines(assess(report), cases),
+    Known: knownBugLines(assessmentOfReport(report), cases),
   });
 }
 
 /** Returns the rows of the HTML report and of Markdown, which also say how far the run and the broker are. */
 export function reportRows(report: Report): SummaryRow[] {
-  const assessment = assess(report);
+  const assessment = assessmentOfReport(report);
   return [
     ...summaryRows(report),
     ...rowsOf({
@@ -69,7 +69,7 @@ function openAnswersText(cases: readonly CaseResult[]): string | undefined {
 
 /** Says what became of the acknowledged data, without the alarm that the headline has. */
 function dataText(report: Report): string | undefined {
-  const durability = durabilityOf(report);
+  const durability = durabilityOfReport(report);
   return durability?.text.slice(durability.alarm?.length).trim();
 }
 

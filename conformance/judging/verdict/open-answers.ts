@@ -42,6 +42,7 @@ export const openAnswersOf = (result: CaseResult): string[] =>
 
 /** Returns the result with the verdict that its own checks give. The wrong answers remain as gaps. */
 export function ownResult(result: CaseResult): CaseResult {
+  if (result.ownVerdict === undefined) return result;
   const { ownVerdict, ...rest } = result;
-  return ownVerdict ? { ...rest, verdict: ownVerdict, attribution: attributionOf(ownVerdict) } : result;
+  return { ...rest, verdict: ownVerdict, attribution: attributionOf(ownVerdict) };
 }

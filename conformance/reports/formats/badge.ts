@@ -6,15 +6,15 @@
  */
 
 import type { Report } from '../../judging/report.ts';
-import { assess } from '../../judging/verdict/assessment.ts';
 import { canonicalPretty } from '../../runner/canonical.ts';
+import { assessmentOfReport } from '../derived-facts.ts';
 import { isViolatedByKnownFaults } from '../known-faults.ts';
 
 /** The badge as one JSON document. */
 export function renderBadge(report: Report): string {
   const { header, summary, cases } = report;
   const { release, profiles } = header.subject.claims;
-  const { requirements, cuts } = assess(report);
+  const { requirements, cuts } = assessmentOfReport(report);
   const musts = requirements.filter(({ level }) => level === 'MUST');
   const met = musts.filter(({ state }) => state === 'covered-pass').length;
   const failed = musts.filter(({ state }) => state === 'covered-fail');

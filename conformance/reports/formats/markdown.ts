@@ -9,8 +9,9 @@
 import type { Report } from '../../judging/report.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
+import { findingsOfReport } from '../derived-facts.ts';
 import { linesOf, testsText } from '../finding-text.ts';
-import { type Finding, findingsOf } from '../findings.ts';
+import type { Finding } from '../findings.ts';
 import { derivationText, evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
 import { withoutFolder } from '../portable.ts';
 import { statementOf } from '../statement.ts';
@@ -92,7 +93,7 @@ function knownFaultsOf({ cases }: Report): string[] {
 
 /** Renders the failures grouped by cause, the most harmful first. */
 function causesOf(report: Report): string[] {
-  const findings = findingsOf(report);
+  const findings = findingsOfReport(report);
   if (findings.length === 0) return [];
   const rest = findings.length - shownFindings;
   return [

@@ -11,7 +11,7 @@ import { caseIndex } from '../../runner/case-index.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { frequencyText } from '../attempts-text.ts';
-import { findingsOf } from '../findings.ts';
+import { findingsOfReport } from '../derived-facts.ts';
 import { faultsIn } from '../known-faults.ts';
 import { counted } from '../phrases.ts';
 import { verdictWords } from '../verdict-words.ts';
@@ -86,7 +86,7 @@ export function casePages(
   frames: ReadonlyMap<string, Uint8Array>,
 ): VNode[] {
   const ofEntries = new Set(
-    findingsOf(report).flatMap((entry) => entry.cases.map(({ id, axes }) => caseName(id, axes))),
+    findingsOfReport(report).flatMap((entry) => entry.cases.map(({ id, axes }) => caseName(id, axes))),
   );
   return cases.map((each) => casePage(report, each, frames, ofEntries));
 }

@@ -3,8 +3,9 @@
 import type { VNode } from 'preact';
 import { attemptsOf } from '../../judging/attempts.ts';
 import type { Report } from '../../judging/report.ts';
+import { findingsOfReport } from '../derived-facts.ts';
 import { type FindingLine, linesOf } from '../finding-text.ts';
-import { type Finding, findingsOf } from '../findings.ts';
+import type { Finding } from '../findings.ts';
 import { h } from './element.ts';
 import { badge, requirementLink, resultLink, withCommas } from './parts.ts';
 import { accountTextView, accountViews, outputViews } from './timeline-view.ts';
@@ -16,7 +17,7 @@ const shownFindings = 10;
 
 /** Renders the findings, worst first. An example of each says what was seen. */
 export function findingList(report: Report, frames: Frames): VNode[] {
-  const findings = findingsOf(report);
+  const findings = findingsOfReport(report);
   if (findings.length === 0) return [];
   const items = findings.map((finding, at) =>
     findingItem(finding, at === 0 ? drawingView(finding, report, frames) : undefined),
