@@ -72,6 +72,7 @@ let unknown = 0;
 let compared = 0;
 try {
   for (const name of Object.keys(all).filter((one) => one.includes(asked.only))) {
+    say(`${name} …`);
     const found = await recorded(name);
     compared += found.apache.reduce((sum, { events }) => sum + events.length, 0);
     for (const difference of differencesOf(found).filter((one) => reasonFor(one) === undefined)) {
