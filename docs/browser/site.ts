@@ -42,12 +42,6 @@ if (matrix) addMatrixFilter(matrix);
 const chooser = document.querySelector<HTMLElement>('.version-chooser');
 if (chooser) addVersionChooser(chooser);
 
-// A link from the matrix to a violation also opens its example.
-const violation = document.getElementById(location.hash.slice(1))?.parentElement;
-const next = violation?.nextElementSibling;
-const example = next instanceof HTMLUListElement ? next.nextElementSibling : next;
-if (location.pathname.includes('/products/') && example instanceof HTMLDetailsElement) example.open = true;
-
 // What scrolls sideways must be reachable by keyboard.
 const resized = new ResizeObserver((entries) => {
   for (const { target } of entries) {

@@ -61,6 +61,7 @@ const played: Played[] = [];
 
 async function playAll(page: Page, { width }: Look, isFirst: boolean): Promise<void> {
   for (const scenario of scenarios) {
+    process.stdout.write(`${width} px: ${scenario.id}\n`);
     const [chapter] = globSync(`chapters/[0-9][0-9]-${scenario.chapter}.html`, { cwd: folder });
     for (const hasRule of scenario.rule && isFirst ? [true, false] : [true]) {
       await page.goto(chapter ?? 'why-no-record-is-lost.html');
@@ -101,7 +102,8 @@ async function faultsOfMatrix(page: Page): Promise<string[]> {
   await page.getByRole('button', { name: 'Show all' }).click();
   const differing = await rows();
   await page.locator('.violated a[href*="tansu"]').first().click();
-  await page.locator('details[open] pre').waitFor();
+  await page.waitForURL(/products\/tansu\.html#[A-Z]+-\d+$/);
+  await page.locator('p:has(:target) strong').waitFor();
   const isRight = columns === 2 && alone === 0 && differing > alone && differing < all;
   return isRight ? [] : [`the matrix shows ${columns} columns, and ${all}, ${alone} and ${differing} rows`];
 }
