@@ -130,8 +130,9 @@ export class Election {
 
   /**
    * Applies a change of the voters to this node's role, and ends a role whose timeout has expired. A Follower
-   * or Unattached then becomes Prospective, and so does a Candidate that has not won. A Prospective gives up.
-   * A Resigned leaves its own epoch, in which it must not lead again; that deposes no other leader.
+   * then becomes Prospective, and so do an Unattached, which knows no leader, and a Candidate that has not
+   * won. A Prospective gives up. A Resigned, which has stopped leading, leaves its own epoch, in which it
+   * must not lead again; that deposes no other leader.
    */
   turn(now: Now): void {
     this.votersChanged(now);

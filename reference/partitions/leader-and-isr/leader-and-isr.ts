@@ -7,7 +7,7 @@
  * was replaced.
  *
  *     broker epoch        is it meant for this process?        no: the whole request is refused (1)
- *     controller epoch    is it from the current controller?   no: the whole request is refused (1)
+ *     controller epoch    is it the highest seen so far?       no: the whole request is refused (1)
  *     leader epoch        is it news for this partition?       no: this partition is refused (2)
  *                         otherwise the replica leads or follows (3)
  *

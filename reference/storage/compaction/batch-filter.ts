@@ -182,7 +182,7 @@ export class BatchFilter {
    * range, or the last of a producer that the log still knows.
    */
   #mustKeepHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
-    // No batch may follow this one, and a consumer needs one in order to reach the log end offset.
+    // This may be the last batch of the log, and a consumer needs it in order to reach the log end offset.
     if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // CMP-009
     // A replica that rebuilds its producer state from the log needs the producer's last sequence and epoch.
     const last = this.#rules.lastOf.get(header.exactProducerId(bytes, at));

@@ -13,7 +13,8 @@
  * part are held in memory. If the map fills up, the rest waits for the next cleaning.
  *
  * The invariant: a consumer that reads from the start gets the same last value for each key as before, and
- * each record keeps its offset. Offsets therefore have gaps.
+ * each record keeps its offset. Offsets therefore have gaps. A deleted key disappears when its tombstone
+ * expires.
  *
  * `batch-filter.ts` decides which records survive. `log-cleaner.ts` runs a cleaning in slices between
  * requests, which is why the steps are generators. It aborts one if an unclean election truncates the log
@@ -106,7 +107,7 @@ export interface CleanableRange {
 
 /**
  * Returns the log with the highest dirty ratio among those that are due. A cleaning copies the clean part
- * too, so it pays most there.
+ * too, so there it frees the most for each byte that it copies.
  * @requirement CMP-031
  */
 export function filthiest<L extends { readonly range: CleanableRange }>(logs: readonly L[]): L | undefined {

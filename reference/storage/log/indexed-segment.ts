@@ -3,14 +3,14 @@
  *
  * Batches differ in size, so an offset does not say where its batch is. Each segment therefore has an *offset
  * index*, which maps the last offset of a batch to its position in the file. The index is sparse: it gets an
- * entry only every index.interval.bytes (1), so it is small enough to stay in memory.
+ * entry only every index.interval.bytes (part 1), so it is small enough to stay in memory.
  *
  *     .index                                    9 → 519
  *                                               ↓
  *     .log      … earlier batches …             [… 9] [10–13] …
  *     position  0                               519   672
  *
- * A lookup of offset 12 has three steps (2). A binary search among the base offsets finds the segment. A
+ * A lookup of offset 12 has three steps (part 2). A binary search among the base offsets finds the segment. A
  * binary search in its index finds the last entry at or below 12, which is 9 → 519. A scan of the batch
  * headers from there skips the batch that ends with 9, and finds 10–13 at position 672.
  *
@@ -249,7 +249,7 @@ export class IndexedSegment {
   }
 }
 
-/** Returns the index of the segment that has the offset: the last one that begins at or before it. */
+/** Returns the position of the segment that has the offset: the last one that begins at or before it. */
 export function floorSegment(segments: readonly IndexedSegment[], from: Offset): number {
   let low = 0;
   let high = segments.length - 1;
