@@ -76,7 +76,7 @@ export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = 
         findings,
         path: '',
         ...name,
-        stop: stopOf(name.topic, options.stop ?? 'unknown'),
+        stop: stopOf(name, options.stop ?? 'unknown'),
       }),
     );
     return { findings: findings.sorted(), leftOut: findings.leftOut, logDirectories: [], partitions: 1 };

@@ -167,7 +167,7 @@ function viewOf(
   });
   return {
     ...partition,
-    stop: stopOf(partition.topic, stop),
+    stop: stopOf(partition, stop),
     isMarked: stop === 'clean',
     isKraft,
     ...(image && { image }),

@@ -32,6 +32,19 @@ describe('sound directories', () => {
     },
   );
 
+  test('a clean stop does not mend a directory that a start after a kill has set aside', () => {
+    const files = imageFiles('4.3.1-clean');
+    for (const [path, bytes] of imageFiles('4.3.1-killed'))
+      if (path.startsWith('plain-0/'))
+        files.set(
+          path.replace('plain-0', `gone-0.${'a'.repeat(32)}-stray`),
+          path.endsWith(`${lastLog(imageFiles('4.3.1-killed')).slice(0, -4)}.index`)
+            ? new Uint8Array(80)
+            : bytes,
+        );
+    expect(grave(inspect(files))).toEqual([]);
+  });
+
   test.each(['3.9.2-killed', '4.3.1-compacted'])('each partition of %s alone', (name) => {
     const files = imageFiles(name);
     const folders = new Set(

@@ -19,8 +19,13 @@ import type { TreeEntry } from './source.ts';
 
 // ---- Recovery
 
-/** The metadata log is recovered from its beginning at every start: the marker does not speak of it. */
-export const stopOf = (topic: string, stop: Stop): Stop => (topic === metadataTopic ? 'unclean' : stop);
+/**
+ * Returns the stop after which a partition's files are judged. The marker of a clean stop does not speak of
+ * the metadata log, which every start recovers, nor of a stray directory, which an earlier start has set
+ * aside as it found it.
+ */
+export const stopOf = ({ topic, state }: Pick<Partition, 'topic' | 'state'>, stop: Stop): Stop =>
+  topic === metadataTopic || state === 'stray' ? 'unclean' : stop;
 
 /**
  * Whether the next start checks the segment that ends there and makes its indexes anew; `undefined` is the
