@@ -59,12 +59,15 @@ function firstValue(field: Field, path: readonly string[]): Part {
   return field.isArray ? Array<Part>(Number(size)).fill(first) : first;
 }
 
+/** The values of the fields that a template leaves out, by the path of their struct. */
+const defaultsByPath = new Map<string, Template>();
+
 /** Resolves a struct of a template, and fills in the fields that it leaves out. */
 function struct(fields: readonly Field[], given: Template, path: readonly string[], outer: Walk): Tree {
-  const whole = {
-    ...Object.fromEntries(fields.map((field) => [field.key, firstValue(field, [...path, field.key])])),
-    ...given,
-  };
+  const defaults = defaultsByPath.getOrInsertComputed(path.join('.'), () =>
+    Object.fromEntries(fields.map((field) => [field.key, firstValue(field, [...path, field.key])])),
+  );
+  const whole = { ...defaults, ...given };
   const unknown = Object.keys(whole)[fields.length];
   if (unknown !== undefined) throw new Error(`${path.join('.')} has no field ${unknown}`);
   const walk = { ...outer, fields: { ...outer.fields, ...whole } };
