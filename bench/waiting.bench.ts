@@ -21,19 +21,18 @@ const help = `Times everyday commands in fresh clones of HEAD and of another com
   npm run bench -- waiting 9abf902b                          installation, list, explain, start and test
   npm run bench -- waiting 9abf902b --only start --turns 5   one of them, or ci; the default is 3 turns
   npm run bench -- waiting 9abf902b --subject FILE           also ktck run --quick and a whole run on this subject, with
-                                                             their CPU time (--only quick, --only run)
+                                                             their CPU time (--only quick, --only run); may be repeated
   npm run bench -- waiting 9abf902b --write                  puts the rows into docs/generated/bench.md
 
-A commit without --quick runs with --budget 2m in its place.
 The output of each command and the report of each run stay in out/waiting. To compare the verdicts of two runs:
 
-  npm run ktck -- diff out/waiting/run/before-1 out/waiting/run/now-1
+  npm run ktck -- diff out/waiting/run/cluster/before-1 out/waiting/run/cluster/now-1
 `;
 const { values: flags, positionals } = flagsOf(help, {
   options: {
     only: { type: 'string', multiple: true },
     turns: { type: 'string', default: '3' },
-    subject: { type: 'string' },
+    subject: { type: 'string', multiple: true, default: [] },
     write: { type: 'boolean', default: false },
   },
   allowPositionals: true,
@@ -44,8 +43,6 @@ interface Work {
   readonly argv: readonly string[];
   /** The command takes `--out`, and the exit codes 1 and 2 are its verdict on the subject. */
   readonly isRun?: boolean;
-  /** The flags of a run that depend on what the clone offers. */
-  readonly flagsIn?: (clone: string) => readonly string[];
   /** Folders of the clone that are deleted before each turn. */
   readonly without?: readonly string[];
   /** Its first appearance in the output gets a row too. */
@@ -54,10 +51,8 @@ interface Work {
 
 const root = join(import.meta.dirname, '..');
 const ktck = [process.execPath, 'cli/ktck.ts'];
-const hasQuickFlag = (cwd: string): boolean =>
-  execFileSync(process.execPath, ['cli/ktck.ts', 'run', '--help'], { cwd }).includes('--quick');
 
-const works: Readonly<Record<string, Work>> = {
+const commands: Readonly<Record<string, Work>> = {
   installation: {
     title: 'installation for `npm start`, with an empty cache',
     argv: ['npm', 'start', '--cache=out/cache', '--', '--help'],
@@ -72,29 +67,32 @@ const works: Readonly<Record<string, Work>> = {
   },
   test: { title: '`npm test`', argv: ['npm', 'test'] },
   ci: { title: '`.ci/run`', argv: ['bash', '.ci/run'] },
-  ...(flags.subject && {
-    quick: {
-      title: `\`--quick\`, or else \`--budget 2m\`, on ${basename(dirname(resolve(flags.subject)))}`,
-      argv: [...ktck, 'run', '--subject', resolve(flags.subject)],
-      isRun: true,
-      flagsIn: (clone) => (hasQuickFlag(clone) ? ['--quick'] : ['--budget', '2m']),
-    },
-    run: {
-      title: `a whole run on ${basename(dirname(resolve(flags.subject)))}`,
-      argv: [...ktck, 'run', '--subject', resolve(flags.subject)],
-      isRun: true,
-    },
-  }),
 };
+
+/** Returns the two runs on the subject of this file. */
+function runsOn(file: string): [name: string, Work][] {
+  const subject = basename(dirname(resolve(file)));
+  const run = { argv: [...ktck, 'run', '--subject', resolve(file)], isRun: true };
+  return [
+    [`quick/${subject}`, { ...run, title: `\`--quick\` on ${subject}`, argv: [...run.argv, '--quick'] }],
+    [`run/${subject}`, { ...run, title: `a whole run on ${subject}` }],
+  ];
+}
+
+const works: Readonly<Record<string, Work>> = {
+  ...commands,
+  ...Object.fromEntries(flags.subject.flatMap(runsOn)),
+};
+const kindOf = (name: string): string => name.split('/')[0]!;
 
 const [commit] = positionals;
 const turns = Number(flags.turns);
-const names = flags.only ?? Object.keys(works).filter((name) => name !== 'ci');
+const kinds = [...new Set(Object.keys(works).map(kindOf))];
+const names = Object.keys(works).filter((name) => flags.only?.includes(kindOf(name)) ?? name !== 'ci');
 if (commit === undefined || positionals.length > 1) refuse(help, 'Name one commit.');
 if (!Number.isInteger(turns) || turns < 1) refuse(help, '--turns takes a whole number above 0.');
-if (flags.subject && !existsSync(flags.subject)) refuse(help, `There is no file ${flags.subject}.`);
-if (!names.every((name) => Object.hasOwn(works, name)))
-  refuse(help, `--only takes ${Object.keys(works).join(', ')}.`);
+for (const file of flags.subject) if (!existsSync(file)) refuse(help, `There is no file ${file}.`);
+if (flags.only?.some((kind) => !kinds.includes(kind))) refuse(help, `--only takes ${kinds.join(', ')}.`);
 
 function cloneOf(revision: string, cwd: string): string {
   execFileSync('git', ['clone', '--quiet', root, cwd]);
@@ -109,7 +107,7 @@ function cloneOf(revision: string, cwd: string): string {
 async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> {
   const { title, argv, isRun, without = [], milestone } = work;
   for (const folder of without) rmSync(join(cwd, folder), { recursive: true, force: true });
-  const args = [...argv.slice(1), ...(work.flagsIn?.(cwd) ?? []), ...(isRun ? ['--out', out] : [])];
+  const args = [...argv.slice(1), ...(isRun ? ['--out', out] : [])];
   const [beganMs, cpuBeforeMs] = [performance.now(), ownUsage().cpuMs];
   const elapsed = (): number => (performance.now() - beganMs) / 1000;
   const child = spawn(argv[0]!, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
