@@ -174,7 +174,7 @@ export const groupClients: readonly GroupClient[] = [
   },
   { name: 'kafka-python', version: '3.0.12', prepare: inPython('kafka_python') },
   { name: 'aiokafka', version: '0.14.0', prepare: inPython('aio') },
-  { name: 'confluent-kafka', version: '2.16.1', prepare: inPython('confluent') },
+  { name: 'confluent-kafka', version: '2.16.2', prepare: inPython('confluent') },
   { name: 'franz-go', version: '1.22.3', prepare: inGo('franz') },
   { name: 'sarama', version: '1.62.0', prepare: inGo('sarama') },
   { name: 'kafka-go', version: '0.4.51', lacks: [staticMember], prepare: inGo('segmentio') },
@@ -186,7 +186,7 @@ export const groupClients: readonly GroupClient[] = [
   },
   {
     name: 'confluent-kafka (consumer protocol)',
-    version: '2.16.1',
+    version: '2.16.2',
     protocol: 'consumer',
     prepare: inPython('confluent', 'consumer'),
   },
