@@ -8,7 +8,7 @@
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-client-minicluster</artifactId>
-      <version>3.4.1</version>
+      <version>3.5.0</version>
     </dependency>
     <!-- WebHDFS needs it, and JDK 17 no longer has it. -->
     <dependency>
