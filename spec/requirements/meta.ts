@@ -222,9 +222,10 @@ export const meta = area('META', {
   }),
   'META-017': must({
     title: 'A Metadata response is consistent',
-    text: `In a Metadata response each leader MUST be a listed broker or −1. Each in-sync replica MUST be one of the
-      replicas, except while the partition is being reassigned. The partitions of a topic MUST be numbered from 0
-      without gaps or duplicates, and each requested topic MUST occur once.`,
+    text: `In a Metadata response each leader MUST be a listed broker or −1, unless it leaves the list while the
+      response is built. Each in-sync replica MUST be one of the replicas, except while the partition is being
+      reassigned. The partitions of a topic MUST be numbered from 0 without
+      gaps or duplicates, and each requested topic MUST occur once.`,
     why: 'Clients index arrays by partition number and look up leaders in the list of brokers.',
     profile: 'protocol',
     harm: 'client',
@@ -232,7 +233,8 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CACHE}#getTopicMetadata`, 'KAFKA-8442'],
-    observed: ['4.3.1: a topic named twice in the request occurs once in the response'],
+    observed: ['4.3.1: a topic named twice in the request occurs once in the response',
+'3.9.2 with ZooKeeper, on a busy machine: the first response without a stopped broker still named it as a leader'],
     ambiguity: 'AMB-META-3',
   }),
   'META-018': must({

@@ -19,11 +19,10 @@ export default defineCase({
 
     // Another case fails a cluster that keeps the stopped broker in its list (GUA-007).
     const version = client.version('Metadata', 12);
-    const answer = await client.within(
-      10_000,
-      async () => await client.call('Metadata', version, byName(version, [name])),
-      ({ brokers }) => brokers.every(({ nodeId }) => nodeId !== stopped),
-    );
+    const describe = async () => await client.call('Metadata', version, byName(version, [name]));
+    await client.within(10_000, describe, ({ brokers }) => brokers.every(({ nodeId }) => nodeId !== stopped));
+    // The list may have changed while that response was built.
+    const answer = await describe();
     const permitted = [...answer.brokers.map(({ nodeId }) => nodeId), -1];
     expect('META-013', answer.controllerId, 'controller id', 'cluster-state').oneOf(permitted);
     const topic = topicNamed(answer, name);
