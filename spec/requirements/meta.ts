@@ -233,8 +233,10 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CACHE}#getTopicMetadata`, 'KAFKA-8442'],
-    observed: ['4.3.1: a topic named twice in the request occurs once in the response',
-'3.9.2 with ZooKeeper, on a busy machine: the first response without a stopped broker still named it as a leader'],
+    observed: [
+      '4.3.1: a topic named twice in the request occurs once in the response',
+      '3.9.2 with ZooKeeper, on a busy machine: the first response without a stopped broker still named it as a leader',
+    ],
     ambiguity: 'AMB-META-3',
   }),
   'META-018': must({

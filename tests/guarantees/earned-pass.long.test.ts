@@ -178,6 +178,8 @@ describe('a wrong answer', () => {
     const failures = [{ requirement: 'FET-009', reason: 'known' }];
     expect(totalsText([marked({ ...emptyBaseline, failures }, first)])).toBe('1 failed as expected');
     expect(totalsText([marked(emptyBaseline, first)])).toBe('1 inconclusive');
+    const unread = { ...first, whyUnread: 'no leader' };
+    expect(totalsText([marked({ ...emptyBaseline, failures }, unread)])).toBe('1 inconclusive');
   });
 });
 

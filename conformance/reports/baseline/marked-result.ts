@@ -42,7 +42,8 @@ export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
   const explained = { ...result, ...(explanations.length > 0 && { explanations }) };
   const deciding = hasFailed(result) ? failures.filter(failsRun) : failures;
   const rowOf = (failure: TestFailure): BaselineRow | undefined =>
-    rowFor(baseline, failure) ?? rowOfOpenAnswers(baseline, result);
+    rowFor(baseline, failure) ??
+    (failure.id === 'undecided' ? rowOfOpenAnswers(baseline, result) : undefined);
   if (deciding.some((failure) => !rowOf(failure)))
     return hasFailed(result) ? { ...explained, expectation: 'new' } : explained;
 
