@@ -110,6 +110,7 @@ export class Table {
     const answer = await client.produce(this.topic, 0, bytes);
     if (answer.errorCode !== NONE)
       untestable(`a Produce request was rejected with ${errorText(answer.errorCode)}`);
+    if (isAppendTime && answer.logAppendTimeMs < 0n) untestable('Produce returns no time of the append');
     const time = isAppendTime && { timestamp: answer.logAppendTimeMs };
     this.noteSent(
       records.map((record) => ({ ...record, ...time })),
