@@ -54,12 +54,25 @@ export default defineCase({
       'a0',
     ]);
     await endedWith(client, producer, true);
-    await context.eachRequiredExample([1, ...(hasLimit ? [limitMs] : [])], async (timeoutMs) => {
-      expect(
-        'TXN-024.1',
-        await errorWith(timeoutMs),
-        `error code for a timeout of ${timeoutMs} ms`,
-      ).isOneOfErrors(['NONE', 'CONCURRENT_TRANSACTIONS']);
+    if (hasLimit)
+      expect('TXN-024.1', await errorWith(limitMs), `error code for a timeout of ${limitMs} ms`).isOneOfErrors([
+        'NONE',
+        'CONCURRENT_TRANSACTIONS',
+      ]);
+
+    // A coordinator may give its own write no more time than the transaction has, so no retry need succeed.
+    const { transactionalId } = producer;
+    const coordinator = await client.connect(await client.coordinatorOf('transaction', transactionalId));
+    const shortest = await coordinator.call('InitProducerId', client.version('InitProducerId', 5), {
+      transactionalId,
+      transactionTimeoutMs: 1,
     });
+    expect('TXN-024.1', shortest.errorCode, 'error code for a timeout of 1 ms').isOneOfErrors([
+      'NONE',
+      'CONCURRENT_TRANSACTIONS',
+      'COORDINATOR_NOT_AVAILABLE',
+      'COORDINATOR_LOAD_IN_PROGRESS',
+      'NOT_COORDINATOR',
+    ]);
   },
 });
