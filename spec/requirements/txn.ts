@@ -336,7 +336,9 @@ export const txn = area('TXN', {
     applies: always,
     seenBy: ['wire'],
     source: [`${STATE}#validateTransactionTimeoutMs`],
-    observed: ['4.3.1, three brokers on a busy machine: a timeout of 1 ms got COORDINATOR_NOT_AVAILABLE 600 times'],
+    observed: [
+      '4.3.1, three brokers on a busy machine: a timeout of 1 ms got COORDINATOR_NOT_AVAILABLE 600 times',
+    ],
   }),
   'TXN-025': must({
     title: 'A transaction ends even if one of its topics was deleted',

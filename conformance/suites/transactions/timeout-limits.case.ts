@@ -55,10 +55,11 @@ export default defineCase({
     ]);
     await endedWith(client, producer, true);
     if (hasLimit)
-      expect('TXN-024.1', await errorWith(limitMs), `error code for a timeout of ${limitMs} ms`).isOneOfErrors([
-        'NONE',
-        'CONCURRENT_TRANSACTIONS',
-      ]);
+      expect(
+        'TXN-024.1',
+        await errorWith(limitMs),
+        `error code for a timeout of ${limitMs} ms`,
+      ).isOneOfErrors(['NONE', 'CONCURRENT_TRANSACTIONS']);
 
     // A coordinator may give its own write no more time than the transaction has, so no retry need succeed.
     const { transactionalId } = producer;
