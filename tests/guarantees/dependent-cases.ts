@@ -17,6 +17,7 @@ export const dependentCases: Readonly<Record<string, string>> = {
   'election/eligible-leaders': 'it polls for a state that the next step starts from',
   'election/eligible-replicas': 'it polls for a state that the next step starts from',
   'election/minimum-without-leader': 'it polls for the leaders after one restart',
+  'election/unclean-allowed-later': 'the election shows only in a partition that had no leader before',
   'fetch/backlog': 'each Fetch begins where the preceding one has ended',
   'fetch/backlog-at-follower': 'each Fetch begins where the preceding one has ended',
   'fetch/busy-producers': 'each Fetch begins where the preceding one has ended',
