@@ -69,6 +69,15 @@ test('verify and diff report the fix', limits, () => {
   expect(ktck('diff .ktck/file-ktck.subject.yaml .ktck/verify', 0)).toMatch(/^ {2}fixed +ACK-002/m);
 });
 
+test('a soak has only rounds unless a flag asks for the load', limits, () => {
+  const casesOf = (flags) => {
+    ktck(`soak --rounds 1 --seed 1 --out soaked ${flags}`.trim(), 0);
+    const { cases } = JSON.parse(readFileSync(join(cwd, 'soaked/report.json'), 'utf8'));
+    return cases.filter(({ caseId }) => caseId.startsWith('soak/kills')).length;
+  };
+  expect(['', '--records 100 --kills 1'].map(casesOf)).toEqual([0, 1]);
+});
+
 test('a soak that is interrupted says what it has done', limits, async () => {
   const words = [ownCommand, 'soak', '--records', '300', '--kills', '100', '--seed', '1'];
   const child = spawn(process.execPath, words, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });

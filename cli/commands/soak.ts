@@ -1,6 +1,6 @@
 /**
- * `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that nothing that was
- * acknowledged is lost.
+ * `ktck soak <subject>`: kills, pauses and cuts off nodes while clients write, and checks that nothing that
+ * was acknowledged is lost.
  */
 
 import { Command, InvalidArgumentError } from 'commander';
@@ -30,7 +30,7 @@ interface SoakFlags extends SubjectFlags, DebugFlags, ClaimFlags {
   brokers: number;
   rounds?: number;
   kills?: number;
-  records: number;
+  records?: number;
   seed?: number;
   timeoutScale?: number;
   history?: string;
@@ -41,12 +41,15 @@ interface SoakFlags extends SubjectFlags, DebugFlags, ClaimFlags {
 const defaultRounds = 100;
 
 const examples = `
-First come rounds of quick faults, as in the case properties/fault-rounds. They get four fifths of --budget.
+A soak plays rounds of quick faults while clients write, as in the case properties/fault-rounds, and then reads everything again.
 
-Then producers write with acks=all and min.insync.replicas=2, readers follow them, offsets are committed and transactions written. Meanwhile
-a leader is killed again and again, and with several controllers every second kill hits the active one. Clients that the subject does not serve
-are left out. A running cluster (tcp:) gets only the load, for six seconds for each of --kills: inject faults yourself while it runs.
-At the end everything is read again, and the history of the clients is checked as by ktck history check.
+With --kills, --records or --history, a steady load follows the rounds, and gets a fifth of --budget. Producers write with acks=all and
+min.insync.replicas=2, readers follow them, offsets are committed and transactions written. Meanwhile a leader is killed again and again, and with
+several controllers every second kill hits the active one. Clients that the subject does not serve are left out. At the end the history of the
+clients is checked as by ktck history check.
+
+A subject whose nodes ktck cannot kill gets only this load. On a running cluster (tcp:) it lasts six seconds for each of --kills: inject faults
+yourself while it runs.
 
 A long soak has several passes of at most 100 rounds and about ten minutes. Each is a run like those of ktck run, with the next seed. The first
 pass with a failure that --baseline does not list is the last one, and its report stays, for ktck verify and ktck baseline update.
@@ -78,7 +81,7 @@ export function soakCommand(): Command {
     )
     .option(
       '--kills <n>',
-      `number of kills under load (default: ${usualPlan.faults}, or as many as fit --budget)`,
+      `number of kills under a steady load (default with a load: ${usualPlan.faults}, or as many as fit --budget)`,
       positiveInteger,
     )
     .option(
@@ -86,10 +89,14 @@ export function soakCommand(): Command {
       'inject faults for this time, for example 10m, and then read everything again',
       duration,
     )
-    .option('--records <n>', 'minimum number of acknowledged records', positiveInteger, usualPlan.records)
+    .option(
+      '--records <n>',
+      `minimum number of records in a steady load (default with a load: ${usualPlan.records})`,
+      positiveInteger,
+    )
     .option('--seed <n>', 'random seed, which chooses the faults (default: a new one)', positiveInteger)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
-    .option('--history <file>', 'write what the clients did and saw, for ktck history check')
+    .option('--history <file>', 'write what the clients of a steady load did and saw, for ktck history check')
     .option('--out <dir>', 'folder for the report of the last pass', '.ktck/soak')
     .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
     .addHelpText('after', helpText(examples))
@@ -144,7 +151,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
 
 /** Derives what the soak does from the flags and from the faults that the subject offers. */
 function planFor(subject: Subject, flags: SoakFlags): SoakPlan {
-  const { budget: budgetMs, records, history } = flags;
+  const { budget: budgetMs, history } = flags;
   const brokers = brokersOf(subject, flags.brokers);
   const roundsByDefault = flags.kills === undefined ? defaultRounds : 0;
   const rounds = flags.rounds ?? (budgetMs === undefined ? roundsByDefault : Infinity);
@@ -152,11 +159,14 @@ function planFor(subject: Subject, flags: SoakFlags): SoakPlan {
   if (!hasRounds && flags.rounds !== undefined)
     process.stderr.write('--rounds is left out, because ktck cannot kill the nodes of this subject.\n');
 
+  // The rounds find more bugs in the same time, so the load runs only on request or in their place.
+  const hasLoad = !hasRounds || (flags.kills ?? flags.records ?? history) !== undefined;
+  const { kills = budgetMs === undefined ? usualPlan.faults : Infinity, records = usualPlan.records } = flags;
   return {
     brokers,
     rounds: hasRounds ? rounds : 0,
-    kills: flags.kills ?? (budgetMs === undefined ? usualPlan.faults : Infinity),
-    records,
+    kills: hasLoad ? kills : 0,
+    records: hasLoad ? records : 0,
     budgetMs,
     record: history === undefined ? undefined : historyWriter(history),
   };

@@ -1,6 +1,6 @@
 /**
- * Runs a soak as passes. Each is an ordinary run, with a seed of its own, of the rounds of faults and of a
- * load, and is short enough that its records fit into memory.
+ * Runs a soak as passes. Each is an ordinary run, with a seed of its own, of the rounds of faults, a load
+ * or both, and is short enough that its records fit into memory.
  *
  * Units   real milliseconds.
  */
@@ -26,7 +26,8 @@ export interface SoakPlan {
   readonly record: ((operation: Operation) => void) | undefined;
 }
 
-const shareOfRounds = 0.8;
+/** The part of a pass that a load gets beside the rounds. */
+const shareOfLoad = 0.2;
 const longestPassMs = 600_000;
 /** A shorter pass would only start and stop its clusters. */
 const shortestPassMs = 20_000;
@@ -73,19 +74,20 @@ export async function* soakPasses(
     const progress = new Progress(standardScreen());
     const ms = budgetMs === undefined ? Infinity : Math.min(endMs - performance.now(), longestPassMs);
     const roundsNow = Math.min(rounds, mostRounds);
-    const roundsMs = roundsNow > 0 ? shareOfRounds * ms : 0;
+    const hasLoad = kills > 0 || records > 0;
+    const roundsMs = hasLoad ? (1 - shareOfLoad) * ms : ms;
     const parts = Math.max(1, Math.ceil(records / mostRecordsInPass));
     const load: LoadPlan = {
       faults: Math.max(1, Math.ceil(kills / parts)),
       records: Math.ceil(records / parts),
-      ...(budgetMs !== undefined && { ms: roundsNow > 0 ? (1 - shareOfRounds) * ms : ms }),
+      ...(budgetMs !== undefined && { ms: roundsNow > 0 ? shareOfLoad * ms : ms }),
       record,
       tell: (line) => progress.note(line),
     };
     const loaded = brokers === undefined ? loadCase(load) : killsCase(brokers, load);
     const cases = [
       ...(roundsNow > 0 ? [limited(roundsOn(brokers!), roundsNow, roundsMs)] : []),
-      ...(kills > 0 || records > 0 ? [loaded] : []),
+      ...(hasLoad ? [loaded] : []),
     ];
 
     const run = await runOnly({ ...request, seed }, cases, progress);
