@@ -242,6 +242,12 @@ test('every format says what a run with a time limit left out, and none calls it
   expect(formats.badge(short)).toContain('incomplete');
 });
 
+test('--strict counts a skipped test that has also seen a wrong answer', () => {
+  const skipped = { ...resultOf('inconclusive', 'no disk', 1), ownVerdict: 'untestable' } as const;
+  const { summary } = reportOf([resultOf('pass', '', 2), skipped], { strict: true });
+  expect(summary.exitReason).toContain('skipped a MUST (--strict)');
+});
+
 test('an undecided run has an error although no case failed', () => {
   const undecided = reportOf([resultOf('untestable', 'no disk', 1)], { strict: true });
   expect(undecided.summary.exitCode).toBe(2);

@@ -7,7 +7,7 @@ import { dataRule, harmsData } from '../data-rule.ts';
 import { isKnownFailure } from '../exit-code.ts';
 import { isSkipped } from '../first-tests.ts';
 import { preventsPass } from '../gap-rules.ts';
-import { hasOpenAnswer } from '../open-answers.ts';
+import { hasOpenAnswer, ownResult } from '../open-answers.ts';
 import type { FeatureResult } from './features.ts';
 import type { RunFacts } from './run-facts.ts';
 import { gapsOfRun } from './run-gaps.ts';
@@ -145,7 +145,7 @@ export const exitRules: readonly ExitRule[] = [
     when: 'You passed `--strict`, and a test of a MUST requirement was `untestable`.',
     reasonIn: tests(
       'skipped a MUST (--strict)',
-      ({ verdict, level }, { strict }) => strict && verdict === 'untestable' && level === 'MUST',
+      (each, { strict }) => strict && ownResult(each).verdict === 'untestable' && each.level === 'MUST',
     ),
   },
   {
