@@ -1,9 +1,16 @@
+import {
+  COORDINATOR_LOAD_IN_PROGRESS,
+  COORDINATOR_NOT_AVAILABLE,
+  NOT_COORDINATOR,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
+
+const ofAbsentCoordinator = [COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR];
 
 /** Prepares an open transaction, and InitProducerId requests for its id with these timeouts. */
 async function openTransaction(context: CaseContext, invalidTimeoutsMs: readonly number[]) {
@@ -36,7 +43,7 @@ export default defineCase({
   apis: transactionApis,
 
   async run(context) {
-    const { client, expect } = context;
+    const { client, expect, noteGap } = context;
     const limitMs = Number(await brokerSetting(context, 'transaction.max.timeout.ms'));
     const hasLimit = limitMs > 0 && limitMs < 2 ** 31 - 1;
     const { topic, producer, errorWith } = await expectRefusals(context, (named) =>
@@ -68,12 +75,11 @@ export default defineCase({
       transactionalId,
       transactionTimeoutMs: 1,
     });
+    if (ofAbsentCoordinator.includes(shortest.errorCode))
+      return noteGap('not-occurred', 'a timeout of 1 ms, because the coordinator did not decide on it', []);
     expect('TXN-024.1', shortest.errorCode, 'error code for a timeout of 1 ms').isOneOfErrors([
       'NONE',
       'CONCURRENT_TRANSACTIONS',
-      'COORDINATOR_NOT_AVAILABLE',
-      'COORDINATOR_LOAD_IN_PROGRESS',
-      'NOT_COORDINATOR',
     ]);
   },
 });
