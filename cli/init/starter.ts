@@ -102,7 +102,8 @@ set -- "$@" --config controller.listener.names=CONTROLLER \\
 # A fault lasts until the timers of the nodes have expired, so short timers let a run test more faults.
 set -- "$@" --config broker.heartbeat.interval.ms=250 --config broker.session.timeout.ms=4000 \\
   --config replica.lag.time.max.ms=5000 --config group.initial.rebalance.delay.ms=0 \\
-  --config offsets.topic.num.partitions=3 --config transaction.state.log.num.partitions=3
+  --config offsets.topic.num.partitions=3 --config transaction.state.log.num.partitions=3 \\
+  --config unclean.leader.election.interval.ms=1000
 # To see a failure, remove the # from the next line. It gives each node a bug that loses records.
 # set -- "$@" --mutant GUA-014-a
 exec ${reference} \\
