@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { eventualBrokers } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import { eventualStored, storeAssignment } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const joining = 901;
@@ -23,7 +23,8 @@ export default defineCase({
       const path = `/brokers/ids/${910 + at}`;
       await zookeeper.change({ create: path, data, isEphemeral: true });
       const topic = topicName(String(at));
-      await createAssigned({ client, zookeeper }, topic, [[node]]);
+      // A long wait for Metadata would let the session expire that owns the registration.
+      await storeAssignment(zookeeper, topic, [[node]]);
       const state = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
       expect(
         'MEM-011',

@@ -13,6 +13,16 @@ export interface ZkClients {
   readonly zookeeper: ZooKeeper;
 }
 
+/** Creates the znode of a topic with these replicas, and does not wait for the controller. */
+export async function storeAssignment(
+  zookeeper: ZooKeeper,
+  topic: string,
+  replicas: readonly (readonly number[])[],
+): Promise<void> {
+  const data = JSON.stringify({ version: 1, partitions: { ...replicas } });
+  await zookeeper.change({ create: `/brokers/topics/${topic}`, data });
+}
+
 /**
  * Creates a topic by its znode, and waits until Metadata shows a leader. Unlike in CreateTopics, partitions
  * may have different numbers of replicas. Brokers may be absent, but not those of all partitions.
@@ -22,8 +32,7 @@ export async function createAssigned(
   topic: string,
   replicas: readonly (readonly number[])[],
 ): Promise<void> {
-  const data = JSON.stringify({ version: 1, partitions: { ...replicas } });
-  await zookeeper.change({ create: `/brokers/topics/${topic}`, data });
+  await storeAssignment(zookeeper, topic, replicas);
   const live = await zookeeper.children('/brokers/ids');
   const partition = replicas.findIndex((ids) => ids.some((id) => live.includes(String(id))));
   await client.waitFor(
