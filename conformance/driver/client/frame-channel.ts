@@ -223,7 +223,7 @@ export class FrameChannel {
     bytes: Uint8Array,
     request?: Pick<Waiting, 'api' | 'version'> & Partial<Waiting>,
   ): TranscriptFrame {
-    const { journal } = this.#session;
+    const { journal, zookeeper } = this.#session;
     const about = request ? { api: request.api, version: request.version } : {};
     const frame = this.#transcript.note({
       direction,
@@ -235,6 +235,7 @@ export class FrameChannel {
       ...about,
       ...(request?.sent && { answers: request.sent.ordinal }),
       ...(this.opening.listener && { isBeforeLogin: true }),
+      ...(this.node === zookeeper && { isOfZooKeeper: true }),
     });
 
     if (direction === 'sent') journal?.sent(frame);

@@ -20,6 +20,8 @@ export interface TranscriptFrame {
   readonly answers?: number;
   /** The case logs in itself on this connection, so a frame without a header may be a SASL message. */
   readonly isBeforeLogin?: boolean;
+  /** It belongs to the protocol of ZooKeeper, and so has no API. */
+  readonly isOfZooKeeper?: boolean;
 }
 
 /** The last responses, each after its request. The newest comes first. */

@@ -31,3 +31,9 @@ test('a case that ends at an error has that response, and not a later one', () =
   const [refused, later] = [23, 0].map((errorCode) => cluster.exchange(1, 'JoinGroup', {}, { errorCode }));
   expect(framesOfEnding('no-leader', [later, refused])).toBe(refused);
 });
+
+test('a request to ZooKeeper is not read as a request of Kafka', () => {
+  const frame = { direction: 'sent', what: 'frame', connection: 1, bytes: Uint8Array.of(0, 0, 0, 6) };
+  expect(exchangeOf([frame])).toEqual({ api: 'Produce', version: 6 });
+  expect(exchangeOf([{ ...frame, isOfZooKeeper: true }])).toBeUndefined();
+});

@@ -88,8 +88,8 @@ function bodyOf(frame: TranscriptFrame | undefined): Tree | undefined {
 
 /** The API and version of a request, also of one that a case has encoded itself. */
 function headerOf(frame: TranscriptFrame | undefined): Pick<TranscriptFrame, 'api' | 'version'> {
-  if (frame?.what !== 'frame' || frame.api !== undefined || frame.isBeforeLogin || frame.bytes.length < 4)
-    return frame ?? {};
+  if (frame?.what !== 'frame' || frame.api !== undefined) return frame ?? {};
+  if (frame.isBeforeLogin || frame.isOfZooKeeper || frame.bytes.length < 4) return {};
   const view = new DataView(frame.bytes.buffer, frame.bytes.byteOffset);
   const api = apiName(view.getInt16(0));
   return api === undefined ? {} : { api, version: view.getInt16(2) };
