@@ -31,6 +31,8 @@ const IN_KRAFT_MODE = {
   'group.consumer.session.timeout.ms': '3000',
   'group.consumer.min.heartbeat.interval.ms': '250',
   'group.consumer.heartbeat.interval.ms': '250',
+  // Each start replays the metadata log from its last snapshot, so without one a long run gets ever slower.
+  'metadata.log.max.record.bytes.between.snapshots': '100000',
 };
 
 /** Requests are given up soon, since a link can be cut for seconds. */
