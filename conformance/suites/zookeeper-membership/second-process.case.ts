@@ -10,7 +10,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { cluster, expect } = context;
+    const { client, cluster, expect } = context;
     const [node] = cluster.nodes as [number];
     const path = `/brokers/ids/${node}`;
     const zookeeper = await ZooKeeper.open(context);
@@ -27,5 +27,7 @@ export default defineCase({
     expect('MEM-004', await refusesToStart(cluster, node), 'the process exits without the znode').equals(
       false,
     );
+    // A stop counts as tested only if the broker answers after it.
+    await client.expectAlive();
   },
 });
