@@ -309,3 +309,6 @@ export interface OwnCases {
 export const defineCases = (own: OwnCases): OwnCases => own;
 
 export const isOwnCase = (id: string): boolean => id.startsWith('own/');
+
+/** Returns the id of the case that repeats this one in ZooKeeper mode, whether or not it exists. */
+export const zooKeeperFormOf = (caseId: string): string => `${caseId}-in-zookeeper-mode`;

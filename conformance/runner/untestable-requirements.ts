@@ -6,7 +6,7 @@
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
-import type { CaseOutline } from '../case.ts';
+import { type CaseOutline, zooKeeperFormOf } from '../case.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { Subject } from '../driver/subject/operations.ts';
 import { type Claims, isEnforced } from '../judging/claims.ts';
@@ -45,7 +45,8 @@ export function untestableLines(
     (id) => requirements[id].profile === 'isr' && isEnforced(requirements[id], claims),
   );
   const untestable = ids.flatMap((id) => {
-    const cases = (decidingCases[id] ?? []).flat().flatMap((caseId) => byId.get(caseId) ?? []);
+    const named = (decidingCases[id] ?? []).flat();
+    const cases = [...named.map(zooKeeperFormOf), ...named].flatMap((caseId) => byId.get(caseId) ?? []);
     const lacks = cases.map((definition) => lackFor(id, definition, subject, missingApi));
     // The last case of a mutant is the least demanding one.
     return lacks.length === 0 || lacks.includes(undefined) ? [] : [{ id, lack: lacks.at(-1)! }];

@@ -8,13 +8,14 @@
  */
 
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import type { CaseDefinition } from '../../conformance/case.ts';
+import { type CaseDefinition, zooKeeperFormOf } from '../../conformance/case.ts';
 import { isViolation, readableResponse } from '../../conformance/judging/diagnosis/checks.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
+import { readBugs } from '../../conformance/mutants/source/catalogue.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { newestRelease } from '../../spec/protocol/releases.ts';
+import { lastZooKeeperRelease, newestRelease } from '../../spec/protocol/releases.ts';
 import { openInSharedThread } from '../../tests/support/shared-thread.ts';
 import { allProfiles, lineOf, simRun } from '../../tests/support/sim-run.ts';
 import { isKilledByUnitTest, tryOnUnitTest } from './kill-by-unit-test.ts';
@@ -57,7 +58,9 @@ export async function tryMutant(
   const kill = await killOf(mutant, cases, options);
   let last = kill;
   // Only the mutants of requirements decide which forms of a case can meet one.
-  for (const further of mutant.step === undefined ? [killBySecondCase, killByFallback] : [])
+  for (const further of mutant.step === undefined
+    ? [killBySecondCase, killByFallback, killInZooKeeperMode]
+    : [])
     if (last.killed) last = (await further(mutant, cases, options)) ?? last;
 
   const { killed, failedControl } = last;
@@ -92,6 +95,24 @@ async function killByFallback(
   if (!meets) return undefined;
   const kill = await killOf(mutant, [form], options);
   return kill.killed || mutant.mode ? kill : await killOf({ ...mutant, mode: 'combined' }, [form], options);
+}
+
+/**
+ * The form of a case for ZooKeeper mode meets its requirements too, so it must fail as well. A rule with
+ * separate code for that mode has a mutant of its own there.
+ */
+async function killInZooKeeperMode(
+  { axis: _, ...mutant }: Mutant,
+  _cases: readonly CaseDefinition[],
+  options: Options,
+): Promise<Kill | undefined> {
+  const ids = [mutant.killedBy ?? [], mutant.secondCase ?? []].flat().map(zooKeeperFormOf);
+  const form = (await loadSuite()).find(({ id }) => ids.includes(id));
+  if (form === undefined) return undefined;
+  const killedBy = form.id;
+  const ofRule = readBugs('requirement', 'safety').filter((each) => each.requirement === mutant.requirement);
+  if (ofRule.some((each) => each.killedBy === killedBy)) return undefined;
+  return await killOf({ ...mutant, killedBy, mode: 'zk', release: lastZooKeeperRelease }, [form], options);
 }
 
 async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options: Options): Promise<Kill> {

@@ -61,3 +61,10 @@ test('a requirement whose title says what survives a fault has a fault', () => {
   expect(named).toContain('LOG-012');
   expect(named.filter((id) => faultsOfRequirement(id).length === 0)).toEqual([]);
 });
+
+test('the form of a deciding case for ZooKeeper mode meets its requirement, and another case does not', () => {
+  const [[original]] = decidingCases['REP-015'];
+  const skipped = { ...passed('REP-015', original), verdict: 'untestable', checks: [] };
+  const stateWith = (caseId) => standing('REP-015', [skipped, passed('REP-015', caseId)]).state;
+  expect([`${original}-in-zookeeper-mode`, 'a/other'].map(stateWith)).toEqual(['covered-pass', 'untestable']);
+});

@@ -1,4 +1,4 @@
-import type { CaseDefinition } from '../../case.ts';
+import { type CaseDefinition, zooKeeperFormOf } from '../../case.ts';
 
 /**
  * Derives the case that runs in ZooKeeper mode from one that plays brokers at a KRaft controller. That case
@@ -8,7 +8,7 @@ export function inZooKeeperMode(original: CaseDefinition): CaseDefinition {
   const { id, why, needs = [], controllers: _, fallback: __, ...facts } = original;
   return {
     ...facts,
-    id: `${id}-in-zookeeper-mode`,
+    id: zooKeeperFormOf(id),
     why: `${why} In ZooKeeper mode a broker learns its roles from LeaderAndIsr.`,
     needs: [...new Set([...needs, 'zookeeper', 'listen'] as const)],
   };

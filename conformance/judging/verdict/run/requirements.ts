@@ -6,6 +6,7 @@
 import { featureOf } from '../../../../spec/features/index.ts';
 import { faultsOfRequirement } from '../../../../spec/requirements/faults.ts';
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
+import { zooKeeperFormOf } from '../../../case.ts';
 import { grouped } from '../../../driver/grouped.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { decidingCases } from '../deciding-cases.ts';
@@ -53,6 +54,12 @@ export function requirementStates(
   );
   const byRequirement = grouped(checks, ({ id }) => id);
 
+  /** Returns the case, and its form for ZooKeeper mode if that has applied to the subject. */
+  const formsOf = (caseId: string): string[] => {
+    const form = outcomes.get(zooKeeperFormOf(caseId));
+    return form && !hasOnly(form, 'inapplicable') ? [caseId, zooKeeperFormOf(caseId)] : [caseId];
+  };
+
   /** Why a broker without the mechanism would have passed too. */
   const cancellationOf = (id: string): string | undefined => {
     const firstTest = featureOf(id)?.firstTest?.case ?? '';
@@ -86,7 +93,8 @@ export function requirementStates(
     if (disputing)
       return { state: 'undecided', reason: `${disputing} has got a wrong answer about the same behaviour` };
 
-    const byMutant = (hasMutants && decidingCases[id]) || [own.map(({ caseId }) => caseId)];
+    const named = (hasMutants && decidingCases[id]) || [own.map(({ caseId }) => caseId)];
+    const byMutant = named.map((cases) => cases.flatMap(formsOf));
     if (metInNpmStart?.has(id) ?? hasPassed(id, byMutant, outcomes)) {
       const reason = metInNpmStart ? undefined : (cancellationOf(id) ?? missingFaultsOf(id));
       return reason ? { state: 'undecided', reason } : { state: 'covered-pass' };
