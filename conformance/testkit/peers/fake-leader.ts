@@ -218,7 +218,9 @@ export class FakeLeader {
     const found = { partitionIndex, highWatermark, lastStableOffset: highWatermark, logStartOffset };
     const common = this.#endOf(lastFetchedEpoch);
     const isDiverging = common.epoch < lastFetchedEpoch || common.endOffset < fetchOffset;
-    if (lastFetchedEpoch >= 0 && isDiverging) return { ...found, divergingEpoch: common };
+    // Apache Kafka 2.8 gives up a partition whose records are null.
+    if (lastFetchedEpoch >= 0 && isDiverging)
+      return { ...found, divergingEpoch: common, records: new Uint8Array(0) };
     return { ...found, records: this.#recordsFrom(fetchOffset) };
   };
 

@@ -16,6 +16,8 @@ export interface FollowerFetch {
   readonly logStartOffset?: bigint;
 }
 
+const firstWithReplicaState = 15;
+
 /** Fetches partition 0 of the topic from the node. The follower is a `FakeBroker` or a `FakeZkBroker`. */
 export async function fetchAsFollower(
   { client }: Pick<CaseContext, 'client'>,
@@ -28,7 +30,7 @@ export async function fetchAsFollower(
   const connection = await client.connect(node);
   const answer = await connection.call('Fetch', version, {
     ...body,
-    replicaState: { replicaId, replicaEpoch },
+    ...(version < firstWithReplicaState ? { replicaId } : { replicaState: { replicaId, replicaEpoch } }),
   });
   await connection.close();
   return readFetch(answer);
