@@ -206,12 +206,12 @@ export const rep = area('REP', {
     text: `A follower MUST NOT append, truncate or move its high watermark based on the response to a Fetch
       that it sent in an earlier leader epoch of the partition. It MUST NOT truncate its log based on the response to
       such a ListOffsets either.`,
-    why: 'The former leader may have had other records.',
+    why: 'The former leader may have had other records. Before 3.9.1, Apache Kafka appends such a response to a Fetch.',
     designRule: 'A follower ignores every response to a request that it has sent in an earlier leader epoch.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
-    applies: both,
+    applies: { ...both, since: '3.9' },
     seenBy: ['wire', 'lifecycle'],
     source: [`${fetcher}#processFetchRequest`, 'KAFKA-18991'],
   }),
