@@ -22,6 +22,7 @@ const sameCause = {
   'RET-012-a': 'FAULT-10',
   'GUA-064-n': 'FAULT-12',
   'REP-030-a': 'FAULT-12',
+  'REP-014-b': 'FAULT-13',
   'TXN-020-a': 'FAULT-14',
   'DIR-031-a': 'FAULT-15',
   'TXN-029-a': 'FAULT-16',
