@@ -40,7 +40,6 @@ const byFault: Readonly<Record<Fault, readonly RequirementId[]>> = {
     'OLD-023',
     'QUO-003',
     'QUO-093',
-    'REP-019',
     'GRP-050',
     'TXN-054',
     'AUN-021',

@@ -1,12 +1,12 @@
-/**
- * The subject file of every product in `tests/products` names a program that exists. No product is started.
- */
+/** Checks the subject files of the products, and the published verdicts of the reference. Nothing is started. */
 import { accessSync, constants, globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { LaunchCommand } from '../../adapters/launch/launch-options.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../cli/subjects/subject-settings.ts';
+import { reassessed } from '../../conformance/reports/traceability/renewed-verdicts.ts';
+import { readVerdicts, verdictsFolder } from './verdict-files.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -16,4 +16,10 @@ test.each(globSync('tests/products/*/ktck.subject.yaml', { cwd: root }))('%s sta
   };
   expect(launch.cwd).toBe(join(root, dirname(path)));
   expect(() => accessSync(join(launch.cwd, launch.argv.at(-1)!), constants.R_OK)).not.toThrow();
+});
+
+// No broker could meet such a requirement, for example because no case plays a fault that it is said to need.
+test.each(['reference', 'reference-zookeeper'])('%s leaves no requirement undecided', (file) => {
+  const { requirements } = reassessed(readVerdicts(verdictsFolder(root), file)!);
+  expect(Object.keys(requirements).filter((id) => requirements[id] === 'undecided')).toEqual([]);
 });
