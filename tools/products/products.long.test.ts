@@ -1,4 +1,6 @@
-/** Checks the subject files of the products, and the published verdicts of the reference. Nothing is started. */
+/**
+ * Checks the subject files of the products, and the published verdicts of the reference. Nothing is started.
+ */
 import { accessSync, constants, globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
