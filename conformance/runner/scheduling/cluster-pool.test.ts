@@ -16,16 +16,19 @@ test('a cluster that stays idle is stopped while tasks still wait', async () => 
 });
 
 test.each([
-  [true, ['first', 'long', 'second']],
-  [false, ['first', 'second', 'long']],
-])('a task that takes room begins before its turn only if there is room: %s', async (hasRoom, expected) => {
+  ['always', 0, ['first', 'long', 'second']],
+  ['from the second look', 1, ['first', 'long', 'second']],
+  ['from the third look', 2, ['first', 'long', 'second']],
+  ['never', Infinity, ['first', 'second', 'long']],
+])('a task that takes room begins before its turn only if there is room: %s', async (_, busy, expected) => {
   const open = () => ({ ...crashingSubject({}), openAnother: async () => open() });
-  const pool = new ClusterPool({ subject: open(), hasRoom: () => hasRoom }, 2);
+  let looks = 0;
+  const pool = new ClusterPool({ subject: open(), hasRoom: () => ++looks > busy }, 2);
   const begun = [];
   const { promise: gate, resolve } = Promise.withResolvers();
   const run = (name) => async () => {
     if (name === 'first') pool.runLast({ nodes: 2, run: run('long'), takesRoom: true });
-    if (begun.push(name) === (hasRoom ? 3 : 1)) resolve(true);
+    if (begun.push(name) === (busy < Infinity ? 3 : 1)) resolve(true);
     return await gate;
   };
   await pool.runAll(

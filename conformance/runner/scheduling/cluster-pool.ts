@@ -115,28 +115,28 @@ export class ClusterPool {
   /** Removes the task that may start now from the queue, and returns it, if there is one. */
   #takeAdmitted(): Task | undefined {
     const queue = this.#queue;
+    // One look serves both tasks. Room that came between two looks would go to the wrong one.
+    const room = this.#room();
     const early = queue.findIndex((task) => task.takesRoom && !task.isDone?.());
-    if (early > 0 && this.#hasRoomFor(queue[early]!)) return queue.splice(early, 1)[0];
-    return this.#admits(queue[0]!) ? queue.shift() : undefined;
+    if (early > 0 && queue[early]!.nodes <= room) return queue.splice(early, 1)[0];
+    return this.#isDue(queue[0]!) || queue[0]!.nodes <= room ? queue.shift() : undefined;
   }
 
-  /** Whether the task may start now, by the free hosts, the number of nodes and the load of the machine. */
-  #admits(task: Task): boolean {
+  /** Whether the task may start now even on a busy machine, by the free hosts and the number of nodes. */
+  #isDue({ nodes }: Task): boolean {
     if (this.#running.size === 0) return true;
     if (this.#idle.length === 0 && !this.hasSeveralClusters) return false;
 
-    const { nodes } = task;
     const waiting = [...this.#hosts].find(([each, host]) => each.onlyWaits?.(host))?.[0];
-    const isDue = this.#nodes + nodes - (waiting?.nodes ?? 0) <= Math.max(this.#jobs, waiting ? nodes : 0);
-    return (isDue && (this.#starting === 0 || this.#idle.length > 0)) || this.#hasRoomFor(task);
+    const hasJobs = this.#nodes + nodes - (waiting?.nodes ?? 0) <= Math.max(this.#jobs, waiting ? nodes : 0);
+    return hasJobs && (this.#starting === 0 || this.#idle.length > 0);
   }
 
-  /** Whether the load of the machine allows a further cluster for the task. */
-  #hasRoomFor({ nodes }: Task): boolean {
+  /** Returns how many nodes the load of the machine allows in a further cluster. */
+  #room(): number {
     const hasHost = this.#idle.length > 0 || this.hasSeveralClusters;
     const isSettled = performance.now() >= this.#settledAtMs;
-    const isWithinLimit = this.#nodes + nodes <= mostNodesPerJob * this.#jobs;
-    return hasHost && isSettled && isWithinLimit && (this.#options.hasRoom?.() ?? false);
+    return hasHost && isSettled && this.#options.hasRoom?.() ? mostNodesPerJob * this.#jobs - this.#nodes : 0;
   }
 
   /**
