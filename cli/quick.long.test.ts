@@ -1,5 +1,5 @@
 /** Tests `ktck run --quick` with the other flags of a run, on the simulated reference. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -57,6 +57,21 @@ test('--continue keeps the flag, and does not add it to another run', async () =
   await run('full', '--select', 'produce/invalid-acks[version=9]');
   const { status, stderr } = await run('refused', '--quick', '--continue', 'full');
   expect([status, stderr]).toEqual([64, expect.stringContaining('is not the report of a run with --quick')]);
+});
+
+test('--continue after a kill repeats only the case that lacks a test', async () => {
+  await run('killed', '--quick', ...selected, '--select', 'markers/restarts');
+  const names = (path) => reportIn(path).cases.map(({ caseId, axes }) => caseName(caseId, axes));
+  const whole = names('killed');
+  rmSync(join(folder, 'killed/report.json'));
+  const events = join(folder, 'killed/events.ndjson');
+  const lines = readFileSync(events, 'utf8').trim().split('\n');
+  const lost = lines.findLastIndex((line) => JSON.parse(line).case?.caseId === 'markers/restarts');
+  writeFileSync(events, lines.toSpliced(lost, 1).join('\n'));
+
+  const { status, stderr } = await run('completed', '--continue', 'killed');
+  expect([status, stderr]).toEqual([0, expect.stringContaining('have their results in killed; 1 run now')]);
+  expect(names('completed').sort()).toEqual(whole.sort());
 });
 
 test('plays the rounds as short sequences, each of which a selection repeats', async () => {

@@ -254,15 +254,15 @@ function isSettled(
     !summary.leftOut?.partly.includes(definition.id) &&
     results.every((result) => result.caseDigest === digest && settled.includes(result.verdict)) &&
     !results.some(({ ending }) => ending?.cause === 'subject-gone') &&
-    (footer.complete || hasEveryAxis(definition, results))
+    (footer.complete || hasEveryTest(definition, results))
   );
 }
 
 /**
- * Whether the results cover every parameter value of a case. An interrupted run may have ended within a case.
- * Which versions a broker has is not known here: a case with an axis of versions runs again.
+ * Whether the results are all the tests of a case. An interrupted run may have ended within a case. Where the
+ * results do not give their number, every combination of parameter values is due.
  */
-function hasEveryAxis({ axes = {} }: AnyCase, results: readonly CaseResult[]): boolean {
+function hasEveryTest({ axes = {} }: AnyCase, results: readonly CaseResult[]): boolean {
   const sizes = Object.values(axes).map((axis) => ('api' in axis ? Number.NaN : axis.length));
-  return results.length === sizes.reduce((product, size) => product * size, 1);
+  return results.length === (results[0]!.testsOfCase ?? sizes.reduce((product, size) => product * size, 1));
 }

@@ -223,6 +223,8 @@ export interface Explanation {
 export interface CaseResult {
   readonly caseId: string;
   readonly caseDigest: string;
+  /** How many tests of this case the run has planned for a broker. */
+  readonly testsOfCase?: number;
   readonly reqs: readonly string[];
   readonly level: Level;
   /** `library`: operations on a library without a broker. `disk`: files of a stopped broker. */

@@ -55,6 +55,8 @@ export class RunRecord {
   readonly controlCalls = new Set<readonly ControlCall[]>();
   readonly results: CaseResult[] = [];
   readonly leftovers = new Set<string>();
+  /** The number of tests of each case that has begun. */
+  readonly testsOfCase = new Map<string, number>();
   readonly overdue: OverdueStates;
   readonly lateWaits: LateWaits;
   readonly laterExits: LaterExits;
@@ -296,7 +298,8 @@ export class RunRecord {
 
   /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
   #finalize(own: CaseResult): void {
-    const result = withOpenAnswer(own, this.#options.claims);
+    const testsOfCase = this.testsOfCase.get(own.caseId);
+    const result = { ...withOpenAnswer(own, this.#options.claims), ...(testsOfCase && { testsOfCase }) };
     const name = nameOf(result);
     this.#attempts.delete(name);
     this.#complete.delete(name);

@@ -417,7 +417,9 @@ export class Run {
 
     const selected = this.#selected.get(id) ?? selectedValues(definition, values, this.#options);
     this.#selected.set(id, selected);
-    listener.expanded?.(id, this.#testsOf(id, selected).length);
+    const count = this.#testsOf(id, selected).length;
+    this.#record.testsOfCase.set(id, count);
+    listener.expanded?.(id, count);
 
     // The restart needs the data of a case only once, unless its last values differ from its best ones.
     const tests = pick(selected);
