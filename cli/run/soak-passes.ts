@@ -32,6 +32,7 @@ const longestPassMs = 600_000;
 /** A shorter pass would only start and stop its clusters. */
 const shortestPassMs = 20_000;
 const mostRecordsInPass = 50_000;
+const roundsPerLine = 10;
 
 /** Runs only these cases, one after the other, and writes their report. */
 export const runOnly = (
@@ -49,14 +50,19 @@ export const runOnly = (
     argv: process.argv.slice(2),
   });
 
-/** Makes a case of rounds play so many, within this time from its first round. */
-function limited(definition: CaseDefinition, rounds: number, ms: number): CaseDefinition {
+/** Makes a case of rounds play so many, within this time from its first round, and tell how far it is. */
+function limited(definition: CaseDefinition, rounds: number, ms: number, progress: Progress): CaseDefinition {
   let endMs = 0;
+  let played = 0;
   const run: CaseDefinition['run'] = async (context) => {
     const openEnded = context.openEnded!;
     if (openEnded.firstRound === 1) endMs = performance.now() + ms;
     const leftMs = (): number => endMs - performance.now();
-    await definition.run({ ...context, openEnded: { ...openEnded, mostRounds: rounds, leftMs } });
+    const evidence: typeof context.evidence = (counter, amount) => {
+      context.evidence(counter, amount);
+      if (counter === 'rounds' && ++played % roundsPerLine === 0) progress.note(`${played} rounds played`);
+    };
+    await definition.run({ ...context, evidence, openEnded: { ...openEnded, mostRounds: rounds, leftMs } });
   };
   return { ...definition, run };
 }
@@ -86,7 +92,7 @@ export async function* soakPasses(
     };
     const loaded = brokers === undefined ? loadCase(load) : killsCase(brokers, load);
     const cases = [
-      ...(roundsNow > 0 ? [limited(roundsOn(brokers!), roundsNow, roundsMs)] : []),
+      ...(roundsNow > 0 ? [limited(roundsOn(brokers!), roundsNow, roundsMs, progress)] : []),
       ...(hasLoad ? [loaded] : []),
     ];
 
