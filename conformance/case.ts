@@ -167,6 +167,8 @@ export interface OpenEnded {
   readonly firstRound: number;
   /** The real time until `--budget` ends the run. */
   runLeftMs(): number;
+  /** Whether there is still time to go on beyond the usual length, as `length=whole` asks. */
+  mayBeWhole(): boolean;
   /** The number of violations that the checker of acknowledged data has found so far. */
   findings(): number;
   /** Whether it has failed under `--fail-fast`, by a check or by wrong data. */

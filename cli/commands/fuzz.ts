@@ -38,10 +38,10 @@ interface FuzzFlags extends BrokerFlags, SubjectFlags, DebugFlags, SelectionFlag
 
 const examples = `
 A round is ktck run --select 'properties/*' with one seed: random requests, whose responses are compared with a model. If ktck has started
-the subject, brokers are also killed and paused while requests are in flight. The first round always completes, and each sequence
-runs to its end. The first case that fails
-ends the command, unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the
-report for ktck run --cases FILE.
+the subject, brokers are also killed and paused while requests are in flight. The first round always completes. Each sequence runs to its end,
+except that after --budget the cases properties/fault-rounds* play no longer than in ktck run. The first case that fails ends the command,
+unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the report for
+ktck run --cases FILE.
 
 On a library the steps are its operations: sequences on a log, or the decisions of a small cluster whose messages are delayed, repeated and dropped.
 

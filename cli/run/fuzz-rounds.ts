@@ -83,6 +83,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
       ...request,
       seed,
       progress,
+      wholeUntilMs: endMs,
       ...(round > 1 ? { signal: limited } : {}),
     });
     const results = outcome.report?.cases ?? [];

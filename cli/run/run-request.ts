@@ -43,6 +43,7 @@ export interface RunRequest extends ReportRequest, DebugFlags, BrokerFlags {
   readonly hasShortForms?: boolean;
   /** No drawn sequence is cut short for lack of time. */
   readonly hasWholeForms?: boolean;
+  readonly wholeUntilMs?: RunOptions['wholeUntilMs'];
   readonly skipsRestarts?: RunOptions['skipsRestarts'];
   readonly leastRounds?: RunOptions['leastRounds'];
   /** Only a few quick cases: these of a broker, or as many of a library. */

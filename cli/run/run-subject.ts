@@ -205,6 +205,7 @@ async function runOnBroker(
     repetitionsOf: report.repetitionsOf,
     isListed: report.isListed,
     leastRounds: request.leastRounds,
+    wholeUntilMs: request.wholeUntilMs,
     endMs: budget && endOfBudget(budget),
     signal: stop.signal,
   };

@@ -237,8 +237,14 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
     earlierFindings ??= findings;
     hasWrongData = findings > earlierFindings;
     if (openEnded?.mustEnd(hasWrongData)) return true;
-    if (played === 0 || client.clock === 'virtual' || axis.length === 'whole') return false;
-    const spentMs = timesMs.at(-1)! - timesMs[0]!;
+
+    const isSimulated = client.clock === 'virtual';
+    const hasUsualLength = isSimulated
+      ? played >= roundLimits[model.nodes ?? 1]!.simulated
+      : timesMs.at(-1)! - timesMs[0]! > limitMs && played >= (openEnded?.leastRounds ?? 0);
+    if (axis.length === 'whole') return hasUsualLength && openEnded?.mayBeWhole() === false;
+    if (played === 0 || isSimulated) return false;
+
     // The next round, the last repair and the final read must fit into a budget.
     const roundMs = medianInterval(timesMs);
     const neededMs = roundMs + Math.min(2 * roundMs, lastRepairMs);
@@ -247,7 +253,7 @@ async function playRounds(context: CaseContext, model: Model): Promise<void> {
       context.noteGap('time', `the rounds after round ${played}, for lack of time`, 'all');
       return true;
     }
-    return axis.sequence === undefined && spentMs > limitMs && played >= (openEnded?.leastRounds ?? 0);
+    return axis.sequence === undefined && hasUsualLength;
   };
   const beforeStep = (index: number): void => {
     if (index > 0) evidence('rounds');

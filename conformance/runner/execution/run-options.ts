@@ -115,6 +115,8 @@ export interface RunOptions {
   readonly leastRounds?: Readonly<Record<string, number>> | undefined;
   /** When `--budget` ends the run, by `performance.now()`. */
   readonly endMs?: number | undefined;
+  /** From this time, by `performance.now()`, rounds of faults with `length=whole` have their usual length. */
+  readonly wholeUntilMs?: number | undefined;
   /** Ends the run. A text as its reason says why; without one the run was interrupted. */
   readonly signal?: AbortSignal;
 }

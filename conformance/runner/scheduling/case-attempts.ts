@@ -275,6 +275,7 @@ export class CaseAttempts {
       firstRound,
       runLeftMs: () => (runEndMs ?? Infinity) - performance.now(),
       leftMs: endMs === undefined ? undefined : () => endMs - performance.now(),
+      mayBeWhole: () => isRepetition || performance.now() < (options.wholeUntilMs ?? Infinity),
       leastRounds: options.leastRounds?.[definition.id],
       mostRounds: options.scope === 'quick' ? options.leastRounds?.[definition.id] : undefined,
       findings: data.pollFindings,
