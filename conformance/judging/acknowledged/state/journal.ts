@@ -1,8 +1,8 @@
 /**
  * The exchanges of one case, from which its acknowledged data and its timeline are derived.
  *
- * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older
- *         ones keep their frames only if they show a contradiction.
+ * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The last 16 MiB that
+ *         were asked for are kept. The events of others keep their frames only if they show a contradiction.
  */
 
 import type { ExchangeObserver, TranscriptFrame } from '../../../driver/client/transcript.ts';
@@ -17,11 +17,14 @@ import { Scopes } from './scopes.ts';
 type Frames = readonly TranscriptFrame[];
 
 const budgetBytes = 4 * 1024 * 1024;
+const mostKeptBytes = 16 * 1024 * 1024;
 /** What a frame takes besides its bytes. */
 const overheadBytes = 200;
 
 /** The memory that the last frame takes. The request of an exchange was counted when it was sent. */
 const sizeOf = (frames: Frames): number => frames.at(-1)!.bytes.byteLength + overheadBytes;
+
+const sizeOfReading = ({ frames }: Reading): number => sizeOf(frames.slice(0, 1)) + sizeOf(frames);
 
 export class Journal implements ExchangeObserver {
   readonly watch: ClusterWatch;
@@ -40,6 +43,7 @@ export class Journal implements ExchangeObserver {
   /** Of the exchanges that have kept their frames, by their response. */
   readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
   #pendingBytes = 0;
+  #keptBytes = 0;
   #attemptBeganMs = 0;
 
   constructor(
@@ -107,7 +111,11 @@ export class Journal implements ExchangeObserver {
 
   /** Decodes the pending exchanges, and returns the state of all partitions, groups and transactional ids. */
   scopes(): Scopes {
-    for (const reading of this.#decode(this.#pending.length)) this.#readings.set(reading.frames[1], reading);
+    for (const reading of this.#decode(this.#pending.length)) {
+      this.#readings.set(reading.frames[1], reading);
+      this.#keptBytes += sizeOfReading(reading);
+    }
+    if (this.#keptBytes > mostKeptBytes) this.#keepOnly(mostKeptBytes);
     return this.#scopes;
   }
 
@@ -123,8 +131,17 @@ export class Journal implements ExchangeObserver {
   /** Decodes the exchanges so far, and frees their frames, except those that show a contradiction. */
   dropFrames(): void {
     this.scopes();
-    for (const reading of this.#readings.values()) dropFramesOf(reading);
-    this.#readings.clear();
+    this.#keepOnly(0);
+  }
+
+  /** Frees the oldest decoded exchanges, until the others take at most so many bytes. */
+  #keepOnly(bytes: number): void {
+    for (const [response, reading] of this.#readings) {
+      if (this.#keptBytes <= bytes) return;
+      dropFramesOf(reading);
+      this.#readings.delete(response);
+      this.#keptBytes -= sizeOfReading(reading);
+    }
   }
 
   /**
