@@ -21,7 +21,7 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { headlineOf } from '../../conformance/reports/headline.ts';
 import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { reassessed } from '../../conformance/reports/traceability/renewed-verdicts.ts';
+import { statesOfLines } from '../../conformance/reports/traceability/case-line.ts';
 import { committedVerdicts } from '../../conformance/reports/traceability/verdict-file.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -241,6 +241,6 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
       scope: expect.stringContaining(`covered ${met + 1} of`),
     });
     const published = committedVerdicts(report, {}, () => ({ digest: '-', date: 'x', commit: 'y' }));
-    expect(reassessed(published).requirements).toEqual(published.requirements);
+    expect(statesOfLines(published.cases)).toMatchObject(published.requirements);
   });
 });

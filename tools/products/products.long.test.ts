@@ -7,7 +7,6 @@ import { expect, test } from 'vitest';
 import type { LaunchCommand } from '../../adapters/launch/launch-options.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../cli/subjects/subject-settings.ts';
-import { reassessed } from '../../conformance/reports/traceability/renewed-verdicts.ts';
 import { readVerdicts, verdictsFolder } from './verdict-files.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -22,6 +21,6 @@ test.each(globSync('tests/products/*/ktck.subject.yaml', { cwd: root }))('%s sta
 
 // No broker could meet such a requirement, for example because no case plays a fault that it is said to need.
 test.each(['reference', 'reference-zookeeper'])('%s leaves no requirement undecided', (file) => {
-  const { requirements } = reassessed(readVerdicts(verdictsFolder(root), file)!);
+  const { requirements } = readVerdicts(verdictsFolder(root), file)!;
   expect(Object.keys(requirements).filter((id) => requirements[id] === 'undecided')).toEqual([]);
 });

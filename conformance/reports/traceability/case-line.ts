@@ -77,3 +77,11 @@ export function requirementsOfLines(lines: Readonly<Record<string, string>>): As
   });
   return assess({ cases: [], outcomes: new Map(outcomes) }).requirements;
 }
+
+/** Returns the states of the requirements on brokers, by id. */
+export const statesOfLines = (lines: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(
+    requirementsOfLines(lines)
+      .filter(({ profile }) => profile !== 'client')
+      .map(({ id, state }) => [id, state]),
+  );

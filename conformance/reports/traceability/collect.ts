@@ -13,7 +13,6 @@ import type { CaseDefinition } from '../../case.ts';
 import { readMutants } from '../../mutants/source/catalogue.ts';
 import type { Ambiguity, CaseEntry, Ledger, Product, VerdictEntry } from './model.ts';
 import { productName } from './product-page.ts';
-import { reassessed } from './renewed-verdicts.ts';
 import { linesOf, readChapters, readMarks } from './sources.ts';
 import { hasResult, staleResults } from './stale-results.ts';
 import { fromStored } from './stored-verdicts.ts';
@@ -65,7 +64,7 @@ async function readCases(root: string): Promise<CaseEntry[]> {
 function readProducts(root: string, folder: string): Product[] {
   return files(root, `${folder}/*.json`).map((path) => ({
     file: basename(path, '.json'),
-    verdicts: reassessed(fromStored(JSON.parse(readFileSync(join(root, path), 'utf8')))),
+    verdicts: fromStored(JSON.parse(readFileSync(join(root, path), 'utf8'))),
   }));
 }
 

@@ -3,7 +3,7 @@
  * others. Pure functions.
  */
 import { grouped } from '../../driver/grouped.ts';
-import { parseCaseLine, requirementsOfLines } from './case-line.ts';
+import { parseCaseLine, statesOfLines } from './case-line.ts';
 import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
 
 const exampleOf = ({ example }: CommittedFailure): string => example?.case.split('[')[0] ?? '';
@@ -49,17 +49,6 @@ export function staleCases(
   return [...digests.keys()].filter((id) => !isCurrent(id) || forExamples.includes(id));
 }
 
-/**
- * The deciding cases of a requirement may have changed since the run. Verdicts without cases stay as they
- * are.
- */
-export function reassessed(verdicts: CommittedVerdicts): CommittedVerdicts {
-  if (verdicts.cases === undefined) return verdicts;
-  const states = Object.fromEntries(requirementsOfLines(verdicts.cases).map(({ id, state }) => [id, state]));
-  const known = Object.keys(verdicts.requirements).map((id) => [id, states[id] ?? 'not-selected']);
-  return { ...verdicts, requirements: Object.fromEntries(known) };
-}
-
 /** The found verdicts, and the committed ones of the cases that did not run and still exist. */
 export function renewedVerdicts(
   found: CommittedVerdicts,
@@ -78,7 +67,7 @@ export function renewedVerdicts(
     ...found,
     ...(committed.clients && { clients: joinedCells(found.clients ?? [], committed.clients) }),
     counts: Object.fromEntries(Object.keys(found.counts).map((verdict) => [verdict, countOf(verdict)])),
-    requirements: reassessed({ ...found, cases }).requirements,
+    requirements: statesOfLines(cases),
     failures: joined(
       found.failures,
       earlier.filter((failure) => failure.cases.length > 0),

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { jsonLines } from '../../wire/json-lines.ts';
 import { fromStored, toStored } from './stored-verdicts.ts';
 
-const older = {
+const measured = {
   failures: [],
   cases: {
     'a/one': '- 2027-01-02 aae7e099 fail=1; PRD-002=covered-fail; partial codes',
@@ -11,9 +11,11 @@ const older = {
   },
 };
 
-test('a file with the run in the line of each case opens unchanged, and is rewritten without loss', () => {
-  expect(fromStored(older)).toEqual(older);
-  expect(fromStored(toStored(older))).toEqual(older);
+test('a file keeps the cases, and the states of the requirements follow from them', () => {
+  const stored = toStored({ ...measured, requirements: { 'PRD-002': 'covered-pass' } });
+  expect(stored).not.toHaveProperty('requirements');
+  const { requirements, ...rest } = fromStored(stored);
+  expect([rest, requirements['PRD-002']]).toEqual([measured, 'covered-fail']);
 });
 
 test('verdicts without cases are stored as they are', () => {
@@ -25,10 +27,10 @@ test('a renewal changes the line of its run and those of the changed verdicts', 
     jsonLines(toStored(verdicts), 2)
       .split('\n')
       .map((line) => line.trim());
-  const renewed = JSON.stringify(older)
+  const renewed = JSON.stringify(measured)
     .replaceAll('2026-12-26 0123abcd', '2027-02-01 99999999')
     .replace('pass=1; PRD-004', 'fail=1; PRD-004=covered-fail');
-  expect(linesOf(JSON.parse(renewed)).filter((line) => !linesOf(older).includes(line))).toEqual([
+  expect(linesOf(JSON.parse(renewed)).filter((line) => !linesOf(measured).includes(line))).toEqual([
     '"a/three": "fail=1; PRD-004=covered-fail"',
     '{"date":"2027-02-01","commit":"99999999"},',
   ]);

@@ -2,11 +2,12 @@
  * Converts between the verdicts of a product and their file. The file keeps runs and digests apart from the
  * results, so that the line of a case changes only with its verdicts.
  *
- * Shape   the first of `runs` has measured every case that no other run lists. An older file has no `runs`,
- *         and has digest, day and commit in the line of each case.
+ * Shape   the first of `runs` has measured every case that no other run lists. The states of the requirements
+ *         are derived from the cases when the file is read, because the deciding cases may have changed. The
+ *         file of a client has these states instead of cases and runs.
  */
 import { grouped } from '../../driver/grouped.ts';
-import { noDigest, parseCaseLine } from './case-line.ts';
+import { parseCaseLine, statesOfLines } from './case-line.ts';
 import type { CommittedVerdicts } from './verdict-file.ts';
 
 interface StoredRun {
@@ -15,10 +16,13 @@ interface StoredRun {
   readonly cases?: readonly string[];
 }
 
-export interface StoredVerdicts extends CommittedVerdicts {
-  readonly runs?: readonly StoredRun[];
-  readonly digests?: Readonly<Record<string, string>>;
+interface StoredCases extends Omit<CommittedVerdicts, 'requirements'> {
+  readonly cases: Readonly<Record<string, string>>;
+  readonly runs: readonly StoredRun[];
+  readonly digests: Readonly<Record<string, string>>;
 }
+
+export type StoredVerdicts = StoredCases | CommittedVerdicts;
 
 /** Returns the content of the file for these verdicts. */
 export function toStored(verdicts: CommittedVerdicts): StoredVerdicts {
@@ -32,20 +36,23 @@ export function toStored(verdicts: CommittedVerdicts): StoredVerdicts {
       commit: own[0]!.commit,
       ...(at > 0 && { cases: own.map(({ id }) => id).sort() }),
     }));
+  const { requirements: _, ...rest } = verdicts;
   return {
-    ...verdicts,
+    ...rest,
     runs,
     digests: Object.fromEntries(rows.map(({ id, digest }) => [id, digest])),
     cases: Object.fromEntries(rows.map(({ id, line }) => [id, line.split(' ').slice(3).join(' ')])),
   };
 }
 
-/** Returns the verdicts of a file in today's form or in the older one. */
-export function fromStored({ runs, digests = {}, ...verdicts }: StoredVerdicts): CommittedVerdicts {
-  if (runs === undefined) return verdicts;
-  const lines = Object.entries(verdicts.cases ?? {}).map(([id, result]) => {
+/** Returns the verdicts of a file. */
+export function fromStored(stored: StoredVerdicts): CommittedVerdicts {
+  if (!('runs' in stored)) return stored;
+  const { runs, digests, ...verdicts } = stored;
+  const lines = Object.entries(verdicts.cases).map(([id, result]) => {
     const { date, commit } = runs.find(({ cases }) => cases?.includes(id)) ?? runs[0]!;
-    return [id, `${digests[id] ?? noDigest} ${date} ${commit} ${result}`];
+    return [id, `${digests[id]} ${date} ${commit} ${result}`];
   });
-  return { ...verdicts, cases: Object.fromEntries(lines) };
+  const cases = Object.fromEntries(lines);
+  return { ...verdicts, cases, requirements: statesOfLines(cases) };
 }

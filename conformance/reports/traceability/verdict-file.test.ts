@@ -8,6 +8,7 @@ import type { Report } from '../../judging/report.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { summarise } from '../../runner/summary.ts';
 import { isSameProduct, renewedVerdicts, runsOf, staleCases } from './renewed-verdicts.ts';
+import { fromStored, toStored } from './stored-verdicts.ts';
 import { committedVerdicts, differences, withKnownFacts } from './verdict-file.ts';
 
 const result = (caseId: string, req: string, check: object): CaseResult =>
@@ -107,11 +108,8 @@ describe('a run of the changed cases', () => {
     const report = reportOf(...cases);
     const count = (verdict: string): number => cases.filter((each) => each.verdict === verdict).length;
     Object.assign(report.summary, { counts: { pass: count('pass'), fail: count('fail') } });
-    return committedVerdicts(report, {}, (id) => ({
-      digest: `of-${id}`,
-      date: '2026-12-26',
-      commit: '0123abcd',
-    }));
+    const originOf = (id) => ({ digest: `of-${id}`, date: '2026-12-26', commit: '0123abcd' });
+    return fromStored(toStored(committedVerdicts(report, {}, originOf)));
   }
   const before = withDigests(closed, failing('a/one'), failing('a/two'), passing('a/three'));
   const ids = Object.keys(before.cases);

@@ -76,7 +76,7 @@ export interface CommittedVerdicts {
   readonly failures: readonly CommittedFailure[];
   /** The table of clients, if the run played them. */
   readonly clients?: readonly Omit<ClientCell, 'exchange'>[];
-  /** What each case has contributed, by id (case-line.ts). Verdicts of older runs lack it. */
+  /** What each case has contributed, by id (case-line.ts). The verdicts of a client lack it. */
   readonly cases?: Readonly<Record<string, string>>;
   /** Runs with different seeds, and the cases whose verdicts differed between them. */
   readonly repeated?: { readonly runs: number; readonly differing: readonly string[] };
