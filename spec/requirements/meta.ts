@@ -226,7 +226,8 @@ export const meta = area('META', {
       response is built. Each in-sync replica MUST be one of the replicas, except while the partition is being
       reassigned. The partitions of a topic MUST be numbered from 0 without
       gaps or duplicates, and each requested topic MUST occur once.`,
-    why: 'Clients index arrays by partition number and look up leaders in the list of brokers.',
+    why: `Clients index arrays by partition number and look up leaders in the list of brokers. A single response
+      with an unlisted leader makes applications of kafka-python and kafka-go fail.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'ordinary',
