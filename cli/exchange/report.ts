@@ -1,5 +1,6 @@
 /** Formats the results of the exchange as Markdown tables. */
 import { markdownTable } from 'markdown-table';
+import { md } from '../../conformance/reports/formats/markdown-text.ts';
 import type { Cell } from './exchanged-topic.ts';
 
 /** Formats a cell: ✓ with the number of compared values, or ✗ with that of the findings. */
@@ -57,6 +58,6 @@ export function exchangePage({ partitions, wholes }: Exchanged): string {
     '',
     ...(findings.length === 0
       ? []
-      : ['## Differences', '', ...findings.map((finding) => `- ${finding}`), '']),
+      : ['## Differences', '', ...findings.map((finding) => md`- ${finding}`.source), '']),
   ].join('\n');
 }

@@ -101,7 +101,7 @@ const toneColours = { good: 'green', bad: 'red', unsure: 'yellow' } as const;
 
 /** Formats the answer of the run in its colour. */
 function answerText(report: Report, screen: Screen): string {
-  const { tone, answer } = headlineOf(report, harmless);
+  const { tone, answer } = headlineOf(report);
   return paint(screen, toneColours[tone], paragraph(harmless(answer), screen, '').trimEnd());
 }
 

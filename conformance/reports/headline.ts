@@ -20,13 +20,10 @@ export interface Headline {
   readonly scope: string;
 }
 
-/** Prepares text that may come from the subject for the format in which it is shown. */
-type Quote = (text: string) => string;
-
 const answerWords = { passed: 'Passed', failed: 'Failed', undecided: 'Undecided' } as const;
 
 /** Words the result of a run. It follows the exit code of the report, which `--strict` may have changed. */
-export function headlineOf(report: Report, quote: Quote = (text) => text): Headline {
+export function headlineOf(report: Report): Headline {
   const { cases, summary } = report;
   const alarm = durabilityOfReport(report)?.alarm;
   const nothing = nothingTestedText(cases);
@@ -35,8 +32,8 @@ export function headlineOf(report: Report, quote: Quote = (text) => text): Headl
   const reasons = { passed: whyPassed, failed: whyFailed, undecided: whyUndecided };
   const sentences = [
     // A run in which nothing was tested has no failure, but has shown nothing either.
-    !(nothing && answer === 'passed') && `${answerWords[answer]}${code}: ${reasons[answer](report, quote)}.`,
-    nothing && quote(nothing),
+    !(nothing && answer === 'passed') && `${answerWords[answer]}${code}: ${reasons[answer](report)}.`,
+    nothing,
     alarm,
   ];
 
@@ -44,7 +41,7 @@ export function headlineOf(report: Report, quote: Quote = (text) => text): Headl
   return {
     tone: answer === 'failed' ? 'bad' : isInDoubt ? 'unsure' : 'good',
     answer: sentences.filter(Boolean).join(' '),
-    scope: scopeOf(report, quote),
+    scope: scopeOf(report),
   };
 }
 
@@ -62,10 +59,10 @@ function whyPassed({ cases }: Report): string {
 }
 
 /** Counts the tests that have passed, or with a baseline those that fail in a new way. */
-function whyFailed(report: Report, quote: Quote): string {
+function whyFailed(report: Report): string {
   const { header, cases } = report;
   const failed = cases.filter((result) => outcomeOf(result) === 'failed');
-  if (failed.length === 0) return whyUndecided(report, quote);
+  if (failed.length === 0) return whyUndecided(report);
   if (header.baseline)
     return `${counted(failed.length, 'test')} ${failed.length === 1 ? 'has' : 'have'} a failure that is not in the baseline`;
 
@@ -75,21 +72,20 @@ function whyFailed(report: Report, quote: Quote): string {
 }
 
 /** Returns the reason for the exit code. Reports of earlier releases lack it. */
-function whyUndecided({ summary, footer }: Report, quote: Quote): string {
+function whyUndecided({ summary, footer }: Report): string {
   const reason = summary.exitReason ?? footer.stoppedEarly;
-  return reason ? quote(reason) : 'the results of the tests give the reason';
+  return reason || 'the results of the tests give the reason';
 }
 
 /** Says how much of the specification the run has covered, and which flags or events have limited it. */
-function scopeOf(report: Report, quote: Quote): string {
+function scopeOf(report: Report): string {
   const { header, summary, footer } = report;
   const { covered, total } = coverageOf(report);
   const whose = isOfLibrary(report) ? 'of the tested functions' : 'that apply';
   const coverage = `covered ${covered.toLocaleString('en')} of the ${counted(total, 'requirement')} ${whose}`;
   const limits = [...selectingFlags(report), ...(summary.leftOut ? [summary.leftOut.reason] : [])];
 
-  if (!footer.complete)
-    return `This run ${coverage}, and was stopped early: ${quote(`${footer.stoppedEarly}`)}.`;
+  if (!footer.complete) return `This run ${coverage}, and was stopped early: ${footer.stoppedEarly}.`;
   if (header.invocation.npmStart) return `This run had one test for each requirement, and ${coverage}.`;
   if (header.invocation.quick && limits.length === 1)
     return `This run had all tests of --quick, and ${coverage}.`;

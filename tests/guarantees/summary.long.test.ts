@@ -75,7 +75,7 @@ function expectReadable({ text, report, overview }, answer) {
     expect(
       format(report)
         .split('\n')[2]
-        .replace(/` | `|\*\*/g, ''),
+        .replace(/\\|&#8203;|\*\*/g, ''),
     ).toBe(`${headline.answer} ${headline.scope}`);
 
   const summary = text.slice(text.indexOf(headline.answer));

@@ -6,9 +6,9 @@
  */
 
 import type { Report } from '../../judging/report.ts';
-import { canonicalPretty } from '../../runner/canonical.ts';
 import { assessmentOfReport } from '../derived-facts.ts';
 import { isViolatedByKnownFaults } from '../known-faults.ts';
+import { jsonDocument } from './plain-text.ts';
 
 /** The badge as one JSON document. */
 export function renderBadge(report: Report): string {
@@ -22,7 +22,7 @@ export function renderBadge(report: Report): string {
   const known = failed.filter(({ id }) => isViolatedByKnownFaults(id, cases)).length;
   const isPartial = cuts.length > 0;
   const ending = `${known > 0 ? `, ${known} with known bugs` : ''}${isPartial ? ', incomplete' : ''}`;
-  return canonicalPretty({
+  return jsonDocument({
     schemaVersion: 1,
     label: `Kafka ${release} ${profiles.join(', ')}`,
     message: `${met}/${met + violated} tested requirements${ending}`,

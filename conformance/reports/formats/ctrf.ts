@@ -8,8 +8,8 @@
 
 import type { Report } from '../../judging/report.ts';
 import type { Verdict } from '../../judging/result.ts';
-import { canonicalPretty } from '../../runner/canonical.ts';
 import { type Entry, entriesOf } from './entries.ts';
+import { jsonDocument } from './plain-text.ts';
 
 type Status = 'passed' | 'failed' | 'skipped' | 'pending' | 'other';
 
@@ -26,7 +26,7 @@ export function renderCtrf(report: Report): string {
   const { header, footer } = report;
   const entries = entriesOf(report);
   const count = (status: Status): number => entries.filter((entry) => statusOf(entry) === status).length;
-  return canonicalPretty({
+  return jsonDocument({
     reportFormat: 'CTRF',
     specVersion: '0.0.0',
     generatedBy: 'ktck',
@@ -43,7 +43,7 @@ export function renderCtrf(report: Report): string {
         start: Date.parse(header.startedAt),
         stop: Date.parse(footer.finishedAt),
       },
-      environment: { appName: header.subject.name.toWellFormed(), appVersion: header.subject.version },
+      environment: { appName: header.subject.name, appVersion: header.subject.version },
       tests: entries.map(testOf),
     },
   });
@@ -59,7 +59,7 @@ function testOf(entry: Entry): object {
     duration: durationMs,
     suite: [mechanism],
     ...(requirements.length === 0 ? {} : { tags: requirements }),
-    ...(message === undefined ? {} : { message: message.toWellFormed() }),
-    ...(details.length === 0 ? {} : { trace: details.join('\n').toWellFormed() }),
+    ...(message === undefined ? {} : { message }),
+    ...(details.length === 0 ? {} : { trace: details.join('\n') }),
   };
 }

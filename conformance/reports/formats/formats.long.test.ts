@@ -189,7 +189,7 @@ test('markdown shows each failure and keeps text of the subject in code spans', 
   const seen: Token[] = [];
   marked.walkTokens(tokens, (token) => void seen.push(token));
   const kinds = new Set(seen.map(({ type }) => type));
-  expect([...kinds].filter((kind) => ['html', 'link', 'image', 'code', 'escape'].includes(kind))).toEqual([]);
+  expect([...kinds].filter((kind) => ['html', 'link', 'image', 'code'].includes(kind))).toEqual([]);
   const table = seen.find((token) => token.type === 'table')!;
   expect(table.rows.map((row: { text: string }[]) => row[0]!.text)).toContain('Records');
   const spans = seen.filter((token) => token.type === 'codespan').map(({ text }) => text);

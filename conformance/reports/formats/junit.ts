@@ -8,6 +8,9 @@
  */
 import type { Report } from '../../judging/report.ts';
 import { byMechanism, countsOf, type Entry, entriesOf } from './entries.ts';
+import { type Markup, templateWith } from './markup.ts';
+
+const xml = templateWith(escaped);
 
 /** The report as one XML document. */
 export function renderJunit(report: Report): string {
@@ -16,47 +19,43 @@ export function renderJunit(report: Report): string {
   const suites = byMechanism(entries);
   const name = `${subject.name} ${subject.version}`.trim();
   const timestamp = startedAt.replace(/(\.\d+)?Z$/, '');
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="${escaped(name)}"${totals(entries)}>`,
-    ...[...suites].map(([slug, mine]) => suiteOf(slug, mine, timestamp)),
-    '</testsuites>',
-    '',
-  ].join('\n');
+  return xml`<?xml version="1.0" encoding="UTF-8"?>
+<testsuites name="${name}"${totals(entries)}>
+${[...suites].map(([slug, mine]) => suiteOf(slug, mine, timestamp))}</testsuites>
+`.source;
 }
 
 /** Renders the entries of one mechanism as a `testsuite` element. */
-function suiteOf(slug: string, entries: readonly Entry[], timestamp: string): string {
+function suiteOf(slug: string, entries: readonly Entry[], timestamp: string): Markup {
   const skipped = countsOf(entries).skipped;
-  const attributes = `${totals(entries)} skipped="${skipped}" timestamp="${timestamp}"`;
-  return `  <testsuite name="${escaped(slug)}"${attributes}>\n${entries.map(testcaseOf).join('')}  </testsuite>`;
+  const attributes = xml`${totals(entries)} skipped="${skipped}" timestamp="${timestamp}"`;
+  return xml`  <testsuite name="${slug}"${attributes}>\n${entries.map(testcaseOf)}  </testsuite>\n`;
 }
 
 /** Renders the XML attributes that count tests, failures, errors and time. */
-function totals(entries: readonly Entry[]): string {
+function totals(entries: readonly Entry[]): Markup {
   const { failed, error } = countsOf(entries);
   const time = entries.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  return ` tests="${entries.length}" failures="${failed}" errors="${error}" time="${seconds(time)}"`;
+  return xml` tests="${entries.length}" failures="${failed}" errors="${error}" time="${seconds(time)}"`;
 }
 
 /** Renders an entry as a `testcase` element. */
-function testcaseOf(entry: Entry): string {
+function testcaseOf(entry: Entry): Markup {
   const { name, mechanism, durationMs } = entry;
-  const head = `    <testcase name="${escaped(name)}" classname="${escaped(mechanism)}" time="${seconds(durationMs)}"`;
+  const head = xml`    <testcase name="${name}" classname="${mechanism}" time="${seconds(durationMs)}"`;
   const body = bodyOf(entry);
-  return body === '' ? `${head}/>\n` : `${head}>\n      ${body}\n    </testcase>\n`;
+  return body ? xml`${head}>\n      ${body}\n    </testcase>\n` : xml`${head}/>\n`;
 }
 
 /** Renders the element inside a `testcase` that holds its failure, skip or output. */
-function bodyOf({ outcome, verdict, message, details }: Entry): string {
-  if (message === undefined) return '';
+function bodyOf({ outcome, verdict, message, details }: Entry): Markup | undefined {
+  if (message === undefined) return undefined;
   // GitLab shows the text and drops the attribute.
-  const text = escaped([message, ...details.filter((line) => line !== message)].join('\n'));
-  if (outcome === 'passed') return `<system-out>${text}</system-out>`;
-  const attributes = `message="${escaped(message)}"`;
-  if (outcome === 'skipped') return `<skipped ${attributes}>${text}</skipped>`;
+  const text = [message, ...details.filter((line) => line !== message)].join('\n');
+  if (outcome === 'passed') return xml`<system-out>${text}</system-out>`;
+  if (outcome === 'skipped') return xml`<skipped message="${message}">${text}</skipped>`;
   const element = outcome === 'failed' ? 'failure' : 'error';
-  return `<${element} type="${verdict}" ${attributes}>${text}</${element}>`;
+  return xml`<${element} type="${verdict}" message="${message}">${text}</${element}>`;
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);

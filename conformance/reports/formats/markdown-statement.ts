@@ -17,39 +17,41 @@ import {
   statementTitle,
 } from '../statement.ts';
 import { isUntouched, resultWithFaults } from '../verdict-words.ts';
-import { code, escaped, linkOrText, tableRow } from './markdown-text.ts';
+import { code, documentOf, linkOrText, md, table } from './markdown-text.ts';
+import type { Content } from './markup.ts';
 
 /** Renders the short form of the compatibility statement as Markdown. */
 export function renderStatement(report: Report): string {
   const { name, version } = report.header.subject;
-  return [
-    `## ${statementTitle}: ${code(`${name} ${version}`.trim())}`,
+  return documentOf([
+    md`## ${statementTitle}: ${code(`${name} ${version}`.trim())}`,
     '',
     ...headlineLines(report),
     ...statementHead(statementOf(report)),
-  ].join('\n');
+  ]);
 }
 
 /** Renders the headline of the run as a paragraph. */
-export function headlineLines(report: Report): string[] {
-  const { answer, scope } = headlineOf(report, code);
-  return [`**${answer}** ${scope}`, ''];
+export function headlineLines(report: Report): Content[] {
+  const { answer, scope } = headlineOf(report);
+  return [md`**${answer}** ${scope}`, ''];
 }
 
 /** Renders the summary of the statement, its origin and its table of features. */
-const statementHead = (statement: Statement): string[] => [
+const statementHead = (statement: Statement): Content[] => [
   statement.summary,
   '',
-  `${statement.origin} ${code(statement.command, Number.POSITIVE_INFINITY)}`,
+  md`${statement.origin} ${code(statement.command, Number.POSITIVE_INFINITY)}`,
   '',
   ...featureLines(statement),
 ];
 
 /** Renders the mechanisms of a library as a Markdown table. */
-const mechanismLines = (mechanisms: Statement['mechanisms']): string[] => [
-  tableRow(mechanismHeads),
-  tableRow(mechanismHeads.map(() => '---')),
-  ...mechanisms.map(({ title, operations, text }) => tableRow([title, operations.join(', '), text])),
+const mechanismLines = (mechanisms: Statement['mechanisms']): Content[] => [
+  ...table(
+    mechanismHeads,
+    mechanisms.map(({ title, operations, text }) => [title, operations.join(', '), text]),
+  ),
   '',
 ];
 
@@ -57,19 +59,20 @@ const mechanismLines = (mechanisms: Statement['mechanisms']): string[] => [
  * A table with a row for each mechanism of a library, or for each feature. Those that the run has not touched
  * share the last row.
  */
-export function featureLines({ features, mechanisms }: Statement): string[] {
+export function featureLines({ features, mechanisms }: Statement): Content[] {
   if (mechanisms.length > 0) return mechanismLines(mechanisms);
 
-  const rowOf = (title: string, result: string, items: readonly Item[]): string =>
-    tableRow([title, result, ...countsOf(items).map((count) => count || '')]);
+  const rowOf = (title: string, result: string, items: readonly Item[]): Content[] => [
+    title,
+    result,
+    ...countsOf(items).map((count) => count || ''),
+  ];
   const shown = features.filter((each) => !isUntouched(each));
   const folded = features.filter(isUntouched);
   const foldedTitles = folded.map(({ title }) => title).join(', ');
   const foldedItems = folded.flatMap(({ items }) => items);
 
-  return [
-    tableRow(featureHeads),
-    tableRow(featureHeads.map((_, at) => (at < 2 ? '---' : '---:'))),
+  const rows = [
     ...shown.map((each) =>
       rowOf(
         each.title,
@@ -78,36 +81,31 @@ export function featureLines({ features, mechanisms }: Statement): string[] {
       ),
     ),
     ...(folded.length > 0 ? [rowOf(foldedTitles, 'not tested', foldedItems)] : []),
-    '',
   ];
+  return [...table(featureHeads, rows, 2), ''];
 }
 
 /** Renders the whole compatibility statement as lines of Markdown. */
-export function statementLines(report: Report): string[] {
+export function statementLines(report: Report): Content[] {
   const statement = statementOf(report);
   const { clients, sections } = statement;
-  const ofClients = [
-    tableRow(clientHeads),
-    tableRow(clientHeads.map(() => '---')),
-    ...clients.map(({ client, columns }) => tableRow([client, ...columns])),
-    '',
-  ];
+  const clientRows = clients.map(({ client, columns }) => [client, ...columns]);
   return [
-    `### ${statementTitle}`,
+    md`### ${statementTitle}`,
     '',
     ...statementHead(statement),
-    ...(clients.length > 0 ? ofClients : []),
-    ...sections.flatMap(({ title, groups }) => [`#### ${title}`, '', ...groups.flatMap(groupLines), '']),
+    ...(clients.length > 0 ? [...table(clientHeads, clientRows), ''] : []),
+    ...sections.flatMap(({ title, groups }) => [md`#### ${title}`, '', ...groups.flatMap(groupLines), '']),
   ];
 }
 
 /** Renders one reason with its APIs and requirements as a nested list. */
-const groupLines = ({ reason, issue, apis, items }: Reasoned): string[] => [
-  `- **${escaped(reason).trim()}**${issue ? ` (${linkOrText(issue)})` : ''}`,
-  ...(apis.length > 0 ? [`  - APIs: ${apis.join(', ')}`] : []),
+const groupLines = ({ reason, issue, apis, items }: Reasoned): Content[] => [
+  md`- **${reason.trim()}**${issue ? md` (${linkOrText(issue)})` : ''}`,
+  ...(apis.length > 0 ? [md`  - APIs: ${apis.join(', ')}`] : []),
   ...items.map(itemLine),
 ];
 
 /** Renders one requirement of the statement as a list item. */
-const itemLine = ({ id, feature, title, remark }: Item): string =>
-  `  - ${feature}: ${id ? `${id} ` : ''}${escaped(title)}${remark ? ` (${remark})` : ''}`;
+const itemLine = ({ id, feature, title, remark }: Item): Content =>
+  md`  - ${feature}: ${id ? `${id} ` : ''}${title}${remark ? ` (${remark})` : ''}`;

@@ -6,9 +6,14 @@
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../judging/report.ts';
-import { harmless } from '../../wire/harmless.ts';
 import { type Entry, entriesOf } from './entries.ts';
+import { Markup, templateWith } from './markup.ts';
 import { oneLine } from './plain-text.ts';
+
+/** The tag for the line of a test point. A `#` in its description would begin a directive. */
+const tap = templateWith((text) => oneLine(text).replace(/[\\#]/g, '\\$&'));
+/** The tag for YAML, in which each value becomes a string in quotes. */
+const yaml = templateWith((text) => quoted(text));
 
 // Exempt from the search for unfinished work: TAP has no other directive for a test point that may fail.
 const knownFailure = 'TODO';
@@ -17,31 +22,29 @@ const knownFailure = 'TODO';
 export function renderTap(report: Report): string {
   const entries = entriesOf(report);
   const points = entries.map((entry, i) => pointOf(entry, i + 1));
-  return `TAP version 13\n1..${entries.length}\n${points.join('')}`;
+  return tap`TAP version 13\n1..${entries.length}\n${points}`.source;
 }
 
 /** Renders an entry as a TAP test point, with its details in YAML. */
-function pointOf(entry: Entry, number: number): string {
+function pointOf(entry: Entry, number: number): Markup {
   const { name, outcome, verdict, message, details, isKnown } = entry;
   const isOk = outcome === 'passed' || (outcome === 'skipped' && !isKnown);
   const word = isKnown ? knownFailure : 'SKIP';
-  const directive = outcome === 'skipped' ? ` # ${word} ${described(message ?? verdict)}` : '';
-  const line = `${isOk ? 'ok' : 'not ok'} ${number} - ${described(name)}${directive}\n`;
+  const directive = outcome === 'skipped' ? tap` # ${word} ${message ?? verdict}` : '';
+  const line = tap`${isOk ? 'ok' : 'not ok'} ${number} - ${name}${directive}\n`;
   if (message === undefined || (outcome === 'skipped' && !isKnown)) return line;
-  const more = details.map((detail) => `    - ${listItem(detail)}\n`).join('');
-  const yaml = `  verdict: ${verdict}\n  message: ${quoted(message)}\n${more === '' ? '' : `  details:\n${more}`}`;
-  return `${line}  ---\n${yaml}  ...\n`;
-}
 
-/** Escapes the description of a test point. It is one line, and a `#` in it would begin a directive. */
-const described = (text: string): string => harmless(oneLine(text)).replace(/[\\#]/g, '\\$&');
+  const items = details.map((detail) => yaml`    - ${listItem(detail)}\n`);
+  const more = items.length === 0 ? [] : yaml`  details:\n${items}`;
+  return yaml`${line}  ---\n  verdict: ${verdict}\n  message: ${message}\n${more}  ...\n`;
+}
 
 /**
  * Quotes a text as an item of a YAML list. `prove` takes an item for a mapping if a colon follows its first
  * word, even within quotes.
  */
-const listItem = (text: string): string =>
-  quoted(text).replace(/^\S+ +\S?/, (start) => start.replaceAll(':', '\\x3a'));
+const listItem = (text: string): Markup =>
+  new Markup(quoted(text).replace(/^\S+ +\S?/, (start) => start.replaceAll(':', '\\x3a')));
 
 /** `prove` cannot read a string of more than 65,534 characters, and an escape has six. */
 const longestText = 10_000;

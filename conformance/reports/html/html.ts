@@ -67,7 +67,7 @@ const deferred = (page: VNode): VNode =>
 
 /** Renders a body as a whole HTML document with the styles of the report. */
 export function documentOf(title: string, body: VNode): string {
-  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escapedHtml(title)}</title><style>${style}${timelineStyle}</style>`;
+  const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width">${renderToString(h('title', {}, title))}<style>${style}${timelineStyle}</style>`;
   return withEscapes(`<!doctype html>\n<html lang="en"><head>${head}</head>${renderToString(body)}</html>\n`);
 }
 
@@ -85,6 +85,3 @@ const navigation = (): VNode =>
 
 const footerText = (version: string): string =>
   `Written by ktck ${version}. Not affiliated with the Apache Software Foundation; Apache Kafka is its trademark.`;
-
-/** Escapes the text of an element. A library would be one more package in each installation. */
-const escapedHtml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');

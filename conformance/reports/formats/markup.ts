@@ -1,0 +1,35 @@
+/**
+ * Templates that escape every value, for the formats that ktck writes as text.
+ *
+ * Shape   a string is always text. Only the literal parts of a template, and values that are `Markup`
+ *         already, reach the document as they are.
+ */
+
+/** A piece of a document in which all text has been escaped. */
+export class Markup {
+  readonly source: string;
+
+  constructor(source: string) {
+    this.source = source;
+  }
+
+  /** Throws, because a plain template or `join` would turn the markup into text that is escaped again. */
+  toString(): never {
+    throw new Error('Markup belongs in a tagged template.');
+  }
+}
+
+/** The items of a list follow each other without a separator. */
+export type Content = string | number | Markup | readonly Content[];
+
+export type Template = (literals: TemplateStringsArray, ...values: readonly Content[]) => Markup;
+
+/** Returns the tag for the templates of a format, from the function that escapes its text. */
+export function templateWith(escaped: (text: string) => string): Template {
+  const sourceOf = (content: Content): string => {
+    if (content instanceof Markup) return content.source;
+    return typeof content === 'object' ? content.map(sourceOf).join('') : escaped(String(content));
+  };
+  return (literals, ...values) =>
+    new Markup(literals.reduce((source, literal, at) => source + sourceOf(values[at - 1]!) + literal));
+}
