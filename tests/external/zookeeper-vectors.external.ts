@@ -11,10 +11,13 @@ import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { ZooKeeperServer } from '../../adapters/apache-kafka/zookeeper.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
-import { playsOf } from '../vectors/zookeeper-vectors.ts';
+import { CONTAINER_CHECK_MS, playsOf } from '../vectors/zookeeper-vectors.ts';
 
 const release = '3.9.2';
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+// ZooKeeper reads this setting only as a system property.
+process.env.JAVA_TOOL_OPTIONS = `${process.env.JAVA_TOOL_OPTIONS ?? ''} -Dznode.container.checkIntervalMs=${CONTAINER_CHECK_MS}`;
 
 const home = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));
 let zookeeper: ZooKeeperServer | undefined;

@@ -14,17 +14,22 @@ import { replaceWhenLoaded } from '../../conformance/mutants/source/replace-when
 const mutant = workerData as Mutant;
 const isReplaced = replaceWhenLoaded(mutant);
 const { startZooKeeper } = await import('../../reference/hosts/node/launch/start-zookeeper.ts');
-const { playsOf } = await import('./zookeeper-vectors.ts');
+const { CONTAINER_CHECK_MS, playsOf } = await import('./zookeeper-vectors.ts');
 
 /** A mutant may keep back what a client waits for. */
 const patienceMs = 4_000;
 
 const dataDirectory = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));
-let running = await startZooKeeper({ dataDirectory, tickMs: 1_000 });
+let running = await startZooKeeper({ dataDirectory, tickMs: 1_000, containerCheckMs: CONTAINER_CHECK_MS });
 const { address, port } = running;
 const restart = async (): Promise<void> => {
   await running.close();
-  running = await startZooKeeper({ dataDirectory, port, tickMs: 1_000 });
+  running = await startZooKeeper({
+    dataDirectory,
+    port,
+    tickMs: 1_000,
+    containerCheckMs: CONTAINER_CHECK_MS,
+  });
 };
 if (!isReplaced()) throw new Error(`${mutant.file} is not loaded by the ZooKeeper server`);
 

@@ -1,6 +1,6 @@
 /**
  * Plays the vectors of `spec/vectors/zookeeper` on a ZooKeeper server, with the client of the reference
- * broker.
+ * broker. Sessions that send other requests than a broker have a plain client.
  *
  *     for (const { title, play } of playsOf()) await play(server);
  *
@@ -20,6 +20,10 @@ import { NodeNetwork } from '../../reference/hosts/node/ports/sockets.ts';
 import type { ZkCheck, ZkRequest, ZkWrite } from '../../reference/zookeeper/api/zookeeper.ts';
 import { parseConnectString } from '../../reference/zookeeper/client/connect-string.ts';
 import { ZooKeeperClient } from '../../reference/zookeeper/client/zookeeper-client.ts';
+import { PlainClient } from './zookeeper-plain-client.ts';
+
+/** How often a server under test must look for containers to delete. */
+export const CONTAINER_CHECK_MS = 200;
 
 /** The server under test. */
 export interface VectorServer {
@@ -31,7 +35,7 @@ export interface VectorServer {
 }
 
 interface Asked {
-  readonly op: ZkRequest['op'] | 'check';
+  readonly op: string;
   readonly path?: string;
   /** Text; without it the znode has no data. */
   readonly data?: string;
@@ -52,6 +56,8 @@ interface Step {
 interface SessionRow {
   readonly file: string;
   readonly title: string;
+  /** Its sessions have plain clients. These have no chroot, so the row needs paths of its own. */
+  readonly plain?: boolean;
   readonly steps: readonly Step[];
 }
 
@@ -70,7 +76,7 @@ const sessionRows = (): SessionRow[] =>
 const timeoutsMs = { short: 2_000, long: 20_000 };
 const PATIENCE_MS = 30_000;
 
-async function playSessions({ file, title, steps }: SessionRow, server: VectorServer): Promise<void> {
+async function playSessions({ file, title, plain, steps }: SessionRow, server: VectorServer): Promise<void> {
   const sessions = new Map<string, Session>();
   const names = new Map<string, unknown>();
   const chroot = `/${file}-${title.replaceAll(/\W+/g, '-')}`;
@@ -83,7 +89,9 @@ async function playSessions({ file, title, steps }: SessionRow, server: VectorSe
       let session = sessions.get(name);
       if (session === undefined) {
         const sleeps = steps.some((step) => step.session === name && step.do === 'sleep');
-        session = new Session(`${server.address}${chroot}`, timeoutsMs[sleeps ? 'short' : 'long'], server);
+        session = plain
+          ? new PlainSession(server)
+          : new BrokerSession(`${server.address}${chroot}`, timeoutsMs[sleeps ? 'short' : 'long'], server);
         sessions.set(name, session);
         await session.hears(1);
         names.set(`@${name}`, session.client.sessionId);
@@ -103,39 +111,23 @@ async function playSessions({ file, title, steps }: SessionRow, server: VectorSe
   }
 }
 
-class Session {
-  readonly client: ZooKeeperClient;
-  readonly #network = new NodeNetwork();
-  readonly #loop: EventLoop;
+/** A client, and what it has heard since the last step. */
+abstract class Session {
+  abstract readonly client: Pick<ZooKeeperClient | PlainClient, 'sessionId'> & {
+    ask(request: ZkRequest, answered: (answer: object) => void): void;
+  };
   readonly #heard: unknown[] = [];
   readonly #patienceMs: number;
   #unanswered = 0;
-  #sleeps = false;
   #changed: () => void = () => undefined;
 
-  constructor(address: string, sessionTimeoutMs: number, { patienceMs = PATIENCE_MS }: VectorServer) {
+  constructor({ patienceMs = PATIENCE_MS }: VectorServer) {
     this.#patienceMs = patienceMs;
-    const servers = parseConnectString(address)!;
-    const ports = { network: this.#network, random: nodeRandom() };
-    const client = new ZooKeeperClient({ name: 'client', ...ports, ...servers, sessionTimeoutMs });
-    client.listen({
-      connected: (isNew) => this.#hear(isNew ? 'new session' : 'connected'),
-      disconnected: () => this.#hear('disconnected'),
-      expired: () => this.#hear('expired'),
-      watched: ({ type, path }) => this.#hear(`${type} ${path}`),
-    });
-    const actor: Actor = {
-      name: client.name,
-      hasMail: () => !this.#sleeps && client.hasMail(),
-      nextDeadline: () => (this.#sleeps ? undefined : client.nextDeadline()),
-      turn: (now) => client.turn(now),
-    };
-    this.client = client;
-    this.#loop = new EventLoop([actor], () => this.#network.flush());
-    // Connections come only from this client, so nothing is accepted.
-    this.#network.attach(client, () => this.#loop.run());
-    this.#loop.run();
   }
+
+  abstract perform(deed: Step['do']): Promise<void>;
+
+  abstract end(): Promise<void>;
 
   get rest(): readonly unknown[] {
     return this.#heard;
@@ -145,17 +137,8 @@ class Session {
     this.#unanswered += 1;
     this.client.ask(requestOf(asked), (answer) => {
       this.#unanswered -= 1;
-      this.#hear(answer);
+      this.hear(answer);
     });
-    this.#loop.run();
-  }
-
-  async perform(deed: Step['do']): Promise<void> {
-    if (deed === 'sleep' || deed === 'disconnect') this.#sleeps = true;
-    if (deed === 'disconnect') await this.#network.shutdown();
-    if (deed === 'wake') this.#sleeps = false;
-    if (deed === 'close') this.client.close(() => this.#hear('closed'));
-    this.#loop.run();
   }
 
   /** The next things that are heard; at least so many, and all answers. */
@@ -170,14 +153,78 @@ class Session {
     return this.#heard.splice(0);
   }
 
+  protected hear(what: unknown): void {
+    this.#heard.push(what);
+    this.#changed();
+  }
+}
+
+/** A session with the client of the reference broker. */
+class BrokerSession extends Session {
+  readonly client: ZooKeeperClient;
+  readonly #network = new NodeNetwork();
+  readonly #loop: EventLoop;
+  #sleeps = false;
+
+  constructor(address: string, sessionTimeoutMs: number, server: VectorServer) {
+    super(server);
+    const servers = parseConnectString(address)!;
+    const ports = { network: this.#network, random: nodeRandom() };
+    const client = new ZooKeeperClient({ name: 'client', ...ports, ...servers, sessionTimeoutMs });
+    client.listen({
+      connected: (isNew) => this.hear(isNew ? 'new session' : 'connected'),
+      disconnected: () => this.hear('disconnected'),
+      expired: () => this.hear('expired'),
+      watched: ({ type, path }) => this.hear(`${type} ${path}`),
+    });
+    const actor: Actor = {
+      name: client.name,
+      hasMail: () => !this.#sleeps && client.hasMail(),
+      nextDeadline: () => (this.#sleeps ? undefined : client.nextDeadline()),
+      turn: (now) => client.turn(now),
+    };
+    this.client = client;
+    this.#loop = new EventLoop([actor], () => this.#network.flush());
+    // Connections come only from this client, so nothing is accepted.
+    this.#network.attach(client, () => this.#loop.run());
+    this.#loop.run();
+  }
+
+  override ask(asked: Asked): void {
+    super.ask(asked);
+    this.#loop.run();
+  }
+
+  async perform(deed: Step['do']): Promise<void> {
+    if (deed === 'sleep' || deed === 'disconnect') this.#sleeps = true;
+    if (deed === 'disconnect') await this.#network.shutdown();
+    if (deed === 'wake') this.#sleeps = false;
+    if (deed === 'close') this.client.close(() => this.hear('closed'));
+    this.#loop.run();
+  }
+
   async end(): Promise<void> {
     this.#loop.stop();
     await this.#network.shutdown();
   }
+}
 
-  #hear(what: unknown): void {
-    this.#heard.push(what);
-    this.#changed();
+class PlainSession extends Session {
+  readonly client: PlainClient;
+
+  constructor(server: VectorServer) {
+    super(server);
+    this.client = new PlainClient(server.address, (what) => this.hear(what));
+  }
+
+  async perform(deed: Step['do']): Promise<void> {
+    if (deed === 'disconnect') this.client.disconnect();
+    else if (deed === 'wake') this.client.reconnect();
+    else ok(deed === undefined, `a plain client cannot ${deed}`);
+  }
+
+  async end(): Promise<void> {
+    this.client.disconnect();
   }
 }
 
@@ -203,6 +250,8 @@ function shapedLike(expected: unknown, heard: unknown, names: Map<string, unknow
     return heard.map((one, at) => shapedLike(expected[at], one, names));
   if (typeof heard !== 'object' || heard === null || typeof expected !== 'object' || expected === null)
     return heard;
+  // `{}` expects a success.
+  if ('failed' in heard && !('failed' in expected)) return heard;
   const fields = Object.entries(expected).filter(([name]) => name in heard);
   return Object.fromEntries(
     fields.map(([name, value]) => {

@@ -7,10 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
 import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
-import { playsOf } from './zookeeper-vectors.ts';
+import { CONTAINER_CHECK_MS, playsOf } from './zookeeper-vectors.ts';
 
 const dataDirectory = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));
-const start = (port) => startZooKeeper({ dataDirectory, port, tickMs: 1_000 });
+const start = (port) =>
+  startZooKeeper({ dataDirectory, port, tickMs: 1_000, containerCheckMs: CONTAINER_CHECK_MS });
 const first = await start(0);
 const server = {
   address: first.address,

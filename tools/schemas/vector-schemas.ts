@@ -152,7 +152,7 @@ const stat = fields(
     numChildren: count,
   },
 );
-const mode = oneOf('persistent', 'ephemeral', 'persistent-sequential', 'ephemeral-sequential');
+const mode = oneOf('persistent', 'ephemeral', 'persistent-sequential', 'ephemeral-sequential', 'container');
 const written = { data: text, mode, version: whole() };
 const result = { path: text, stat, failed: matching('^[a-z-]+$') };
 
@@ -161,6 +161,9 @@ const asked = anyOf(
     { op: oneOf('create', 'delete', 'setData', 'exists', 'getData', 'getChildren'), path: text },
     { ...written, watch: flag },
   ),
+  fields({ op: oneOf('getEphemerals', 'getAllChildrenNumber'), path: text }),
+  fields({ op: oneOf('addWatch', 'setWatches2'), path: text, kind: oneOf('persistent', 'recursive') }),
+  fields({ op: oneOf('checkWatches', 'removeWatches'), path: text, kind: oneOf('children', 'data', 'any') }),
   fields({
     op: oneOf('multi'),
     operations: list(fields({ op: oneOf('create', 'delete', 'setData', 'check'), path: text }, written)),
@@ -168,7 +171,10 @@ const asked = anyOf(
 );
 const heard = anyOf(
   text,
-  fields({}, { ...result, data: text, children: names, results: list(fields({}, result)) }),
+  fields(
+    {},
+    { ...result, data: text, children: names, paths: names, count, results: list(fields({}, result)) },
+  ),
 );
 const step = fields(
   { session: text },
@@ -176,7 +182,7 @@ const step = fields(
 );
 
 const zookeeper: Shapes = {
-  'zookeeper-sessions': fields({ title: text, steps: some(step) }),
+  'zookeeper-sessions': fields({ title: text, steps: some(step) }, { plain: flag }),
   'zookeeper-frames': fields({
     title: text,
     sends: some(matching('^([0-9a-f]{2} ?)*$')),

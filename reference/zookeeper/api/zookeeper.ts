@@ -33,7 +33,9 @@ export interface Stat {
   readonly numChildren: number;
 }
 
-export type CreateMode = 'persistent' | 'ephemeral' | 'persistent-sequential' | 'ephemeral-sequential';
+/** A container is a persistent znode that the server deletes some time after its last child has gone. */
+export type CreateMode =
+  'persistent' | 'ephemeral' | 'persistent-sequential' | 'ephemeral-sequential' | 'container';
 
 /** In place of a version: the znode may have any. */
 export const ANY_VERSION = -1;

@@ -44,10 +44,18 @@ export interface ZooKeeperServerOptions {
   readonly maxSessionTimeoutMs?: number | undefined;
   /** ZooKeeper's `jute.maxbuffer`: larger requests close their connection. */
   readonly maxRequestBytes?: number;
+  /** ZooKeeper's `znode.container.checkIntervalMs`: how often it deletes the containers that were emptied. */
+  readonly containerCheckMs?: number | undefined;
+  /**
+   * Is called before a request is refused because it needs a feature of Apache ZooKeeper that this server
+   * does not have.
+   */
+  readonly onLackedFeature?: ((feature: string) => void) | undefined;
 }
 
 const TICK_MS = 2_000;
 const MAX_REQUEST_BYTES = 0xf_ffff;
+const CONTAINER_CHECK_MS = 60_000;
 const PASSWORD_BYTES = 16;
 /** A client that does not read its answers is not read either. */
 const MOST_UNSENT_BYTES = 8 * 1024 * 1024;
@@ -67,6 +75,8 @@ export class ZooKeeperServer implements Actor, PeerListener {
   #mail: Mail[] = [];
   /** Not on disk yet. */
   readonly #committed: Transaction[] = [];
+  /** `undefined` while there is no container. */
+  #nextContainerCheck: MonotonicMs | undefined;
 
   static start(options: ZooKeeperServerOptions, now: Now): ZooKeeperServer | { readonly refused: string } {
     const { ports, directory } = options;
@@ -88,6 +98,7 @@ export class ZooKeeperServer implements Actor, PeerListener {
     this.#log = TransactionLog.open({ ...options.ports, directory: options.directory }, this.#database);
     for (const { id, timeoutMs } of this.#database.sessions.values())
       this.#sessions.track(id, timeoutMs, now.monotonicMs);
+    this.#checkContainers(now);
   }
 
   /** Simulations look into it. */
@@ -146,7 +157,7 @@ export class ZooKeeperServer implements Actor, PeerListener {
   }
 
   nextDeadline(): MonotonicMs | undefined {
-    let nearest = this.#sessions.nextDeadline();
+    let nearest = earliest(this.#sessions.nextDeadline(), this.#nextContainerCheck);
     for (const { deadline } of this.#connections.values()) nearest = earliest(nearest, deadline);
     return nearest;
   }
@@ -156,6 +167,7 @@ export class ZooKeeperServer implements Actor, PeerListener {
     this.#mail = [];
     for (const [connection, received] of mail) this.#handle(connection, received, now);
     for (const sessionId of this.#sessions.expired(now.monotonicMs)) this.#endSession(sessionId, now);
+    this.#checkContainers(now);
     if (this.#committed.length > 0) this.#log.append(this.#committed.splice(0), this.#database);
     for (const connection of [...this.#connections.values()]) {
       if (connection.isEnding) connection.deadline ??= later(now.monotonicMs, SESSIONLESS_MS);
@@ -163,6 +175,16 @@ export class ZooKeeperServer implements Actor, PeerListener {
         this.#close(connection);
       else this.#send(connection);
     }
+  }
+
+  /** Deletes the emptied containers if their check is due, and schedules the next one. */
+  #checkContainers({ monotonicMs, wallMs }: Now): void {
+    if (this.#nextContainerCheck !== undefined && this.#nextContainerCheck <= monotonicMs) {
+      this.#database.deleteEmptiedContainers(wallMs);
+      this.#nextContainerCheck = undefined;
+    }
+    if (this.#database.znodes.hasContainers)
+      this.#nextContainerCheck ??= later(monotonicMs, this.#options.containerCheckMs ?? CONTAINER_CHECK_MS);
   }
 
   #handle(connection: ServerConnection, received: Mail[1], now: Now): void {
@@ -254,7 +276,8 @@ export class ZooKeeperServer implements Actor, PeerListener {
       return () => undefined;
     }
     const { watcher } = connection;
-    const context = { database: this.#database, sessionId, watcher, wallMs: now.wallMs };
+    const lacks = (feature: string): void => this.#options.onLackedFeature?.(feature);
+    const context = { database: this.#database, sessionId, watcher, wallMs: now.wallMs, lacks };
     const answer = attempt(() => answerTo(code, reader, context) ?? 'unknown');
     if (answer !== 'unknown') return answer ?? 'marshalling-error'; // ZKT-014
     connection.isEnding = true;

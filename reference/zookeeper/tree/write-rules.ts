@@ -8,12 +8,14 @@
  */
 import { ANY_VERSION, type ZkCheck, type ZkErrorName, type ZkWrite } from '../api/zookeeper.ts';
 import { isValidPath, parentOf } from './paths.ts';
-import { RESERVED_PATHS, type ZnodeChange, type Znodes } from './znodes.ts';
+import { CONTAINER_OWNER, RESERVED_PATHS, sessionOf, type ZnodeChange, type Znodes } from './znodes.ts';
 
 /** An operation that the server does not carry out, whatever the znodes are. */
 export interface RefusedOperation {
   readonly op: 'refused';
   readonly failed: ZkErrorName;
+  /** The feature that the operation needs, if Apache ZooKeeper has it and this server does not. */
+  readonly lacks?: string;
 }
 
 /** What can stand in a multi. */
@@ -49,7 +51,8 @@ function creation(
   const path = isSequential ? asked + `${parent.childrenCreated}`.padStart(SEQUENCE_DIGITS, '0') : asked;
   if (!isValidPath(path)) return 'bad-arguments';
   if (znodes.get(path) !== undefined) return 'node-exists'; // ZKT-003
-  if (parent.ephemeralOwner !== 0n) return 'no-children-for-ephemerals';
+  if (sessionOf(parent) !== 0n) return 'no-children-for-ephemerals';
+  if (mode === 'container') return { change: 'create', path, data, ephemeralOwner: CONTAINER_OWNER };
   return { change: 'create', path, data, ephemeralOwner: mode.startsWith('ephemeral') ? sessionId : 0n };
 }
 

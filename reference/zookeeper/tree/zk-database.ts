@@ -83,7 +83,7 @@ const FIRST_SESSION_ID = 1n << 56n;
 export class ZkDatabase {
   readonly znodes = new Znodes();
   readonly sessions = new Map<bigint, ZkSession>();
-  readonly #watches = new Watches();
+  readonly watches = new Watches();
   readonly #committed: (transaction: Transaction) => void;
   #lastZxid = 0;
 
@@ -150,11 +150,21 @@ export class ZkDatabase {
     return { results };
   }
 
+  /** Deletes the containers whose last child has gone, each in a transaction of its own. */
+  deleteEmptiedContainers(timeMs: number): void {
+    for (const path of this.znodes.emptiedContainers()) {
+      const changes = [{ change: 'delete' as const, path }];
+      const moment = this.#next(timeMs);
+      this.znodes.apply(changes[0]!, moment);
+      this.#finish({ type: 'changes', changes, ...moment }, changes);
+    }
+  }
+
   /** Reads a znode. `exists` sets its watch also where there is none yet. */
   read({ op, path }: ZkRead, watcher?: Watcher): ReadAnswer | ZkFailure {
     const znode = this.znodes.get(path);
     if (watcher !== undefined && (znode !== undefined || op === 'exists'))
-      this.#watches.add(op === 'getChildren' ? 'children' : 'data', path, watcher); // ZKT-009
+      this.watches.add(op === 'getChildren' ? 'children' : 'data', path, watcher); // ZKT-009
     if (znode === undefined) return { failed: 'no-node' };
     const stat = statOf(znode);
     if (op === 'getData') return { data: znode.data, stat };
@@ -164,7 +174,7 @@ export class ZkDatabase {
   /** Sets the watches of a client that has connected again, and reports at once what it has missed. */
   restoreWatches({ sinceZxid, data, exists, children }: LostWatches, watcher: Watcher): void {
     const restore = (kind: WatchKind, path: string, missed: ZkEvent['type'] | undefined): void => {
-      if (missed === undefined) this.#watches.add(kind, path, watcher);
+      if (missed === undefined) this.watches.add(kind, path, watcher);
       else watcher({ type: missed, path });
     };
     for (const path of data) {
@@ -182,7 +192,7 @@ export class ZkDatabase {
   }
 
   removeWatches(watcher: Watcher): void {
-    this.#watches.removeAll(watcher);
+    this.watches.removeAll(watcher);
   }
 
   snapshot(): DatabaseSnapshot {
@@ -223,7 +233,7 @@ export class ZkDatabase {
   #finish(transaction: Transaction, changes: readonly ZnodeChange[]): void {
     this.#lastZxid = transaction.zxid;
     this.#committed(transaction);
-    for (const change of changes) this.#watches.fire(change); // ZKT-010: before the answer exists.
+    for (const change of changes) this.watches.fire(change); // ZKT-010: before the answer exists.
   }
 
   #applySession(

@@ -21,6 +21,7 @@ export interface Znode {
   version: number;
   /** Children created so far: the number of the next sequential one. */
   childrenCreated: number;
+  /** A session, `CONTAINER_OWNER`, or 0. */
   readonly ephemeralOwner: bigint;
   readonly children: Set<string>;
 }
@@ -40,6 +41,13 @@ export interface Moment {
   readonly zxid: number;
   readonly timeMs: number;
 }
+
+/** Marks a container in place of a session, as in ZooKeeper's files. Clients see the owner 0. */
+export const CONTAINER_OWNER = -(2n ** 63n);
+
+/** The session of an ephemeral znode, otherwise 0. */
+export const sessionOf = ({ ephemeralOwner }: Znode): bigint =>
+  ephemeralOwner === CONTAINER_OWNER ? 0n : ephemeralOwner;
 
 /** What a znode has before anything happens to it. */
 export const newZnode = ({ zxid, timeMs }: Moment, data: ZkData, ephemeralOwner: bigint): Znode => ({
@@ -82,6 +90,24 @@ export class Znodes {
 
   ephemeralsOf(sessionId: bigint): readonly string[] {
     return [...(this.#ephemerals.get(sessionId) ?? [])];
+  }
+
+  get hasContainers(): boolean {
+    return this.#ephemerals.has(CONTAINER_OWNER);
+  }
+
+  /** The containers that have had children, and have none now. */
+  emptiedContainers(): readonly string[] {
+    return this.ephemeralsOf(CONTAINER_OWNER).filter((path) => {
+      const { childrenCreated, children } = this.#existing(path);
+      return childrenCreated > 0 && children.size === 0;
+    });
+  }
+
+  /** Counts the children of a znode, their children, and so on. */
+  descendantCount(path: string): number {
+    const prefix = path === '/' ? path : `${path}/`;
+    return [...this.#znodes.keys()].filter((other) => other !== path && other.startsWith(prefix)).length;
   }
 
   apply(change: ZnodeChange, moment: Moment): () => void {
@@ -167,7 +193,7 @@ export const statOf = (znode: Znode): Stat => ({
   // Creations and deletions: every child that was created and is gone has been deleted.
   cversion: znode.childrenCreated * 2 - znode.children.size,
   aversion: 0,
-  ephemeralOwner: znode.ephemeralOwner,
+  ephemeralOwner: sessionOf(znode),
   dataLength: znode.data?.length ?? 0,
   numChildren: znode.children.size,
 });

@@ -5,8 +5,8 @@
  */
 import type { ZkErrorName } from '../api/zookeeper.ts';
 
-/** Errors of the protocol, which a correct client never gets, and those of the API. */
-export type WireErrorName = ZkErrorName | 'marshalling-error' | 'auth-failed';
+/** The errors of the API, and those that the client of a broker never gets. */
+export type WireErrorName = ZkErrorName | 'marshalling-error' | 'auth-failed' | 'no-watcher';
 
 const codes: Readonly<Record<WireErrorName, number>> = {
   'system-error': -1,
@@ -24,6 +24,7 @@ const codes: Readonly<Record<WireErrorName, number>> = {
   'session-expired': -112,
   'invalid-acl': -114,
   'auth-failed': -115,
+  'no-watcher': -121,
 };
 const names = new Map(Object.entries(codes).map(([name, code]) => [code, name as WireErrorName]));
 
@@ -32,5 +33,6 @@ export const errorCodeOf = (name: WireErrorName): number => codes[name];
 /** The error of a code other than 0. */
 export function errorOf(code: number): ZkErrorName {
   const name = names.get(code);
-  return name === undefined || name === 'marshalling-error' || name === 'auth-failed' ? 'system-error' : name;
+  if (name === 'marshalling-error' || name === 'auth-failed' || name === 'no-watcher') return 'system-error';
+  return name ?? 'system-error';
 }

@@ -1,5 +1,5 @@
 /**
- * The messages of ZooKeeper's protocol that Kafka's brokers and this client use.
+ * The messages of ZooKeeper's protocol that Kafka's brokers, Curator, kazoo and this client use.
  *
  * Shape   the first frame of a connection is a ConnectRequest. Every later one is a request header and a
  *         body; an answer is a reply header and a body, unless the header has an error. Frames begin with
@@ -18,6 +18,7 @@ export const opCodes = {
   getData: 4,
   setData: 5,
   getAcl: 6,
+  setAcl: 7,
   getChildren: 8,
   sync: 9,
   ping: 11,
@@ -25,9 +26,20 @@ export const opCodes = {
   check: 13,
   multi: 14,
   create2: 15,
+  reconfig: 16,
+  checkWatches: 17,
+  removeWatches: 18,
+  createContainer: 19,
+  createTtl: 21,
+  multiRead: 22,
   auth: 100,
   setWatches: 101,
+  sasl: 102,
+  getEphemerals: 103,
+  getAllChildrenNumber: 104,
   setWatches2: 105,
+  addWatch: 106,
+  whoAmI: 107,
   closeSession: -11,
 } as const;
 
@@ -71,8 +83,10 @@ export const setDataRequest = struct({ path: ustring, data: buffer, version: int
 export const versionRequest = struct({ path: ustring, version: int });
 /** exists, getData, getChildren, getChildren2 */
 export const readRequest = struct({ path: ustring, watch: bool });
-/** getAcl, sync; also the answer to sync and to create */
+/** getAcl, sync, getEphemerals, getAllChildrenNumber; also the answer to sync and to create */
 export const pathOnly = struct({ path: ustring });
+/** addWatch, checkWatches, removeWatches. `kind` has other values in the first than in the other two. */
+export const watchRequest = struct({ path: ustring, kind: int });
 export const authRequest = struct({ type: int, scheme: ustring, credentials: buffer });
 
 const watchLists = {
@@ -95,6 +109,8 @@ export const getDataResponse = struct({ data: buffer, stat });
 export const getChildrenResponse = struct({ children: vector(ustring) });
 export const getChildren2Response = struct({ children: vector(ustring), stat });
 export const getAclResponse = struct({ acl: vector(acl), stat });
+export const getEphemeralsResponse = struct({ paths: vector(ustring) });
+export const getAllChildrenNumberResponse = struct({ count: int });
 export const errorResponse = struct({ errorCode: int });
 
 const watcherEvent = struct({ type: int, state: int, path: ustring });

@@ -13,7 +13,6 @@ import {
   isZkFailure,
   type ZkAnswer,
   type ZkCheck,
-  type ZkErrorName,
   type ZkFailure,
   type ZkMulti,
   type ZkWrite,
@@ -31,15 +30,17 @@ const createModes: readonly CreateMode[] = [
   'ephemeral',
   'persistent-sequential',
   'ephemeral-sequential',
+  'container',
 ];
-/** Containers and znodes with a time to live, which Kafka does not use. */
-const LAST_CREATE_FLAGS = 6;
 
 type Written = ZkWrite | ZkCheck;
 type Result = ZkAnswer<Written>;
 
 /** The code under which a client sends an operation. */
-export const codeOf = ({ op }: Written): number => (op === 'create' ? opCodes.create2 : opCodes[op]);
+export function codeOf(operation: Written): number {
+  if (operation.op !== 'create') return opCodes[operation.op];
+  return operation.mode === 'container' ? opCodes.createContainer : opCodes.create2;
+}
 
 export function writeOperation(output: Output, operation: Written): void {
   if (operation.op === 'create') {
@@ -51,7 +52,9 @@ export function writeOperation(output: Output, operation: Written): void {
 
 /** The operation of a code; `undefined` if the code is not that of a write or a check. */
 export function readOperation(code: number, reader: Reader): Operation | undefined {
-  if (code === opCodes.create || code === opCodes.create2) return readCreate(reader);
+  if (code === opCodes.create || code === opCodes.create2 || code === opCodes.createContainer)
+    return readCreate(reader);
+  if (code === opCodes.createTtl) return readCreateTtl(reader);
   if (code === opCodes.setData) return { op: 'setData', ...messages.setDataRequest.read(reader) };
   if (code === opCodes.delete) return { op: 'delete', ...messages.versionRequest.read(reader) };
   return code === opCodes.check ? { op: 'check', ...messages.versionRequest.read(reader) } : undefined;
@@ -60,21 +63,27 @@ export function readOperation(code: number, reader: Reader): Operation | undefin
 function readCreate(reader: Reader): Operation {
   const { path, data, acl, flags } = messages.createRequest.read(reader);
   const mode = createModes[flags];
-  if (mode === undefined)
-    return refused(flags >= 0 && flags <= LAST_CREATE_FLAGS ? 'unimplemented' : 'bad-arguments');
+  if (mode === undefined) return { op: 'refused', failed: 'bad-arguments' };
+  if (acl.length === 0) return { op: 'refused', failed: 'invalid-acl' };
+
   const [first, ...others] = acl;
   const isOpen =
     others.length === 0 &&
     first?.permissions === OPEN_ACL[0].permissions &&
     first.scheme === OPEN_ACL[0].scheme &&
     first.id === OPEN_ACL[0].id;
-  return isOpen ? { op: 'create', path, data, mode } : refused('invalid-acl');
+  if (isOpen) return { op: 'create', path, data, mode };
+  return { op: 'refused', failed: 'invalid-acl', lacks: 'ACLs other than the open one' };
 }
 
-const refused = (failed: ZkErrorName): RefusedOperation => ({ op: 'refused', failed });
+function readCreateTtl(reader: Reader): RefusedOperation {
+  messages.createRequest.read(reader);
+  reader.int64();
+  return { op: 'refused', failed: 'unimplemented', lacks: 'znodes with a time to live' };
+}
 
 export function writeResult(output: Output, code: number, result: Result): void {
-  if (code === opCodes.create2)
+  if (code === opCodes.create2 || code === opCodes.createContainer)
     messages.create2Response.write(output, result as ZkAnswer<ZkWrite & { op: 'create' }>);
   else if ('path' in result) messages.pathOnly.write(output, result);
   else if ('stat' in result) messages.statResponse.write(output, result);
@@ -131,7 +140,9 @@ export function writeMultiResults(
     }
   } else {
     for (const [at, result] of answer.results.entries()) {
-      messages.multiHeader.write(output, { type: codes[at]!, done: false, errorCode: 0 });
+      // Clients read the result of a container as that of create2.
+      const type = codes[at] === opCodes.createContainer ? opCodes.create2 : codes[at]!;
+      messages.multiHeader.write(output, { type, done: false, errorCode: 0 });
       writeResult(output, codes[at]!, result);
     }
   }

@@ -4,6 +4,7 @@
  * Units   milliseconds.
  * Errors  `StartRefused`; a later failure is the value `{ failed }`.
  */
+import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import { startZooKeeper } from './start-zookeeper.ts';
@@ -20,6 +21,23 @@ export const SESSION_TIMEOUT = 'zookeeper.session.timeout.ms';
 const longestSessionMs = (config: BrokerConfig): number =>
   Math.max(20 * TICK_MS, config.number(SESSION_TIMEOUT));
 
+/**
+ * The variable in which the runner names a file. The server adds a line to it for each feature that it lacks.
+ */
+export const LACKED_FEATURES_VARIABLE = 'KTCK_ZOOKEEPER_LACKS';
+
+/** Returns a function that tells the user and the runner of each lacking feature once. */
+function lackedFeatureReporter(): (feature: string) => void {
+  const reported = new Set<string>();
+  return (feature) => {
+    if (reported.has(feature)) return;
+    reported.add(feature);
+    process.stderr.write(`Note: a client needs ${feature}, which this ZooKeeper server does not support.\n`);
+    const file = process.env[LACKED_FEATURES_VARIABLE];
+    if (file) appendFileSync(file, `${feature}\n`);
+  };
+}
+
 export async function runZooKeeper(
   place: { readonly dataDirectory: string; readonly port: number },
   config: BrokerConfig,
@@ -30,6 +48,7 @@ export async function runZooKeeper(
       ...place,
       tickMs: TICK_MS,
       maxSessionTimeoutMs: longestSessionMs(config),
+      onLackedFeature: lackedFeatureReporter(),
     });
     write(readyLine({ bootstrap: [], nodes: [], zookeeper: server.address }));
     return { failed: server.failed, stop: server.close };

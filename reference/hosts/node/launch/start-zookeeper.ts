@@ -36,6 +36,10 @@ export interface ZooKeeperOptions {
    * `false` leaves writes to the operating system: faster, but a power failure can lose what was answered.
    */
   readonly isSynced?: boolean;
+  /** How often the server deletes the container znodes whose last child has gone; by default each minute. */
+  readonly containerCheckMs?: number;
+  /** Is called before the server refuses a request that needs a feature which it lacks, such as `setACL`. */
+  readonly onLackedFeature?: (feature: string) => void;
 }
 
 export interface StartedZooKeeper {
@@ -47,7 +51,14 @@ export interface StartedZooKeeper {
 }
 
 export async function startZooKeeper(options: ZooKeeperOptions): Promise<StartedZooKeeper> {
-  const { host = '127.0.0.1', tickMs, maxSessionTimeoutMs, isSynced = true } = options;
+  const {
+    host = '127.0.0.1',
+    tickMs,
+    maxSessionTimeoutMs,
+    isSynced = true,
+    containerCheckMs,
+    onLackedFeature,
+  } = options;
   const directory = resolve(options.dataDirectory);
   makeUsable([directory]);
   const network = new NodeNetwork();
@@ -60,7 +71,14 @@ export async function startZooKeeper(options: ZooKeeperOptions): Promise<Started
       random: nodeRandom(),
       digest: nodeDigest(),
     };
-    const core = { ports, directory, maxSessionTimeoutMs, ...(tickMs === undefined ? {} : { tickMs }) };
+    const core = {
+      ports,
+      directory,
+      maxSessionTimeoutMs,
+      containerCheckMs,
+      onLackedFeature,
+      ...(tickMs === undefined ? {} : { tickMs }),
+    };
     const server = ZooKeeperServer.start(core, clock.now());
     if ('refused' in server) throw new StartRefused('data', sentence(server.refused));
     const node = { actors: [server], listener: server, close: () => server.close() };
