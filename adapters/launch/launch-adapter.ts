@@ -16,6 +16,7 @@ import { buildOnce } from './build-command.ts';
 import { isProxy, type LaunchOptions, settingsOf } from './launch-options.ts';
 import { openLaunched } from './launched-subject.ts';
 import { openProxy } from './proxy-subject.ts';
+import { openWithinZooKeeperLimits } from './zookeeper-limits.ts';
 
 /** Creates the adapter for one subject file. */
 export const launchAdapter = (options: LaunchOptions): Adapter => ({
@@ -41,7 +42,9 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
     progress(`Starting ${command} …`);
     const name = addresses[0] ? hostAndPort(addresses[0]) : command;
     if (isProxy(options)) return await openProxy({ name, address, options, addresses }, adapterOptions);
-    return await openLaunched({ name, address, options, addresses }, adapterOptions);
+    return await openWithinZooKeeperLimits(options, adapterOptions.workDirectory, (limited) =>
+      openLaunched({ name, address, options: limited, addresses }, adapterOptions),
+    );
   },
 });
 
