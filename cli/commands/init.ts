@@ -141,7 +141,7 @@ Examples:
   ktck init zookeeper
   ktck init shared-storage
   ktck init proxy
-  ktck init compose docker-compose.yml
+  ktck init compose zookeeper.yaml brokers.yaml
   ktck init compose --services kafka-1,kafka-2,kafka-3 --wipe
   ktck init --lang go
   ktck doctor 'stdio:go run adapter.go'
@@ -157,7 +157,10 @@ export const initCommand = (): Command =>
         'one broker, three nodes with disks, with ZooKeeper or on shared storage, the services of a Compose file, or a proxy',
       ).choices(['broker', 'cluster', 'zookeeper', 'shared-storage', 'compose', 'proxy']),
     )
-    .argument('[file]', 'the Compose file (default: the one in this folder)')
+    .argument(
+      '[files...]',
+      'the Compose files, merged in this order (default: those that Docker Compose finds here)',
+    )
     .addOption(
       new Option('--lang <language>', 'language of the adapter')
         .choices(Object.keys(languages))
@@ -173,17 +176,23 @@ export const initCommand = (): Command =>
     )
     .option('--wipe', 'for compose: a node may lose its disk, and returns with the same id')
     .addHelpText('after', helpText(examples))
-    .action((kind: string | undefined, file: string | undefined, flags: InitFlags) => {
+    .action((kind: string | undefined, files: string[], flags: InitFlags) => {
       const { lang, client, services, wipe } = flags;
       if (kind !== undefined && (lang ?? client) !== undefined)
         throw new CommandError(exitCodes.usage, 'A broker needs no adapter: leave out --lang and --client.');
       if (kind === 'compose')
-        return writeStarter(composeStarter(file && relative('.', file), services, wipe));
+        return writeStarter(
+          composeStarter(
+            files.map((file) => relative('.', file)),
+            services,
+            wipe,
+          ),
+        );
       if (wipe) throw new CommandError(exitCodes.usage, 'Only "compose" takes --wipe: leave it out.');
       if (services !== undefined)
         throw new CommandError(exitCodes.usage, 'Only "compose" takes --services: leave it out.');
-      if (file !== undefined)
-        throw new CommandError(exitCodes.usage, `Only "compose" takes a file: leave out ${file}.`);
+      if (files.length > 0)
+        throw new CommandError(exitCodes.usage, `Only "compose" takes a file: leave out ${files.join(' ')}.`);
       if (kind === 'zookeeper') return writeStarter(zookeeperStarter);
       if (kind === 'shared-storage') return writeStarter(sharedStorageStarter);
       if (kind === 'proxy') return writeProxyStarter();

@@ -3,8 +3,10 @@
  *
  * Shape   pure functions. A likely broker advertises a listener, has Kafka's settings, or publishes a port
  *         like 9092.
- * Errors  `CommandError` 64 if the user has to choose, 65 if no service seems to be a broker.
+ * Errors  `CommandError` 64 if the user has to choose, 65 if no service seems to be a broker, or one that the
+ *         nodes need is missing.
  */
+import { isIP } from 'node:net';
 import { hostAndPort, isLoopback, tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -16,6 +18,7 @@ import {
   namesOfHost,
   rolesOf,
   usualPort,
+  valuesOf,
 } from './compose-listeners.ts';
 import type { Port, Service } from './compose-project.ts';
 
@@ -98,6 +101,24 @@ export function controllersOf(brokers: readonly Broker[], all: readonly Service[
   return all.filter(
     (each) => rolesOf(each) === 'controller' && namesOfHost(each).some((name) => named.includes(name)),
   );
+}
+
+/** Throws if a node names ZooKeeper or a controller by a host name that no service of the project has. */
+export function requireNamedPeers(nodes: readonly Service[], all: readonly Service[]): void {
+  for (const node of nodes) {
+    const known = [...all.flatMap(namesOfHost), ...node.linkedNames, 'host.docker.internal'];
+    const isKnown = (host: string): boolean =>
+      isIP(host) !== 0 || isLoopback(host) || known.some((name) => `${host}.`.startsWith(`${name}.`));
+    const missing = valuesOf(node, /(zookeeper.connect|quorum.voters|quorum.bootstrap.servers)$/i)
+      .flatMap((value) => value.split(','))
+      .flatMap((entry) => /^\s*(?:\d+@)?([\w.-]+)(?=[:/]|$)/.exec(entry)?.[1] ?? [])
+      .find((host) => !isKnown(host));
+    if (missing !== undefined)
+      throw new CommandError(
+        exitCodes.badData,
+        `The service ${node.name} connects to ${missing}, which is no service of the project. Name all Compose files of the project, as in "init compose zookeeper.yaml brokers.yaml".`,
+      );
+  }
 }
 
 /**

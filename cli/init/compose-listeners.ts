@@ -1,7 +1,7 @@
 /**
  * Reads from the settings of a Compose service what it advertises to Kafka's clients, and its role and id.
  *
- * Shape   pure functions. Settings in a mounted file are not seen.
+ * Shape   pure functions.
  */
 import { isLoopback } from '../../adapters/tcp/tcp-address.ts';
 import type { Port, Service } from './compose-project.ts';

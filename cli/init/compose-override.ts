@@ -5,7 +5,7 @@
  */
 import { reachesHost } from './compose-brokers.ts';
 import { advertisesHostname, namesOfHost } from './compose-listeners.ts';
-import { volumesOf } from './compose-mounts.ts';
+import { mountOf, shownPath, volumesOf } from './compose-mounts.ts';
 import { type ComposePlan, ipOf, publishesBroker, sharedNetworks } from './compose-plan.ts';
 import type { Service } from './compose-project.ts';
 
@@ -13,7 +13,8 @@ export const overrideName = 'compose.ktck.yaml';
 
 const heading = `# The changes that the tests make to your Compose file:
 # - Containers, networks and volumes get names of their own, so that yours are not touched.
-# - Each writable directory of this machine is replaced by an empty volume, and each file is read-only.
+# - Each writable directory of this machine is replaced by a volume, and each file is read-only. The volume
+#   is empty, unless compose-node copies the directory into it.
 # - No node restarts by itself, so that ktck sees a crash.
 # - A node whose listener has no host gets the name of its service as its host name.
 # - A broker without a fixed address publishes its listener on a free port, which ktck chooses.
@@ -74,20 +75,23 @@ function changesOf(service: Service, plan: ComposePlan): string[] {
     lines.push(`hostname: ${text(service.name)}`);
   if (isNode) lines.push('restart: "no"');
   if (isNode && service.hasRestartPolicy) lines.push('deploy: { restart_policy: !reset {} }');
-  return [...lines, ...portsOf(service, plan), ...networksOf(service, plan), ...hostMountsOf(service)];
+  return [...lines, ...portsOf(service, plan), ...networksOf(service, plan), ...hostMountsOf(service, plan)];
 }
 
-/** Replaces the writable mounts of the host. Compose lets a mount override the one with the same target. */
-function hostMountsOf({ mounts }: Service): string[] {
-  const entries = mounts
-    .filter(({ hostPath }) => hostPath !== undefined)
-    .map(({ target, hostPath, volume }) =>
-      volume === undefined ? `${hostPath}:${target}:ro` : `${volume}:${target}`,
-    );
-  return block(
-    'volumes',
-    entries.map((entry) => `- ${text(entry)}`),
-  );
+/**
+ * Replaces the writable mounts of the host. It states all mounts of the service anew, because Compose merges
+ * two of them only if their targets are spelled the same.
+ */
+function hostMountsOf({ mounts, volumeEntries }: Service, { file: { folder } }: ComposePlan): string[] {
+  if (mounts.every(({ hostPath }) => hostPath === undefined)) return [];
+
+  const entries = volumeEntries.map((entry) => {
+    if (entry.type !== 'bind') return entry;
+    const volume = mountOf(entry, folder)?.volume;
+    if (volume !== undefined) return { type: 'volume', source: volume, target: entry.target };
+    return { ...entry, source: shownPath(entry.source!, folder), read_only: true };
+  });
+  return ['volumes: !override', ...entries.map((entry) => `  - ${text(entry)}`)];
 }
 
 /** Publishes a broker on the port that the runner chooses, and removes the ports that nothing needs. */

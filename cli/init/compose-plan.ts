@@ -8,9 +8,17 @@
  */
 import { createHash } from 'node:crypto';
 import { basename, dirname, resolve } from 'node:path';
-import { addressOf, type Broker, brokersOf, controllersOf, likelyBrokers } from './compose-brokers.ts';
+import {
+  addressOf,
+  type Broker,
+  brokersOf,
+  controllersOf,
+  likelyBrokers,
+  requireNamedPeers,
+} from './compose-brokers.ts';
 import { bindsToName } from './compose-listeners.ts';
-import { type Mount, volumesOf } from './compose-mounts.ts';
+import { type Copy, copiesFor, type Mount, volumesOf } from './compose-mounts.ts';
+import { defaultComposePaths } from './compose-paths.ts';
 import { type ComposeProject, readComposeProject, type Service } from './compose-project.ts';
 
 export interface ComposePlan {
@@ -25,6 +33,7 @@ export interface ComposePlan {
   /** The nodes and the services of all stages. */
   readonly started: readonly Service[];
   readonly unused: readonly Service[];
+  readonly copies: readonly Copy[];
   /** A mount to which a node and another service write, so that it cannot be removed with that node. */
   readonly sharedMount: Mount | undefined;
   /** Why no node can be cut off, as the end of a sentence. */
@@ -33,17 +42,18 @@ export interface ComposePlan {
   readonly subnets: ReadonlyMap<string, string>;
 }
 
-/** Reads the Compose file. `named` has the values of `--services`. */
-export function planCompose(path: string | undefined, named: readonly string[]): ComposePlan {
-  const folder = basename(resolve(dirname(path ?? '.')));
+/** Reads the Compose files, by default those that Compose would choose. `named` has the values of `--services`. */
+export function planCompose(paths: readonly string[], named: readonly string[]): ComposePlan {
+  const folder = basename(resolve(dirname(paths[0] ?? '.')));
   const project = `ktck-${folder.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`;
   const names = named.map((word) => word.split('=')[0]!);
-  const file = readComposeProject(path, project, names);
+  const file = readComposeProject(paths.length > 0 ? paths : defaultComposePaths(), project, names);
 
   const services = withProfilesOf(names, file);
   const brokers = brokersOf(services, named);
   const controllers = controllersOf(brokers, services);
   const nodes = [...brokers.map(({ service }) => service), ...controllers];
+  requireNamedPeers(nodes, services);
   const stages = stagesBefore(nodes, brokers, services);
   const started = [...nodes, ...stages.flat()];
 
@@ -59,6 +69,7 @@ export function planCompose(path: string | undefined, named: readonly string[]):
     stages,
     started,
     unused: services.filter((each) => !started.includes(each)),
+    copies: copiesFor(started, file.folder),
     sharedMount: nodes.flatMap(({ mounts }) => mounts).find(isShared),
     whyNoCuts,
     subnets: whyNoCuts === undefined ? subnetsOf(project, nodes, started) : new Map(),

@@ -1,22 +1,20 @@
 /**
- * The services of a Compose file, as `docker compose config` resolves them. That needs no Docker engine.
+ * The services of a Compose project, as `docker compose config` resolves them. That needs no Docker engine.
  *
- * Shape   without Docker Compose a file is read here, unless it uses something that only Compose can resolve.
- * Errors  `CommandError` 65 for a file that cannot be read, or that uses volumes, networks or containers
- *         from outside its project.
+ * Shape   Compose merges the files, replaces the variables, and prints each key in its long syntax.
+ * Errors  `CommandError` 69 without Docker Compose; 65 for files that it refuses, or that use volumes,
+ *         networks or containers from outside their project.
  */
 import { spawnSync } from 'node:child_process';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import { parseProperties } from '../../reference/storage/directories/properties-file.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { contentOf } from '../io/schema-check.ts';
 import { readText } from '../io/text-input.ts';
-import { parseYaml } from '../io/yaml-file.ts';
-import { type Mount, mountsOf, type VolumeKeys, volumesOf } from './compose-mounts.ts';
-import { defaultComposePaths } from './compose-paths.ts';
+import { type Mount, mountedPropertiesFile, mountOf, type VolumeKeys, volumesOf } from './compose-mounts.ts';
 
 interface ComposeFile {
-  readonly include?: unknown;
-  readonly services?: Record<string, ServiceKeys | null>;
+  readonly services?: Record<string, ServiceKeys>;
   readonly volumes?: Record<string, NamedVolumeKeys | null>;
   readonly networks?: Record<string, ResourceKeys | null>;
 }
@@ -29,35 +27,33 @@ interface NamedVolumeKeys extends ResourceKeys {
   readonly driver_opts?: { readonly device?: string; readonly type?: string };
 }
 
-type PortKeys =
-  | string
-  | number
-  | {
-      readonly host_ip?: string;
-      readonly published?: string | number;
-      readonly target?: number;
-      readonly protocol?: string;
-    };
+interface PortKeys {
+  readonly host_ip?: string;
+  readonly published?: string;
+  readonly target: number;
+  readonly protocol?: string;
+}
 
 interface ServiceKeys {
   readonly container_name?: string;
   readonly hostname?: string;
   readonly deploy?: { readonly restart_policy?: unknown };
-  readonly networks?:
-    | string[]
-    | Record<string, { readonly aliases?: readonly string[]; readonly ipv4_address?: string } | null>;
+  readonly networks?: Record<
+    string,
+    { readonly aliases?: readonly string[]; readonly ipv4_address?: string } | null
+  >;
   readonly image?: string;
-  readonly build?:
-    | string
-    | { readonly context?: string; readonly dockerfile?: string; readonly target?: string };
-  readonly extends?: unknown;
+  readonly build?: { readonly context?: string; readonly dockerfile?: string; readonly target?: string };
   readonly profiles?: readonly string[];
-  readonly command?: string | readonly string[] | null;
-  readonly environment?: string[] | Record<string, unknown> | null;
-  readonly depends_on?: string[] | Record<string, { readonly condition?: string } | null>;
+  readonly command?: readonly string[] | null;
+  readonly working_dir?: string;
+  readonly environment?: Record<string, string | null>;
+  readonly depends_on?: Record<string, { readonly condition?: string }>;
   readonly ports?: readonly PortKeys[];
   readonly volumes?: readonly VolumeKeys[];
-  readonly tmpfs?: string | readonly string[];
+  readonly tmpfs?: readonly string[];
+  readonly links?: readonly string[];
+  readonly extra_hosts?: readonly string[];
   readonly network_mode?: string;
   readonly external_links?: readonly string[];
   readonly volumes_from?: readonly string[];
@@ -90,11 +86,22 @@ export interface Service {
   /** Equal for services that are built from the same source, whatever their arguments. */
   readonly build: string | undefined;
   readonly profiles: readonly string[];
-  /** Its variables as `NAME=value`, and the flags of its command, each with its value. */
+  /**
+   * Its variables as `NAME=value`, the flags of its command, each with its value, and the advertised
+   * listeners of a mounted `server.properties`.
+   */
   readonly settings: readonly string[];
   /** The condition for each service on which it depends. */
   readonly dependsOn: ReadonlyMap<string, string | undefined>;
   readonly ports: readonly Port[];
+  /** The names that `links` and `extra_hosts` give to other hosts. */
+  readonly linkedNames: readonly string[];
+  readonly workingDirectory: string;
+  /** All entries of its `volumes`. */
+  readonly volumeEntries: readonly VolumeKeys[];
+  /** The paths in its container at which something is mounted. */
+  readonly mountTargets: readonly string[];
+  /** The writable mounts that have a source. */
   readonly mounts: readonly Mount[];
   /** Its volumes and paths of the type tmpfs, which Docker empties at each stop. */
   readonly inMemory: readonly string[];
@@ -104,6 +111,8 @@ export interface Service {
 export interface ComposeProject {
   /** The files, in the order in which they are merged. */
   readonly paths: readonly string[];
+  /** The absolute path of the first file's folder, from which relative paths start. */
+  readonly folder: string;
   readonly networks: readonly string[];
   /** Those of the active profiles, and those of other profiles. */
   readonly services: readonly Service[];
@@ -113,38 +122,34 @@ export interface ComposeProject {
   readonly devices: ReadonlyMap<string, string>;
 }
 
-/**
- * Reads a Compose project. Without a path it reads the files that Compose would choose, which may include an
- * override file. `names` may be of inactive services.
- */
+/** Lets Docker Compose resolve the files of a project. `names` may be of inactive services. */
 export function readComposeProject(
-  path: string | undefined,
+  paths: readonly string[],
   project: string,
   names: readonly string[],
 ): ComposeProject {
-  const paths = path === undefined ? defaultComposePaths() : [path];
-  const shown = paths[0]!;
-  const refusal = (why: string): CommandError => new CommandError(exitCodes.badData, `${shown}: ${why}.`);
+  if (spawnSync('docker', ['compose', 'version']).status !== 0)
+    throw new CommandError(
+      exitCodes.unavailable,
+      'Docker Compose reads your files, and was not found. Install it, so that "docker compose version" works.',
+    );
+
+  const refusal = (why: string): CommandError =>
+    new CommandError(exitCodes.badData, `${paths.join(', ')}: ${why}.`);
   const flags = ['--project-name', project, ...paths.flatMap((each) => ['--file', each])];
-  const hasCompose = spawnSync('docker', ['compose', 'version']).status === 0;
-  const active = hasCompose ? resolved(flags, refusal) : undefined;
-  const needsProfiles = active && names.some((name) => !active.services?.[name]);
-  const file = needsProfiles
-    ? resolved([...flags, '--profile', '*'], refusal)
-    : (active ?? plainFile(shown, paths.length > 1, refusal));
+  const active = resolved(flags, refusal);
+  const needsProfiles = names.some((name) => !active.services?.[name]);
+  const file = needsProfiles ? resolved([...flags, '--profile', '*'], refusal) : active;
+
+  const folder = resolve(dirname(paths[0]!));
   const volumes = Object.entries(file.volumes ?? {});
-  const all = contentOf(
-    () =>
-      Object.entries(file.services ?? {}).map(([name, keys]) =>
-        serviceOf(name, keys ?? {}, file, dirname(shown)),
-      ),
-    (why) => refusal(`expected a Compose file: ${why}`),
-  ) as Service[];
+  const all = Object.entries(file.services ?? {}).map(([name, keys]) => serviceOf(name, keys, file, folder));
   const shared = sharedPart(file);
   if (shared !== undefined) throw refusal(shared);
-  const services = all.filter(({ name, profiles }) => profiles.length === 0 || active?.services?.[name]);
+  const services = all.filter(({ name }) => active.services?.[name]);
   return {
     paths,
+    folder,
     networks: Object.keys(file.networks ?? {}),
     services,
     inactive: all.filter((each) => !services.includes(each)),
@@ -206,50 +211,10 @@ function resolved(flags: readonly string[], refusal: (why: string) => CommandErr
   return contentOf(() => JSON.parse(stdout), refusal) as ComposeFile;
 }
 
-/** Parses a Compose file without Docker, and refuses one that only Compose can resolve. */
-function plainFile(path: string, hasOverride: boolean, refusal: (why: string) => CommandError): ComposeFile {
-  const { document } = parseYaml(path, readText(path, 'The Compose file'), { merge: true });
-  const file = contentOf(
-    () => document.toJS() ?? {},
-    (why) => refusal(`expected a Compose file: ${why}`),
-  ) as ComposeFile;
-  const services = Object.values(file.services ?? {});
-  const uses = {
-    '"include"': file.include,
-    '"extends"': services.some((keys) => keys?.extends),
-    'variables in ports': services.some((keys) => JSON.stringify(keys?.ports ?? []).includes('$')),
-    'variables in volumes': JSON.stringify([file.volumes, services.map((keys) => keys?.volumes)]).includes(
-      '$',
-    ),
-    'an override file': hasOverride,
-  };
-  const [used] = Object.entries(uses).find(([, isUsed]) => isUsed) ?? [];
-  if (used !== undefined)
-    throw refusal(
-      `only Docker Compose can resolve ${used}: install it, so that "docker compose version" works`,
-    );
-  return file;
-}
-
 /** Converts the keys of a service into a `Service`. */
 function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: string): Service {
-  const {
-    image,
-    profiles = [],
-    command,
-    environment,
-    depends_on: needed = [],
-    ports = [],
-    volumes = [],
-  } = keys;
-  const build = typeof keys.build === 'string' ? { context: keys.build } : keys.build;
-  const variables = Array.isArray(environment)
-    ? environment
-    : Object.entries(environment ?? {}).map((pair) => pair.join('='));
-  const conditions = Array.isArray(needed)
-    ? needed.map((other) => [other, undefined] as const)
-    : Object.entries(needed).map(([other, how]) => [other, how?.condition] as const);
-  const mounts = mountsOf(volumes, folder);
+  const { image, build, profiles = [], depends_on: needed = {}, ports = [], volumes = [], tmpfs = [] } = keys;
+  const mounts = volumes.flatMap((entry) => mountOf(entry, folder) ?? []);
   return {
     name,
     containerName: keys.container_name,
@@ -257,33 +222,42 @@ function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: s
     networks: attachmentsOf(keys),
     hasRestartPolicy: keys.deploy?.restart_policy !== undefined,
     image,
-    build: build && [build.context ?? '.', build.dockerfile ?? 'Dockerfile', build.target].join(),
+    build: build && [build.context, build.dockerfile, build.target].join(),
     profiles,
-    settings: [
-      ...variables.map(String),
-      ...[command]
-        .flat()
-        .join(' ')
-        .split(/\s(?=-)/),
-    ],
-    dependsOn: new Map(conditions),
+    settings: settingsOf(keys),
+    dependsOn: new Map(Object.entries(needed).map(([other, { condition }]) => [other, condition])),
     ports: ports.flatMap(portOf),
+    linkedNames: [
+      ...(keys.links ?? []).map((link) => link.split(':').at(-1)!),
+      ...(keys.extra_hosts ?? []).map((entry) => entry.split(/[=:]/)[0]!),
+    ],
+    workingDirectory: keys.working_dir ?? '/',
+    volumeEntries: volumes,
+    mountTargets: [...volumes.map(({ target }) => target), ...tmpfs.map((entry) => entry.split(':')[0]!)],
     mounts,
     inMemory: inMemoryOf(keys, mounts, file),
     usesHostNetwork: keys.network_mode === 'host',
   };
 }
 
+/** Lists the settings of a service. Those of the Compose file replace those of `server.properties`. */
+function settingsOf({ environment = {}, command, volumes = [] }: ServiceKeys): string[] {
+  const variables = Object.entries(environment).map((pair) => pair.join('='));
+  const stated = [...variables, ...(command ?? []).join(' ').split(/\s(?=-)/)];
+  if (stated.some((setting) => /advertised.listeners/i.test(setting))) return stated;
+
+  const path = mountedPropertiesFile(volumes);
+  const listeners = path && parseProperties(readText(path, 'The mounted file')).get('advertised.listeners');
+  return listeners ? [...stated, `advertised.listeners=${listeners}`] : stated;
+}
+
 /** Lists the networks of a service, each with its aliases and fixed address. */
-function attachmentsOf({ network_mode: mode, networks = ['default'] }: ServiceKeys): Attachment[] {
-  if (mode !== undefined) return [];
-  if (Array.isArray(networks)) return networks.map((name) => ({ name, aliases: [] }));
-  return Object.entries(networks).map(([name, keys]) => ({
+const attachmentsOf = ({ networks = {} }: ServiceKeys): Attachment[] =>
+  Object.entries(networks).map(([name, keys]) => ({
     name,
     aliases: keys?.aliases ?? [],
     ip: keys?.ipv4_address,
   }));
-}
 
 /** Lists the mounts of a service that are kept in memory. */
 const inMemoryOf = (
@@ -291,20 +265,15 @@ const inMemoryOf = (
   mounts: readonly Mount[],
   file: ComposeFile,
 ): string[] => [
-  ...[tmpfs].flat(),
-  ...volumes.flatMap((keys) =>
-    typeof keys === 'object' && keys.type === 'tmpfs' ? (keys.target ?? []) : [],
-  ),
+  ...tmpfs,
+  ...volumes.filter(({ type }) => type === 'tmpfs').map(({ target }) => target),
   ...volumesOf(mounts).filter((name) => file.volumes?.[name]?.driver_opts?.type === 'tmpfs'),
 ];
 
-/** Parses a published port; nothing unless it is a fixed TCP port. */
-function portOf(keys: PortKeys): Port[] {
-  const text =
-    typeof keys === 'object'
-      ? `${keys.host_ip ?? ''}:${keys.published}:${keys.target}/${keys.protocol ?? 'tcp'}`
-      : String(keys);
-  const [, host = '', published, target] = /^(?:\[?(.*?)\]?:)?([1-9]\d*):(\d+)(?:\/tcp)?$/.exec(text) ?? [];
-  if (published === undefined || target === undefined) return [];
-  return [{ host: ['', '0.0.0.0', '::'].includes(host) ? undefined : host, published, target }];
+/** Converts a port; nothing unless it is published on a fixed TCP port. */
+function portOf({ host_ip: host = '', published = '', target, protocol = 'tcp' }: PortKeys): Port[] {
+  if (protocol !== 'tcp' || !/^[1-9]\d*$/.test(published)) return [];
+  return [
+    { host: ['', '0.0.0.0', '::'].includes(host) ? undefined : host, published, target: String(target) },
+  ];
 }

@@ -6,7 +6,7 @@
  */
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { namesOfHost } from './compose-listeners.ts';
-import { volumesOf } from './compose-mounts.ts';
+import { type Copy, shownPath, volumesOf } from './compose-mounts.ts';
 import { overrideName } from './compose-override.ts';
 import { type ComposePlan, ipOf, sharedNetworks } from './compose-plan.ts';
 import type { Service } from './compose-project.ts';
@@ -17,15 +17,17 @@ export const namesOf = (services: readonly Service[]): string =>
 
 /** Returns the shell lines of each command that the script offers. */
 export function commandsOf(plan: ComposePlan, canWipe: boolean): Record<string, string[]> {
-  const { started, stages, whyNoCuts } = plan;
+  const { nodes, started, stages, copies, whyNoCuts } = plan;
   return {
     build: ['docker compose build'],
     create: [
       `docker compose create ${namesOf(started)}`,
+      ...copies.map(copyCommand),
       ...stages.flatMap((stage) => startOf(stage, started)),
     ],
     start: [
       'if [ "$KTCK_IS_NEW" = false ]; then exec docker start "$container"; fi',
+      ...(canWipe ? forEachNode(nodes, (node) => refillCommands(node, copies)) : []),
       'docker compose up --detach --no-deps "$KTCK_NODE_NAME"',
     ],
     stop: [
@@ -45,6 +47,38 @@ export function commandsOf(plan: ComposePlan, canWipe: boolean): Record<string, 
     wait: ['exec docker wait "$container"'],
     reset: ['docker compose down --volumes --timeout 0'],
   };
+}
+
+/** Defines the shell function that fills a volume. The archive keeps the owners and modes of the files. */
+const copyFunction = `# Copies a directory of this machine into a container: copy DIRECTORY SERVICE:PATH [EXCLUSIONS FOR find]
+copy() (
+  directory=$1 target=$2 scratch=$(mktemp -d)
+  shift 2
+  trap 'rm -rf "$scratch"' EXIT
+  (cd "$directory" && find . "$@" -print0) >"$scratch/list"
+  COPYFILE_DISABLE=1 tar -c -f "$scratch/tar" -C "$directory" --no-xattrs --no-recursion --null -T "$scratch/list"
+  docker compose cp --archive - "$target" <"$scratch/tar"
+)
+`;
+
+function copyCommand({ hostPath, service, target, leftOut }: Copy): string {
+  const exclusions = leftOut.flatMap((path) => [
+    '-path',
+    `./${path.replace(/[*?[\\]/g, '\\$&')}`,
+    '-prune',
+    '-o',
+  ]);
+  return ['copy', shownPath(hostPath, process.cwd()), `${service.name}:${target}`, ...exclusions]
+    .map(quoted)
+    .join(' ');
+}
+
+/** Returns the commands that give a node its copies again, which a wipe removes with its other volumes. */
+function refillCommands(node: Service, copies: readonly Copy[]): string[] {
+  const own = copies.filter(({ service }) => service === node);
+  return own.length === 0
+    ? []
+    : [`docker compose up --no-start --no-deps ${namesOf([node])}`, ...own.map(copyCommand)];
 }
 
 /** Returns shell lines that run other commands for each node, and fail if one of them does. */
@@ -98,7 +132,7 @@ function wipeCommands({ project, nodes }: ComposePlan): Record<string, string[]>
 
 /** Renders the shell script `compose-node` with these commands. */
 export function scriptOf(
-  { project, file, started }: ComposePlan,
+  { project, file, started, copies }: ComposePlan,
   commands: Record<string, string[]>,
 ): string {
   const profiles = new Set(started.flatMap((each) => each.profiles));
@@ -120,7 +154,7 @@ await_success() {
   code=$(docker wait $(docker compose ps --all --quiet "$1") | sort -u)
   [ "$code" = 0 ] || { docker compose logs "$1"; echo "The service $1 has ended with code $code." >&2; exit 1; }
 }
-case $1 in
+${copies.length > 0 ? copyFunction : ''}case $1 in
 ${branches.join('\n')}
   *) echo "compose-node: unknown command $1" >&2; exit 64 ;;
 esac

@@ -7,18 +7,19 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { derivationFault } from '../subjects/releases.ts';
 import { type Broker, reachesHost } from './compose-brokers.ts';
 import { nodeIdOf, valuesOf } from './compose-listeners.ts';
+import { shownPath } from './compose-mounts.ts';
 import { overrideName, overrideOf } from './compose-override.ts';
 import { type ComposePlan, planCompose } from './compose-plan.ts';
 import { commandsOf, namesOf, scriptOf } from './compose-script.ts';
 import { headOf, type Starter } from './starter.ts';
 
-/** `named` has the values of `--services`, and `canWipe` is `--wipe`. */
+/** `paths` are the Compose files, if the user has named any. `named` has the values of `--services`, and `canWipe` is `--wipe`. */
 export function composeStarter(
-  path: string | undefined,
+  paths: readonly string[],
   named: readonly string[] = [],
   canWipe = false,
 ): Starter {
-  const plan = planCompose(path, named);
+  const plan = planCompose(paths, named);
   const obstacle = whyNoWipe(plan);
   if (canWipe && obstacle) throw new CommandError(exitCodes.usage, `${obstacle} Leave out --wipe.`);
 
@@ -43,9 +44,13 @@ export function composeStarter(
   };
 }
 
+const fromHere = (path: string): string => shownPath(path, process.cwd());
+
 function whyNoWipe({ brokers, sharedMount }: ComposePlan): string | undefined {
-  if (sharedMount !== undefined)
-    return `Several services write to ${sharedMount.hostPath ?? sharedMount.volume}. To wipe disks, each node needs a volume or a directory of its own.`;
+  if (sharedMount !== undefined) {
+    const { hostPath, volume } = sharedMount;
+    return `Several services can write to ${hostPath ? fromHere(hostPath) : volume}. To wipe disks, mount it with :ro, or give each node its own.`;
+  }
   return brokers.length === 1 ? 'The disk of a single broker is not wiped.' : undefined;
 }
 
@@ -62,15 +67,22 @@ function rolesText({ brokers, controllers, stages, unused }: ComposePlan): strin
   ].filter((line) => line !== false);
 }
 
-/** Names the directories that the tests do not get, because a service may need files that are in one. */
-function mountsText({ file, started }: ComposePlan): string[] {
-  const paths = started
+/** Says which directories of the user the tests get as a copy, and which as an empty volume. */
+function mountsText({ file, started, copies }: ComposePlan): string[] {
+  const copied = copies.map(({ hostPath }) => fromHere(hostPath));
+  const replaced = started
     .flatMap(({ mounts }) => mounts)
-    .flatMap(({ volume, hostPath }) => (volume && (hostPath ?? file.devices.get(volume))) || []);
-  if (paths.length === 0) return [];
+    .flatMap(
+      ({ volume, hostPath }) => (volume && (hostPath ? fromHere(hostPath) : file.devices.get(volume))) || [],
+    );
+  const emptied = [...new Set(replaced).difference(new Set(copied))];
+
   return [
-    `The tests get empty volumes in place of: ${[...new Set(paths)].join(', ')}. If a service only reads files there, mount that directory with :ro, and generate the files again.`,
-  ];
+    copied.length > 0 &&
+      `The tests get copies of: ${copied.join(', ')}. If one has data, delete its "copy" commands in compose-node.`,
+    emptied.length > 0 &&
+      `The tests get empty volumes in place of: ${emptied.join(', ')}. If a service only reads files there, mount that directory with :ro, and generate the files again.`,
+  ].filter((line) => line !== false);
 }
 
 function warningsOf({ brokers, nodes, started, whyNoCuts }: ComposePlan): string[] {

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { composeExamples, outcomeOf } from '../../tests/support/compose-files.ts';
+import { installComposeStandIn, writeComposeFile } from '../../tests/support/compose-stand-in.ts';
 import { explainFile } from '../subjects/explain-file.ts';
 import { parseSubjectFile } from '../subjects/subject-file.ts';
 import { composeStarter } from './compose-starter.ts';
@@ -17,14 +18,13 @@ import { brokerStarter, clusterStarter } from './starter.ts';
 const folder = mkdtempSync(join(tmpdir(), 'ktck-init-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-// A `docker` without Compose, which prints its commands. cluster-compose.external.ts has the real Compose.
-const docker = '#!/bin/sh\ncase "$*" in *version) exit 1 ;; wait*) echo $CODE ;; *) echo "$*" ;; esac\n';
-writeFileSync(join(folder, 'docker'), docker, { mode: 0o755 });
+// cluster-compose.external.ts has the real Compose.
+installComposeStandIn(folder);
 beforeEach(() => void vi.stubEnv('PATH', `${folder}:${process.env.PATH}`));
 
 function fromCompose(text: string, canWipe = false) {
-  writeFileSync(join(folder, 'compose.yaml'), text);
-  const starter = composeStarter(join(folder, 'compose.yaml'), [], canWipe);
+  writeComposeFile(join(folder, 'compose.yaml'), text);
+  const starter = composeStarter([join(folder, 'compose.yaml')], [], canWipe);
   const override = parse(starter.otherFiles['compose.ktck.yaml'], { logLevel: 'error' });
   return { ...starter, override, ...parseSubjectFile('f', starter.subjectFile) };
 }
@@ -34,7 +34,7 @@ x-node: &node { build: . }
 services:
   etcd: { image: etcd, ports: ['2379:2379'] }
   a: { <<: *node, ports: ['8080:80', '127.0.0.1:19091:9092/tcp'], volumes: ['a:/data', './conf:/conf:ro'] }
-  b: { <<: *node, ports: [{ published: 19092, target: 9092 }], volumes: [{ source: b, target: /data }] }
+  b: { <<: *node, ports: [{ published: 19092, target: 9092 }], volumes: [{ type: volume, source: b, target: /data }] }
 volumes: { a: {}, b: null }`;
 
 test('finds the brokers, their ports and volumes, and the other services', () => {
@@ -134,7 +134,7 @@ test('dedicated controllers become members, with their ids', () =>
 test('without a path, the script names the file of COMPOSE_FILE', () => {
   fromCompose(compose);
   vi.stubEnv('COMPOSE_FILE', join(folder, 'compose.yaml'));
-  expect(composeStarter(undefined).script).toContain(`${folder}/compose.yaml:compose.ktck.yaml`);
+  expect(composeStarter([]).script).toContain(`${folder}/compose.yaml:compose.ktck.yaml`);
 });
 
 test('the advice for more faults names only what suits commands', async () => {
@@ -152,7 +152,7 @@ test('the advice for more faults names only what suits commands', async () => {
 
 test.each([
   ['a: { driver_opts: { type: tmpfs, device: tmpfs } }', 'a: {}', /tmpfs .*: a\./],
-  ['type: tmpfs', 'source: b', /tmpfs .*: \/data\./],
+  ['type: tmpfs', 'type: volume, source: b', /tmpfs .*: \/data\./],
   ['tmpfs: /logs', 'build: .', /tmpfs .*: \/logs\./],
   ['network_mode: host', 'image: etcd', /this machine: etcd\./],
   ['command: --etcd host.docker.internal', 'build: .', /this machine: a b\./],
@@ -184,18 +184,26 @@ test.each([
   ['"network_mode"', compose.replace('build: .', "network_mode: 'container:zk'")],
   ['the network kafka-net', compose.replace('build: .', 'network_mode: kafka-net')],
   ['"volumes_from"', compose.replace('build: .', "volumes_from: [etcd, 'container:zk']")],
-  ['"include"', 'include: [other.yaml]'],
   ['no service seems to be a broker', 'services: {}'],
-  ['the file is empty', ''],
-  ['Markdown fence', `\`\`\`yaml\n${compose}`],
-  ['expected a Compose file', 'services: { a: { ports: 7 } }'],
 ])('refuses a file: %s', (why, text) => expect(() => fromCompose(text)).toThrow(why));
 
-test('reads a file whose lines end with a carriage return', () =>
-  expect(fromCompose(compose.replaceAll('\n', '\r')).script).toBe(fromCompose(compose).script));
+test('without Docker Compose no file is read', () => {
+  vi.stubEnv('PATH', join(folder, 'nothing'));
+  expect(() => fromCompose(compose)).toThrow(/Docker Compose .* was not found. Install it/);
+});
 
-test.each(composeExamples)('a Compose file with $title', (example) =>
-  expect(outcomeOf(example, folder)).toMatch(example.withoutCompose ?? example.expected),
+test('several files are resolved together, and the script names them in their order', () => {
+  fromCompose(compose);
+  const paths = ['b.yaml', 'a.yaml'].map((name) => join(folder, name));
+  expect(composeStarter(paths).script).toContain(`${paths.join(':')}:compose.ktck.yaml`);
+  expect(readFileSync(join(folder, 'arguments'), 'utf8')).toContain(
+    `--file ${paths[0]} --file ${paths[1]} config`,
+  );
+});
+
+test.each(composeExamples.filter(({ needsCompose }) => !needsCompose))(
+  'a Compose file with $title',
+  (example) => expect(outcomeOf(example, folder, writeComposeFile)).toMatch(example.expected),
 );
 
 test('the script builds, and waits for the conditions of depends_on before the brokers start', () => {

@@ -13,12 +13,12 @@ export interface YamlFile {
   readonly lines: LineCounter;
 }
 
-/** Parses YAML, and reports an error with its line. `merge` enables the key `<<`. */
-export function parseYaml(path: string, text: string, { merge = false } = {}): YamlFile {
+/** Parses YAML, and reports an error with its line. */
+export function parseYaml(path: string, text: string): YamlFile {
   const lines = new LineCounter();
   const unix = text.replace(/\r\n?/g, '\n');
   if (unix.trim() === '') throw refusalAt(path, 1, 'the file is empty');
-  const document = parseDocument(unix, { lineCounter: lines, prettyErrors: false, ...(merge && { merge }) });
+  const document = parseDocument(unix, { lineCounter: lines, prettyErrors: false });
   const rows = unix.split('\n');
   const broken = document.errors[0];
   // A pasted character can also leave a valid document with other keys, or break a later line.

@@ -11,6 +11,7 @@ import { delimiter, join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { ownCommand } from '../../adapters/common/own-command.ts';
 import { freePorts } from '../../adapters/common/processes.ts';
+import type { VolumeKeys } from '../../cli/init/compose-mounts.ts';
 import type { SubjectFile } from '../../cli/subjects/subject-keys.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { expectVerdict, reference, writeScript } from '../support/cluster-guide.ts';
@@ -171,6 +172,52 @@ async function checkFilesOfInit(): Promise<void> {
   await assert.rejects(run(subject, ['guarantees/empty-disk'], 'pass'), /ended with code 2.*panic: planted/s);
 }
 
+/** A project as people publish them: in three files, with variables, keys, sources and a data directory. */
+const publishedProject = {
+  'networks.yaml': `networks: { backend: { name: '\${NET:-kafka}' } }`,
+  'zookeeper.yaml': `services:
+  zookeeper: { image: zookeeper, networks: [backend], volumes: ['./state:/datalog'] }`,
+  'brokers.yaml': `include: [included.yaml]
+services:
+  kafka-2: { extends: { file: included.yaml, service: kafka-1 }, ports: !override ['19092:9092'] }`,
+  'included.yaml': `services:
+  kafka-1:
+    image: golang
+    command: go run .
+    networks: [backend]
+    ports: ['19091:9092']
+    environment: { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' }
+    volumes: ['.:/src', './keys:/keys:ro', { type: bind, source: ./data, target: /var/lib/kafka/data/ }]`,
+};
+
+function checkPublishedProject(): void {
+  const folder = join(cwd, 'published');
+  mkdirSync(folder);
+  for (const [name, text] of Object.entries(publishedProject)) writeFileSync(join(folder, name), text);
+  const init = (...files: string[]): unknown =>
+    execFileSync(process.execPath, [ownCommand, 'init', 'compose', ...files], { cwd: folder, stdio: 'pipe' });
+  assert.throws(() => init('networks.yaml', 'brokers.yaml'), /connects to zookeeper/);
+  init('networks.yaml', 'zookeeper.yaml', 'brokers.yaml');
+
+  const script = readFileSync(join(folder, 'compose-node'), 'utf8');
+  assert.match(script, /^ +copy \S+ kafka-1:\/src /m);
+  const [variables] = /^export .*/m.exec(script)!;
+  const config = execSync(`${variables}; docker-compose config --format json`, {
+    cwd: folder,
+    encoding: 'utf8',
+  });
+  const { services, networks } = JSON.parse(config) as {
+    services: Record<string, { volumes: VolumeKeys[] }>;
+    networks: { backend: { name: string } };
+  };
+  const mounts = Object.values(services).map(({ volumes }) =>
+    volumes.map(({ type, target, read_only }) => `${type} ${target}${read_only ? ' ro' : ''}`).sort(),
+  );
+  const ofBroker = ['bind /keys ro', 'volume /src', 'volume /var/lib/kafka/data'];
+  assert.deepEqual(mounts, [ofBroker, ofBroker, ['volume /datalog']]);
+  assert.equal(networks.backend.name, 'ktck-published_backend');
+}
+
 async function checkOtherIds(): Promise<void> {
   writeChain([
     ...three.map((n) => [`kafka-${n}`, `${inKraft} --node-id ${n + 3} --port ${ports[n - 1]}`] as const),
@@ -213,6 +260,7 @@ await conclude(async () => {
     DOCKER_CONFIG: join(cwd, 'no-config'),
   });
   for (const example of composeExamples) assert.match(outcomeOf(example, cwd), example.expected);
+  checkPublishedProject();
   await checkHandWrittenFiles();
   await checkFilesOfInit();
   await checkOtherIds();

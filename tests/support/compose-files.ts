@@ -1,4 +1,4 @@
-/** Compose files with the brokers that `ktck init compose` must find, with and without Docker Compose. */
+/** Compose files with the brokers that `ktck init compose` must find. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { composeStarter } from '../../cli/init/compose-starter.ts';
@@ -10,7 +10,8 @@ interface ComposeExample {
   readonly named?: readonly string[];
   /** Matches the result of `outcomeOf`. */
   readonly expected: RegExp;
-  readonly withoutCompose?: RegExp;
+  /** Only the real Compose resolves the file. */
+  readonly needsCompose?: boolean;
 }
 
 const two = (line: (n: number) => string): string => [1, 2].map(line).join('\n');
@@ -27,7 +28,7 @@ export const composeExamples: readonly ComposeExample[] = [
     title: 'variables in ports',
     services: `${two((n) => `k${n}: { image: k, ports: ['\${P${n}:-1909${n}}:9092'] }`)}\nui: { image: ui, ports: ['8080:8080'] }`,
     expected: both,
-    withoutCompose: /only Docker Compose can resolve variables/,
+    needsCompose: true,
   },
   {
     title: 'builds that differ in their arguments',
@@ -77,6 +78,7 @@ export const composeExamples: readonly ComposeExample[] = [
     services: plain.replaceAll('{', '{ profiles: [a],'),
     named: ['k1', 'k2'],
     expected: both,
+    needsCompose: true,
   },
   {
     title: 'brokers that advertise their service names, and a store with published ports',
@@ -116,15 +118,29 @@ etcd: { image: etcd, command: '--advertise-client-urls http://etcd:2379' }`,
       "c: { image: k, environment: [KAFKA_PROCESS_ROLES=controller] }\nui: { image: ui, ports: ['80:80'] }",
     expected: /no service seems to be a broker/,
   },
+  {
+    title: 'brokers whose ZooKeeper is in another file',
+    services: plain.replaceAll('{', "{ environment: ['KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka'],"),
+    expected: /k1 connects to zookeeper, which is no service.*Name all Compose files/,
+  },
+  {
+    title: 'a link to ZooKeeper',
+    services: `${plain.replaceAll('{', "{ environment: [KAFKA_ZOOKEEPER_CONNECT=zk], links: ['z:zk'],")}\nz: { image: z }`,
+    expected: both,
+  },
   { title: 'a wrong name', services: plain, named: ['k3'], expected: /no service "k3".* has k1, k2/ },
 ];
 
 /** The advertised addresses of the brokers and the services that are created, or the refusal. */
-export function outcomeOf({ services, named }: ComposeExample, folder: string): string {
+export function outcomeOf(
+  { services, named }: ComposeExample,
+  folder: string,
+  write: (path: string, text: string) => void = writeFileSync,
+): string {
   const path = join(folder, 'example.yaml');
-  writeFileSync(path, `services:\n${services.replace(/^/gm, '  ')}`);
+  write(path, `services:\n${services.replace(/^/gm, '  ')}`);
   try {
-    const { subjectFile, script } = composeStarter(path, named);
+    const { subjectFile, script } = composeStarter([path], named);
     const brokers = parseSubjectFile(path, subjectFile).topology!.members!.brokers!;
     return `${brokers.map(({ name, address, advertised = address }) => `${name}=${advertised}`).join(' ')}; ${/create( \w+)+/.exec(script)![0]}`;
   } catch (error) {
