@@ -10,7 +10,6 @@ import { Parser } from 'tap-parser';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { runInProcess } from '../tests/support/in-process.ts';
 import { readBaseline } from './io/baseline-file.ts';
-import { readReport } from './io/read-report.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -40,7 +39,7 @@ const run = (...args: string[]) =>
 test('records the failures of a run, accepts them, and notices another requirement', async () => {
   expect((await run()).status).toBe(1);
   const updated = await ktck('baseline', 'update', 'report', '--reason', 'answers are "reordered": #1');
-  expect([updated.status, updated.stdout]).toEqual([0, expect.stringMatching(/^\+ WIRE-\d+ +protocol\//m)]);
+  expect([updated.status, updated.stdout]).toEqual([0, expect.stringMatching(/^\+ WIRE-\d+.* protocol\//m)]);
   const known = await run('--baseline', list, '--format', 'tap=-');
   expect([known.status, known.stderr]).toEqual([
     0,
@@ -56,7 +55,9 @@ test('records the failures of a run, accepts them, and notices another requireme
   const changed = await run('--baseline', list);
   expect([changed.status, changed.stdout]).toEqual([1, expect.stringMatching(/^ {2}newly failing +WIRE-/m)]);
   expect(changed.stderr).toMatch(/ktck.baseline.yaml:\d+: there is no requirement FET-920/);
-  expect(readReport(join(folder, 'report')).cases[0]!.expectation).toBe('new');
+  expect(JSON.parse(readFileSync(join(folder, 'report/report.json'), 'utf8')).cases[0].expectation).toBe(
+    'new',
+  );
 });
 
 test('an update refuses the same run twice, and reports of different brokers', async () => {
@@ -129,8 +130,8 @@ test('refuses a folder and a missing file', () => {
 });
 
 test.each([
-  ['schemaVersion: 2\nfailures: []\n', 'expected schemaVersion 1, found 2'],
-  ['schemaVersion: "1"\nfailures: []\n', 'expected schemaVersion 1, found "1": remove the quotes'],
+  ['schemaVersion: 3\nfailures: []\n', 'expected schemaVersion 1 or 2, found 3'],
+  ['schemaVersion: "1"\nfailures: []\n', 'expected schemaVersion 1 or 2, found "1": remove the quotes'],
 
   ['schemaVersion: 1\n', "the file must have required property 'failures'"],
   ['7', 'the file must be object'],

@@ -1,17 +1,24 @@
-/** Writes the tables of gaps and of exit codes in docs/verdicts.md, from the tables that decide them. */
-import { exitRules } from '../conformance/judging/verdict/assessment.ts';
+/** Writes the tables of gaps, problems and excuses in docs/verdicts.md, from the tables that decide them. */
+import { problemKinds } from '../conformance/judging/problem.ts';
 import { gapRules } from '../conformance/judging/verdict/gap-rules.ts';
+import { excuses } from '../conformance/judging/verdict/problems/excuses.ts';
 
 export const verdictsPath = 'docs/verdicts.md';
 
 const gapRows = (): string[] =>
-  Object.entries(gapRules).map(([cause, { meaning, state, allowsTick, undecides }]) => {
+  Object.entries(gapRules).map(([cause, { meaning, state, allowsTick }]) => {
     const requirements = state === 'disputed' ? 'are undecided' : 'are not met by this test';
-    const exit = undecides === 'always' ? '2' : '2 if the evidence is required';
-    return `| \`${cause}\` | ${meaning} | ${requirements} | ${allowsTick ? 'can conform' : 'is partial'} | ${exit} |`;
+    return `| \`${cause}\` | ${meaning} | ${requirements} | ${allowsTick ? 'can conform' : 'is partial'} |`;
   });
 
-const exitRows = (): string[] => exitRules.map(({ code, when }) => `| ${code} | ${when} |`);
+const problemRows = (): string[] =>
+  Object.entries(problemKinds).map(([kind, { code, meaning }]) => `| \`${kind}\` | ${meaning} | ${code} |`);
+
+const excuseRows = (): string[] =>
+  Object.entries(excuses).map(
+    ([name, { kinds, needs }]) =>
+      `| \`${name}\` | ${kinds.map((kind) => `\`${kind}\``).join(', ')} | ${needs} |`,
+  );
 
 /** Replaces the rows of the table that has this head. */
 function withRows(page: string, head: string, rows: readonly string[]): string {
@@ -24,10 +31,7 @@ function withRows(page: string, head: string, rows: readonly string[]): string {
 }
 
 export function withVerdictTables(page: string): string {
-  const withGaps = withRows(
-    page,
-    '| cause | meaning | its requirements | their feature | exit code |',
-    gapRows(),
-  );
-  return withRows(withGaps, '| code | condition |', [...exitRows(), '| 0 | None of these applies. |']);
+  const withGaps = withRows(page, '| cause | meaning | its requirements | their feature |', gapRows());
+  const withProblems = withRows(withGaps, '| problem | meaning | exit code |', problemRows());
+  return withRows(withProblems, '| excuse | can accept | evidence |', excuseRows());
 }

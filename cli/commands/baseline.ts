@@ -3,20 +3,21 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { isOwnCase } from '../../conformance/case.ts';
-import type { Report } from '../../conformance/judging/report.ts';
-import { idOf, restartTest } from '../../conformance/judging/result.ts';
-import { isOutcome } from '../../conformance/judging/verdict/comparison.ts';
 import {
   type Baseline,
   type BaselineRow,
   emptyBaseline,
   idOfRow,
-} from '../../conformance/reports/baseline/baseline.ts';
+  wholeRowsOf,
+} from '../../conformance/judging/baseline.ts';
+import type { Report } from '../../conformance/judging/report.ts';
+import { idOf, restartTest } from '../../conformance/judging/result.ts';
+import { testedAfter } from '../../conformance/judging/verdict/problems/tested-cases.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { testedAfter } from '../../conformance/reports/baseline/tested-cases.ts';
 import { titleOf } from '../../conformance/reports/diff/changes-text.ts';
 import { subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { counted } from '../../conformance/reports/phrases.ts';
+import { rowName } from '../../conformance/reports/problem-text.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { runCommand } from '../../conformance/runner/command-line.ts';
 import { isDirectoryCase } from '../../conformance/runner/execution/directory-cases.ts';
@@ -96,7 +97,13 @@ async function change(paths: readonly string[], flags: BaselineFlags, reason?: s
   const exists = (id: string): boolean =>
     ids.has(id) || id === restartTest || id.startsWith('soak/') || isOwnCase(id) || isDirectoryCase(id);
   const after = {
-    ...changed(before, { results, exists, reason, intermittent: flags.intermittent }),
+    ...changed(before, {
+      results,
+      subject: reports[0]!.header.subject,
+      exists,
+      reason,
+      intermittent: flags.intermittent,
+    }),
     ...(reason !== undefined && {
       tested: testedAfter(before.tested ?? [], results),
       apiVersions: reports[0]!.header.subject.identity.apiVersions,
@@ -147,12 +154,13 @@ function printChanges(before: Baseline, after: Baseline, path: string): void {
   ];
   for (const line of lines) process.stdout.write(`${harmless(line)}\n`);
 
-  const wholeIds = ({ failures }: Baseline): Set<string> =>
-    new Set(failures.filter(({ cases }) => !cases).map(idOfRow));
-  const unguarded = [...wholeIds(after).difference(wholeIds(before))].map(
-    (id) =>
-      `${id} comes and goes in several tests, so its row covers all tests. No run now ${isOutcome(id) ? 'stops for this' : 'guards this'}: ${titleOf(id)}.\n`,
-  );
+  const wereWhole = new Set(wholeRowsOf(before).map(rowName));
+  const unguarded = wholeRowsOf(after)
+    .filter((row) => !wereWhole.has(rowName(row)))
+    .map(
+      (row) =>
+        `${rowName(row)} comes and goes, so its row covers all tests. No run now stops for this problem: ${titleOf(idOfRow(row))}.\n`,
+    );
   process.stderr.write(
     `${unguarded.join('')}${path} has ${counted(after.failures.length, 'known failure')}.\n`,
   );
@@ -171,9 +179,8 @@ function show({ failures }: Baseline): void {
 
 function linesOfRow(row: BaselineRow): string[] {
   const { reason, issue, onPurpose, intermittent, cases = ['all tests'] } = row;
-  const id = idOfRow(row);
   return [
-    [id, titleOf(id), intermittent && '(intermittent)', onPurpose && '(on purpose)']
+    [rowName(row), titleOf(idOfRow(row)), intermittent && '(intermittent)', onPurpose && '(on purpose)']
       .filter(Boolean)
       .join(' '),
     `  ${reason}${issue ? ` (${issue})` : ''}`,

@@ -5,10 +5,8 @@
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { withoutKnownWaits } from '../../conformance/reports/baseline/baseline.ts';
-import { compared } from '../../conformance/reports/baseline/compared-result.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
-import { faultIn, merged } from '../../conformance/reports/merge/merge.ts';
+import { faultIn, merged, type Part } from '../../conformance/reports/merge/merge.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
@@ -65,17 +63,24 @@ function merge(paths: string[], { out, format, baseline }: MergeFlags): void {
   prepareTargets(format);
   const strict = invocation.argv.includes('--strict');
   const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
-  const { header, results, ...rest } = merged(parts);
-  const whole = {
-    ...rest,
-    ...(rest.leftOut && { leftOut: withoutKnownWaits(rest.leftOut, known?.baseline) }),
-    header: { ...header, ...baselineFacts(known) },
-    results: results.map((result) => compared(result, { ...(known && { known }) }, header.subject.claims)),
-  };
-  const outcome = writeReport(out, whole, { frames, strict });
+  if (known === undefined) requireOneBaseline(parts);
+  const whole = merged(parts);
+  const header = { ...whole.header, ...baselineFacts(known) };
+  const outcome = writeReport(out, { ...whole, header }, { frames, strict });
   writeTargets(format, outcome.report);
   const screen = resultScreen(format);
-  const comparison = known && comparisonText(known.baseline, outcome.report.cases, known.path);
-  screen.write(endingText(outcome, screen, { comparison }));
+  screen.write(endingText(outcome, screen, { comparison: comparisonText(outcome.report) }));
   process.exitCode = outcome.exitCode;
+}
+
+/** Throws if the shards have run with different baselines. */
+function requireOneBaseline([first, ...others]: readonly Part[]): void {
+  const other = others.find(
+    ({ report }) => report.header.baseline?.sha256 !== first!.report.header.baseline?.sha256,
+  );
+  if (other)
+    throw new CommandError(
+      exitCodes.badData,
+      `${first!.path} and ${other.path} have run with different baselines: name the one that counts with --baseline.`,
+    );
 }

@@ -314,7 +314,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   if (outcome.report) writeTargets(format, outcome.report);
   screen.write(
     endingText(outcome, screen, {
-      comparison: known && outcome.report && comparisonText(known.baseline, outcome.report.cases, known.path),
+      comparison: outcome.report && comparisonText(outcome.report),
       earlier: settleOpenFailures(outcome),
       verbose,
     }),

@@ -3,14 +3,10 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
+import { isOutcome } from '../../conformance/judging/problem.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
-import {
-  type Change,
-  failuresIn,
-  isOutcome,
-  type State,
-} from '../../conformance/judging/verdict/comparison.ts';
-import { isKnownFailure } from '../../conformance/judging/verdict/exit-code.ts';
+import type { Change, State } from '../../conformance/judging/verdict/comparison.ts';
+import { failsAsExpected, openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
 import { patternOfCell } from '../../conformance/reports/client-cells.ts';
 import { byRequirement, countsText, titleOf } from '../../conformance/reports/diff/changes-text.ts';
 import { presentFailures } from '../../conformance/reports/diff/differences.ts';
@@ -153,7 +149,7 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   if (verified.length === 1) screen.write(indentedAccount(account ?? []));
 
   const earlier = [sources.numbered, ...sources.open].flatMap(({ cases }) => cases);
-  const results = report?.cases.filter((each) => !isKnownFailure(each)) ?? [];
+  const results = report?.cases.filter((each) => !failsAsExpected(each)) ?? [];
   const others = otherFailures(entries, earlier, results);
   screen.write(othersText(others, screen));
 
@@ -163,13 +159,15 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   ];
   screen.write(`${countsText(states)}; report: ${folder}/report.html\n`);
   const has = (state: State): boolean => states.some((each) => each.state === state);
-  const failures = results.flatMap(failuresIn);
-  const harmed = [...new Set(failures.flatMap(({ id, harmsData }) => (harmsData ? id : [])))];
+  const problems = results.flatMap(openProblemsOf);
+  const harmed = [
+    ...new Set(problems.flatMap(({ kind, requirement }) => (kind === 'data' ? requirement! : []))),
+  ];
   const hasFailed = has('still failing') || has('newly failing');
   if (harmed[0] && !hasFailed)
     screen.write(`The exit code is 1, because data was lost or changed: ${listed(harmed)}.\n`);
 
-  const isOpen = has('not tested') || failures.some(({ id }) => id === 'unread');
+  const isOpen = has('not tested') || problems.some(({ kind }) => kind === 'unread');
   const own = hasFailed || harmed[0] ? 1 : isOpen ? 2 : 0;
   process.exitCode = exitCode === exitCodes.interrupted ? exitCode : own;
   // Cases that were running may wait for minutes.

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { emptyBaseline } from '../../conformance/reports/baseline/baseline.ts';
+import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { readBaseline, writeBaseline } from './baseline-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));

@@ -12,7 +12,9 @@ import {
   type Baseline,
   type BaselineRow,
   emptyBaseline,
-} from '../../conformance/reports/baseline/baseline.ts';
+  isRowOfApi,
+} from '../../conformance/judging/baseline.ts';
+import { readableResponse } from '../../conformance/judging/diagnosis/checks.ts';
 import {
   type StoredBaseline,
   upgradedBaseline,
@@ -80,13 +82,21 @@ export function readBaseline(path: string): Baseline {
 }
 
 /** Says what is wrong with a row, if anything. */
-function faultOfRow({ api, requirement, outcome, cases }: BaselineRow): string | undefined {
+function faultOfRow(row: BaselineRow): string | undefined {
+  const { api, error, requirement, outcome, clause, harm, fault, cases } = row;
   const names: string[] = apis.map(({ name }) => name);
   if (api !== undefined && !names.includes(api))
     return `Kafka has no API ${JSON.stringify(api)}${didYouMean(api, names)}`;
-  const [one, other] = [requirement, outcome, api].filter(Boolean);
+
+  // Only these problems are told apart by their request.
+  const isOfRequest = requirement === readableResponse || outcome === 'undecided';
+  const [one, other] = [requirement, outcome, !isOfRequest && api].filter(Boolean);
   if (other) return `a row has both ${one} and ${other}: give each a row of its own`;
-  return api && cases && `the row of ${api} covers all tests: remove its cases`;
+  if (error !== undefined && !isOfRequest)
+    return `only a row of ${readableResponse} or with the outcome undecided can have an error: remove it`;
+  if (requirement === undefined && (clause ?? fault ?? (outcome && harm === 'any' ? undefined : harm)))
+    return 'only the row of a requirement can have a clause, a harm or a fault: remove it';
+  return isRowOfApi(row) && cases ? `the row of ${api} covers all tests: remove its cases` : undefined;
 }
 
 /** Writes a baseline with a comment that explains it. The comments of the user stay. */
@@ -94,12 +104,16 @@ export function writeBaseline(path: string, baseline: Baseline): void {
   const comment =
     '# Known failures for `ktck run --baseline`. You can edit "failures"; `ktck baseline update` writes the rest.\n';
   const former = existsSync(path) ? readText(path, 'The baseline').replace(/\r\n?/g, '\n') : '';
-  const { failures, tested, apiVersions } = baseline;
+  const { schemaVersion, failures, tested, gaps, apiVersions } = baseline;
   const rows = failures.map(({ cases, writers, ...row }) => ({ ...row, cases, writers }));
-  // Only ktck reads these two, so the versions and each suite get one line, and the rows make up the file.
-  const recorded = { ...(apiVersions && { apiVersions: {} }), ...(tested && { tested: [] }) };
+  // Only ktck reads these, so they get few lines, and the rows make up the file.
+  const recorded = {
+    ...(apiVersions && { apiVersions: {} }),
+    ...(gaps && { gaps: {} }),
+    ...(tested && { tested: [] }),
+  };
   const document = new Document(
-    { schemaVersion: 1, failures: rows, ...recorded },
+    { schemaVersion, failures: rows, ...recorded },
     { aliasDuplicateObjects: false },
   );
   copyComments(parseDocument(former.replace(/^# Known failures for `ktck.*\n/m, '')), document, [
@@ -114,20 +128,23 @@ export function writeBaseline(path: string, baseline: Baseline): void {
     },
   });
 
-  const versions = Object.entries(apiVersions ?? {}).map(
-    ([api, range]) => `${quoted(api)}: ${JSON.stringify(range)}`,
-  );
   const suites = [...grouped(tested ?? [], (name) => name.split('/')[0]).values()];
   const testedLines = suites.map((names) => `  ${names.map(quoted).join(', ')}`);
   const text = document
     .toString({ lineWidth: 0, flowCollectionPadding: false })
     .replace(/^ {4}(cases|writers): \[[^#\n]*\]$/gm, wrapped)
-    .replace(/^apiVersions: \{\}/m, () => `apiVersions: {${versions.join(', ')}}`)
+    .replace(/^apiVersions: \{\}/m, () => `apiVersions: ${inOneLine(apiVersions)}`)
+    .replace(/^gaps: \{\}/m, () => `gaps: ${inOneLine(gaps)}`)
     .replace(/^tested: \[\]/m, () => `tested: [\n${testedLines.join(',\n')} ]`);
   writeOutputFile(path, `${comment}${text}`);
 }
 
 const quoted = (name: string): string => (/^[a-z][\w/.-]*$/i.test(name) ? name : JSON.stringify(name));
+
+const inOneLine = (map: object = {}): string =>
+  `{${Object.entries(map)
+    .map(([key, value]) => `${quoted(key)}: ${JSON.stringify(value)}`)
+    .join(', ')}}`;
 
 const lineWidth = 120;
 

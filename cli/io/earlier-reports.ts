@@ -16,7 +16,9 @@ import type { Header, NpmStart, Report } from '../../conformance/judging/report.
 import type { CaseResult, CheckResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { coreFaults, playsFault } from '../../conformance/judging/verdict/core-faults.ts';
+import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { withGaps, withRequiredGap } from '../../conformance/judging/verdict/result-gaps.ts';
+import { withoutDerivedFields } from './stored-fields.ts';
 
 /** A result with the fields that earlier releases had in place of gaps, and then beside them. */
 interface EarlierResult extends CaseResult {
@@ -26,11 +28,11 @@ interface EarlierResult extends CaseResult {
 }
 
 /**
- * Converts a report of an earlier release. The states of the requirements follow today's rule. The verdicts
+ * Converts a report of an earlier release. The states of the requirements follow today's rule. The checks
  * of the cases and the exit code stay.
  */
 export function upgraded(earlier: Report): Report {
-  const report = { ...earlier, header: withNpmStart(earlier.header) };
+  const report = withoutDerivedFields({ ...earlier, header: withNpmStart(earlier.header) });
   const stored = new Set(report.summary.requirements.map(({ id }) => id));
   const cases = report.cases
     .map((result) => (stored.has(readableResponse) ? result : withEnding(withOwnRequirement(result))))
@@ -38,7 +40,8 @@ export function upgraded(earlier: Report): Report {
       (result): CaseResult => (mayLackParameters(result, report) ? { ...result, isShortened: true } : result),
     )
     .map(withFormerGaps)
-    .map(withFormerEvidence);
+    .map(withFormerEvidence)
+    .map((result) => settled(result, report.header));
   const requirements = assess({ ...report, cases }).requirements.filter(
     ({ id, state }) => stored.has(id) || (id === readableResponse && state === 'covered-fail'),
   );

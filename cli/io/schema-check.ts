@@ -47,16 +47,26 @@ export function checked<Content>(
     .split('/')
     .slice(1)
     .concat(error.params.additionalProperty ?? []);
-  const isOtherVersion = (versionOf(content) ?? 1) !== 1;
-  throw refuse(expectedBy(error, content), isOtherVersion ? undefined : { place, value: error.data });
+  const otherVersion = otherVersionIn(content, schema);
+  throw otherVersion ? refuse(otherVersion) : refuse(expectedBy(error), { place, value: error.data });
+}
+
+/**
+ * Says so if the file has a version that its schema does not know. A schema that lists none has version 1.
+ */
+function otherVersionIn(content: unknown, schema: object): string | undefined {
+  const { properties } = schema as { properties?: { schemaVersion?: { enum?: readonly unknown[] } } };
+  const known = properties?.schemaVersion?.enum ?? [1];
+  const version = versionOf(content);
+  if (version === undefined || known.includes(version)) return undefined;
+
+  const advice = known.map(String).includes(version as string) ? ': remove the quotes' : '';
+  return `expected schemaVersion ${known.join(' or ')}, found ${JSON.stringify(version)}${advice}`;
 }
 
 /** Converts an error of the schema into a sentence that says what was expected. */
-function expectedBy(error: ErrorObject, content: unknown): string {
+function expectedBy(error: ErrorObject): string {
   const { instancePath, message, params, parentSchema, propertyName } = error;
-  const version = versionOf(content);
-  if (version !== undefined && version !== 1)
-    return `expected schemaVersion 1, found ${JSON.stringify(version)}${version === '1' ? ': remove the quotes' : ''}`;
   const extra = (params as { additionalProperty?: string }).additionalProperty;
   const where = instancePath.slice(1).replaceAll('/', '.') || 'the file';
   const subject = propertyName === undefined ? where : `each key of ${where}`;

@@ -9,15 +9,10 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import { faultsMatching } from '../../conformance/judging/verdict/known-faults.ts';
+import { faultsMatching, faultsShownBy } from '../../conformance/judging/verdict/known-faults.ts';
 import { type BugEntry, entryMarkdown, rateText } from '../../conformance/reports/bug-entries.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import {
-  faultsShownBy,
-  faultTitle,
-  violatedBy,
-  withoutKnownFault,
-} from '../../conformance/reports/known-faults.ts';
+import { faultTitle, violatedBy, withoutKnownFault } from '../../conformance/reports/known-faults.ts';
 import { paragraph, type Screen } from '../../conformance/reports/terminal.ts';
 import { findingsText } from '../../conformance/reports/terminal-failures.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -25,7 +25,6 @@ import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { attemptText } from '../../conformance/reports/attempts-text.ts';
-import { compared, type Expectations } from '../../conformance/reports/baseline/compared-result.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { mayLackValues } from '../../conformance/runner/selection.ts';
@@ -89,13 +88,13 @@ export async function continuedRun(
   );
   // One case always runs: it shows whether the subject is still the same.
   if (kept.size === selected.length) kept.delete(quickest(earlier, kept));
-  const known = resultsOf(earlier, kept, request);
+  const known = resultsOf(earlier, kept);
   const out = reportPath(request);
   request.progress.note(
     `${kept.size} cases${request.quick ? ' of --quick' : ''} have their results in ${path}; ${selected.length - kept.size} run now.`,
   );
   const open = new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id)));
-  const begun = resultsOf(earlier, open, request).cases;
+  const begun = resultsOf(earlier, open).cases;
   const postponed = stepsOf(earlier, begun, open);
   const rest = await runSubject({
     ...request,
@@ -114,7 +113,7 @@ export async function continuedRun(
       `${path} and this run differ in ${other}, so they were not joined: the results of this run are in ${rest.folder}.`,
     );
   const renewed = withEarlier(
-    withOneRestart([...(restart ? [compared(restart, request, undefined)] : []), ...rest.report.cases]),
+    withOneRestart([...(restart ? [restart] : []), ...rest.report.cases]),
     begun.filter((each) => hasFailed(each) || each.verdict === 'inconclusive'),
   );
   const cases = [...renewed, ...unrepeated(rest.report, renewed, begun, selected)];
@@ -224,21 +223,13 @@ function quickest({ cases }: Report, among: ReadonlySet<string>): string {
   ).caseId;
 }
 
-/**
- * The report with these cases only, compared with today's known failures, and without a word about the cases
- * that it lacks.
- */
-function resultsOf(report: Report, kept: ReadonlySet<string>, expected: Expectations): Report {
+/** The report with these cases only, and without a word about the cases that it lacks. */
+function resultsOf(report: Report, kept: ReadonlySet<string>): Report {
   const { header, summary, footer } = report;
   const cases = report.cases.filter(({ caseId }) => kept.has(caseId));
   const { notRun: _notRun, leftOut: _leftOut, ...rest } = summary;
   const { stoppedEarly: _stoppedEarly, ...end } = footer;
-  return {
-    header,
-    cases: cases.map((result) => compared(result, expected, undefined)),
-    summary: rest,
-    footer: end,
-  };
+  return { header, cases, summary: rest, footer: end };
 }
 
 /** Whether the report has all results of the case as it is now, and none of them is worth a repetition. */

@@ -6,9 +6,9 @@
  */
 
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { requirementsOf } from '../../conformance/judging/baseline.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { judge } from '../../conformance/judging/verdict/attempt.ts';
-import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
 import type { Debugging } from '../../conformance/runner/execution/case-run.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { copyData, holdCluster } from './debug-flags.ts';

@@ -3,7 +3,7 @@
 import type { Report } from '../../conformance/judging/report.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
-import { preventsPass } from '../../conformance/judging/verdict/gap-rules.ts';
+import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
 import type { Finding } from '../../conformance/reports/findings.ts';
 import { notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
@@ -64,10 +64,10 @@ export function nextCommand(
 /** Proposes the tests that can close a gap which has left the run undecided. It has no entry. */
 function afterGap({ header, cases }: Report): string | undefined {
   const { argv } = header.invocation;
-  const open = cases.find(({ gaps }) => gaps?.some(preventsPass));
+  const open = cases.find((result) => openProblemsOf(result).some(({ kind }) => kind !== 'fixed'));
   if (open === undefined) return undefined;
 
-  const [requirement] = open.gaps!.find(({ cause }) => cause === 'undecided')?.requirements ?? [];
+  const { requirement } = openProblemsOf(open).find(({ kind }) => kind === 'wrong-answer') ?? {};
   if (requirement === undefined || argv[0] !== 'run')
     return line(repeatCommand(open.repro.command, argv), 'repeats the undecided test');
   const rest = withoutFlags(withoutSelection(argv), ['--shard', '--out']);

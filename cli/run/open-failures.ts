@@ -5,13 +5,17 @@
  * Shape   a list of reports, the newest first, each with only its open failures.
  * Errors  `CommandError` 64 if the file cannot be written, and 65 if `readOpenFailures` finds it damaged.
  */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Report } from '../../conformance/judging/report.ts';
+import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
+import { storedReport } from '../../conformance/reports/result-fields.ts';
 import { repeatFolder, verifyCommandOf } from '../../conformance/runner/command-line.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { readReports } from '../io/read-report.ts';
+import { withoutDerivedFields } from '../io/stored-fields.ts';
 import { reportPath, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
 import { isSameSubject } from './subject-reports.ts';
@@ -78,9 +82,10 @@ const follows = (later: Report, { header, footer }: Report): boolean =>
 function storedIn(file: string): Report[] {
   try {
     const reports = [JSON.parse(readFileSync(file, 'utf8'))].flat() as Report[];
-    return reports.filter(
-      (each) => each.header.tool.name === 'ktck' && each.summary && Array.isArray(each.cases),
-    );
+    return reports
+      .filter((each) => each.header.tool.name === 'ktck' && each.summary && Array.isArray(each.cases))
+      .map(withoutDerivedFields)
+      .map((each) => ({ ...each, cases: each.cases.map((result) => settled(result, each.header)) }));
   } catch {
     return [];
   }
@@ -88,6 +93,6 @@ function storedIn(file: string): Report[] {
 
 /** Writes the open failures of a folder, or removes their file if there are none. */
 function write(folder: string, open: readonly Report[]): void {
-  if (open.length > 0) writeOutputFile(fileIn(folder), JSON.stringify(open));
+  if (open.length > 0) writeOutputFile(fileIn(folder), JSON.stringify(open.map(storedReport)));
   else rmSync(fileIn(folder), { force: true });
 }

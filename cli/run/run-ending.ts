@@ -3,17 +3,16 @@
 import type { Report, Summary } from '../../conformance/judging/report.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
-import { faultBehind, faultsMatching } from '../../conformance/judging/verdict/known-faults.ts';
+import {
+  faultBehind,
+  faultsMatching,
+  faultsShownBy,
+} from '../../conformance/judging/verdict/known-faults.ts';
 import { findingsOfReport } from '../../conformance/reports/derived-facts.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
-import {
-  derivationText,
-  faultsIn,
-  faultsShownBy,
-  withoutKnownFault,
-} from '../../conformance/reports/known-faults.ts';
+import { derivationText, faultsIn, withoutKnownFault } from '../../conformance/reports/known-faults.ts';
 import { isOfLibrary, mechanismTable } from '../../conformance/reports/mechanism-results.ts';
 import { nothingTestedText, notRunNotice, skipLines } from '../../conformance/reports/not-run.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';

@@ -7,12 +7,11 @@
 
 import type { CaseOutline } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
+import type { Baseline } from '../../conformance/judging/baseline.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import type { Header, Report, Summary } from '../../conformance/judging/report.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
-import { type Baseline, withoutKnownWaits } from '../../conformance/reports/baseline/baseline.ts';
-import { compared } from '../../conformance/reports/baseline/compared-result.ts';
-import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';
+import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { isListed, repetitionsOf } from '../../conformance/reports/baseline/repetitions.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import type { EarlyFailures } from '../../conformance/reports/early-failures.ts';
@@ -66,7 +65,8 @@ export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'addres
 
 /** Writes the end of a report. */
 function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, header?: Header): SubjectRun {
-  const { results, leftovers, notRun, leftOut, stoppedEarly } = outcome;
+  const { leftovers, notRun, leftOut, stoppedEarly } = outcome;
+  const results = outcome.results.map((result) => settled(result, header));
   const clients = cellsOf(results) ?? outcome.clients;
   const run = { header, summary: { notRun, leftOut }, footer: { stoppedEarly } };
   const counted = {
@@ -107,7 +107,6 @@ export class RunReport {
   readonly folder: ReportFolder;
   readonly #request: ReportRequest;
   #header: Header | undefined;
-  #droppedBeside: (result: CaseResult) => CaseResult[] = () => [];
 
   constructor(request: ReportRequest) {
     this.#request = request;
@@ -128,9 +127,6 @@ export class RunReport {
   ): void {
     const { argv, selection, timeoutScale = 1, known, subjectFile } = this.#request;
     const { select, skip } = selection;
-    const change = { before: known?.baseline.apiVersions, now: subject.apiVersions, release: claims.release };
-    const axes = new Map(suite.map((each) => [each.id, each.axes]));
-    this.#droppedBeside = (result) => ofDroppedVersions(result, axes.get(result.caseId), change);
     const invocation = { argv, out: this.folder.path, select, skip, timeoutScale, ...plan };
     const header = headerOf(subject, suite, claims, invocation, toolFacts());
     this.#header = {
@@ -142,31 +138,24 @@ export class RunReport {
   }
 
   readonly judged = (judgement: CaseResult): void => {
-    const result = this.#compared(judgement);
-    this.folder.case(result);
+    const result = this.folder.case(judgement);
     this.#request.progress.judged(result);
     this.#request.early?.failed(result, this.#header);
   };
 
-  readonly repetitionsOf = (result: CaseResult): number => {
-    const { known } = this.#request;
-    return known && this.#header ? repetitionsOf(known.baseline, result, this.#header.subject.claims) : 0;
-  };
+  readonly repetitionsOf = (result: CaseResult): number => repetitionsOf(result, this.#header);
 
-  readonly isListed = (attempt: CaseResult): boolean => {
-    const { known } = this.#request;
-    return known !== undefined && isListed(known.baseline, attempt);
-  };
+  readonly isListed = (attempt: CaseResult): boolean => isListed(attempt, this.#header);
 
   readonly failing = (attempt: CaseResult): void => {
-    const result = this.#compared(attempt);
+    const result = settled(attempt, this.#header);
     this.#request.progress.failing(result);
     this.#request.early?.failed(result, this.#header);
   };
 
   readonly failedOnce = (attempt: CaseResult): void => {
     this.#request.progress.tally.awaitsRetry(caseName(attempt.caseId, attempt.axes));
-    this.#request.early?.failedOnce(this.#compared(attempt));
+    this.#request.early?.failedOnce(settled(attempt, this.#header));
   };
 
   /** Saves the steps of a failed random test. Except in a plain run, it names the first file. */
@@ -182,21 +171,7 @@ export class RunReport {
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
     if (!this.#request.isPart) noteReportFolder(this.folder.path);
-    const dropped = outcome.results.flatMap(this.#droppedBeside).map((result) => this.#compared(result));
-    for (const result of dropped) this.folder.case(result);
-    const results = [...outcome.results.map((result) => this.#compared(result)), ...dropped];
-    const leftOut = outcome.leftOut && withoutKnownWaits(outcome.leftOut, this.#request.known?.baseline);
-    return closed(
-      this.folder,
-      { ...outcome, results, ...(leftOut && { leftOut }) },
-      this.#request.strict ?? false,
-      this.#header,
-    );
-  }
-
-  /** Marks a result by the run's baseline and claims. */
-  #compared(result: CaseResult): CaseResult {
-    return compared(result, this.#request, this.#header?.subject.claims);
+    return closed(this.folder, outcome, this.#request.strict ?? false, this.#header);
   }
 }
 
@@ -204,9 +179,6 @@ export class RunReport {
 export function baselineFacts(known: ReportRequest['known']): Pick<Header, 'baseline'> {
   if (known === undefined) return {};
   const { path, baseline } = known;
-  const wholeRows = baseline.failures.flatMap(
-    ({ cases, writers: _writers, intermittent: _intermittent, ...row }) => (cases ? [] : row),
-  );
-  const facts = { path, sha256: digest(canonical(baseline)), rows: baseline.failures.length };
-  return { baseline: { ...facts, ...(wholeRows.length > 0 && { wholeRows }) } };
+  const sha256 = digest(canonical(baseline));
+  return { baseline: { path, sha256, rows: baseline.failures.length, content: baseline } };
 }

@@ -5,7 +5,10 @@
  * Shape   each attempt is a run of its own, as with `--cases`. A shorter scenario is saved at once, so an
  *         interruption keeps it.
  */
+
 import { isDeepStrictEqual } from 'node:util';
+import { failsRun } from '../../conformance/judging/problem.ts';
+import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
 import { shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
 import {
   type Model,
@@ -108,8 +111,8 @@ export async function shrinkOnNewClusters(
 ): Promise<void> {
   for (const model of models.filter(({ attemptsOnNewClusters }) => attemptsOnNewClusters)) {
     const isNew = report?.cases.some(
-      ({ caseId, expectation }) =>
-        caseId.startsWith(`properties/${model.name}`) && expectation !== 'expected',
+      (result) =>
+        result.caseId.startsWith(`properties/${model.name}`) && openProblemsOf(result).some(failsRun),
     );
     const { steps = [] } = (scenarios.findLast((each) => each.model === model.name) ??
       {}) as Partial<Scenario>;

@@ -150,8 +150,6 @@ function withoutSharedFailures(result: CaseResult, direct: CaseResult | undefine
     ...rest,
     checks,
     verdict: 'untestable',
-    expectation: 'expected',
-    attribution: 'environment',
     reason,
     ending: { cause: 'declined' },
   };

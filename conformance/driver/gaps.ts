@@ -1,5 +1,7 @@
 /** What a test could not do or decide. judging/verdict/gap-rules.ts says what follows from each cause. */
+
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { Consequence } from './checks/meaning.ts';
 
 export type GapCause =
   // The subject lacks an API, a setting or a fault, or does not serve it.
@@ -19,6 +21,9 @@ export interface Gap {
   readonly text: string;
   /** The requirements that the test cannot meet without this part. */
   readonly requirements: readonly string[];
+  /** Of a wrong answer: the violated sentence of its requirement, and what it means for an application. */
+  readonly clause?: number;
+  readonly consequence?: Consequence;
   /** The id of the bug that was avoided. */
   readonly knownBug?: string;
   /** It concerns the whole test, and the run cannot pass without that. */

@@ -6,6 +6,19 @@ export const isGone = ({ verdict }: Attempt): boolean => verdict === 'crash' || 
 
 export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fail' || isGone(attempt);
 
+/** Whether the attempt has decided its own checks. */
+export const hasVerdict = ({ verdict }: Attempt): boolean => ['pass', 'warn', 'fail'].includes(verdict);
+
+/** Whether the attempt has failed, but no repetition has confirmed that. */
+export const isSeenOnce = ({ ending }: Attempt): boolean => ending?.cause === 'not-repeated';
+
+/**
+ * Whether the case is a random history, which may miss a bug that is still there. A situation is none,
+ * because it asks the same questions again.
+ */
+export const isRandomScenario = ({ isDrawn, caseId }: CaseResult): boolean =>
+  isDrawn === true && !caseId.startsWith('situations/');
+
 export const failedChecks = ({ checks }: Pick<Attempt, 'checks'>): CheckResult[] =>
   checks.filter(({ verdict }) => verdict === 'fail');
 

@@ -14,7 +14,8 @@ import type { Consequence } from '../driver/checks/meaning.ts';
 import type { Cause } from '../driver/endings.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
 import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
-import type { CaseResult, Exchange, Explanation, Verdict } from './result.ts';
+import type { Baseline } from './baseline.ts';
+import type { CaseResult, Exchange, Verdict } from './result.ts';
 import type { Account } from './timeline/account.ts';
 
 /** Facts that are known before the first case runs. */
@@ -89,8 +90,8 @@ export interface Header {
     readonly path: string;
     readonly sha256: string;
     readonly rows: number;
-    /** Its rows for a whole requirement or API. */
-    readonly wholeRows?: readonly Explanation[];
+    /** With it a report can be judged again without the file. */
+    readonly content: Baseline;
   };
   readonly redactions: readonly string[];
   /** The runs whose reports were joined into this one. */
@@ -141,7 +142,7 @@ export interface LeftOut {
   readonly partly: readonly string[];
   /** The cases that had begun and did not end. Reports of earlier releases lack them. */
   readonly unfinished?: readonly string[];
-  /** They leave the run undecided. */
+  /** They leave the run undecided, unless the baseline accepts them. */
   readonly openWaits?: readonly OpenWait[];
   /** Requirements that only these cases check. */
   readonly requirements: readonly string[];

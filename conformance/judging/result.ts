@@ -13,6 +13,7 @@ import type { Gap } from '../driver/gaps.ts';
 import type { LogContradiction } from '../driver/responses/contradictions.ts';
 import type { ReadBack } from './acknowledged/case-data.ts';
 import type { Shown } from './acknowledged/state/effects.ts';
+import type { Problem } from './problem.ts';
 import type { Account } from './timeline/account.ts';
 
 /**
@@ -32,9 +33,6 @@ export const verdicts = [
   'kit-fault',
 ] as const;
 export type Verdict = (typeof verdicts)[number];
-
-/** Where the cause of the verdict lies. */
-export type Attribution = 'subject' | 'harness' | 'kit' | 'environment';
 
 /** A request and its response, each in one short line. */
 export interface Exchange {
@@ -103,6 +101,8 @@ export interface CheckResult {
   readonly followUpOf?: string;
   /** Whether the case had stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
+  /** Of lost data after a fault: the kind of the last fault before the loss was seen, such as `kill`. */
+  readonly lastFault?: string;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string;
   /** Of a first test: this failure does not show that the feature is absent or ignored. */
@@ -141,7 +141,6 @@ export type Attempt = Pick<CaseResult, (typeof attemptFields)[number]>;
 export const attemptFields = [
   'attempt',
   'verdict',
-  'attribution',
   'startedAt',
   'durationMs',
   'checks',
@@ -207,18 +206,6 @@ export interface KnownFault {
   readonly evidence: readonly { readonly shows: string; readonly source: string }[];
 }
 
-/** What a row of a baseline says about a requirement or an API. */
-export interface Explanation {
-  readonly requirement?: string;
-  readonly api?: string;
-  /** Of a row that has this in place of a requirement. */
-  readonly outcome?: 'crash' | 'undecided' | 'unread';
-  readonly reason: string;
-  readonly issue?: string;
-  /** The subject differs by design. Otherwise it is a known bug. */
-  readonly onPurpose?: boolean;
-}
-
 /** The result of one case with one combination of axis values. */
 export interface CaseResult {
   readonly caseId: string;
@@ -244,15 +231,8 @@ export interface CaseResult {
   readonly verdict: Verdict;
   /** The verdict in the report whose evidence was judged again. */
   readonly verdictBefore?: Verdict;
-  /**
-   * Compared with the baseline: `expected` is a pass or a known failure, `stale` a known failure that went
-   * away.
-   */
-  readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
-  /** The known failure that was expected, with its reason. */
-  readonly baselineRow?: string;
-  /** What the baseline says about each failure that it has. */
-  readonly explanations?: readonly Explanation[];
+  /** What has gone wrong, with its excuses. Only verdict/problems/settle.ts writes it, and does so last. */
+  readonly problems?: readonly Problem[];
   /** The recorded fault of the tested release that explains every failed check, alone or with others. */
   readonly knownFault?: KnownFault;
   /** All recorded faults that the failed checks show, unless `knownFault` is the only one. */
@@ -298,15 +278,12 @@ export interface CaseResult {
   readonly held?: Readonly<Record<string, number>>;
   /** Of a case that has a violation or unread data, and did not run to its end. */
   readonly endedEarly?: true;
-  /** Of a test that is inconclusive only because of a wrong answer among its gaps: what its checks give. */
-  readonly ownVerdict?: Verdict;
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
     readonly got: Readonly<Record<string, number>>;
   };
   readonly evidence: readonly Evidence[];
   readonly repro: { readonly command: string; readonly env: Readonly<Record<string, string>> };
-  readonly attribution: Attribution;
   /** Why the case did not run or ended early, in one sentence. */
   readonly reason?: string;
   readonly ending?: ResultEnding;

@@ -9,7 +9,6 @@ import { hasFailed } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
 import type { ClientCell } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { ownResult } from '../judging/verdict/open-answers.ts';
 import { playedClients } from '../testkit/emulated-clients/clients.ts';
 import {
   afterBasicUse,
@@ -33,7 +32,7 @@ export function cellOf(result: CaseResult): ClientCell | undefined {
   if (!feature || !client) return undefined;
   const isReal = result.vacuity.got[realLibrary] !== undefined;
   // A wrong field that this client does not read leaves its cell as it is.
-  const outcome = outcomeOf(ownResult(result), feature);
+  const outcome = outcomeOf(result, feature);
   const worksInPart =
     outcome.state === 'breaks' &&
     result.vacuity.got[afterBasicUse] !== undefined &&

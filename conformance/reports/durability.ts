@@ -2,14 +2,14 @@
  * Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known
  * failure is still a loss.
  */
+
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { boundaryFaults } from '../driver/subject/boundary-faults.ts';
 import { totalReadBack } from '../judging/attempts.ts';
 import type { ReadBack } from '../judging/result.ts';
 import { checkedState } from '../judging/verdict/case-outcomes.ts';
-import { isKnownFailure } from '../judging/verdict/exit-code.ts';
-import { ownResult } from '../judging/verdict/open-answers.ts';
+import { failsAsExpected } from '../judging/verdict/problems/settle.ts';
 import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
 import type { Findable } from './findings.ts';
 import { awaitsData } from './open-waits.ts';
@@ -87,9 +87,9 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     return checkedState('RCV-001', cases) === 'covered-pass' ? ofKilledLibrary : undefined;
   if (lost + unread > 0) return { state: 'unclear', text: `${unknown}${counts}` };
   // A case that has met a loss waits longest, so it is the likeliest to be unfinished.
-  const isUndecided = cases
-    .map(ownResult)
-    .some(({ verdict }) => ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict));
+  const isUndecided = cases.some(({ verdict }) =>
+    ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict),
+  );
   if (found > 0 && (summary?.leftOut || summary?.notRun || isUndecided))
     return {
       state: 'not tested',
@@ -115,7 +115,7 @@ const namesOf = (failures: readonly Failure[]): string =>
 
 /** Describes the losses in one sentence. It also says why they do not count, if the exit code is 0. */
 function lossText(losses: readonly Failure[]): string {
-  const open = losses.filter(({ result }) => !result || !isKnownFailure(result));
+  const open = losses.filter(({ result }) => !result || !failsAsExpected(result));
   const known = new Set(
     losses.map(({ result }) =>
       result?.knownFault ? `known bug ${result.knownFault.id}` : 'listed in the baseline',

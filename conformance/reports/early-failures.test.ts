@@ -6,7 +6,6 @@ import { endedInTime } from '../runner/scheduling/left-out.ts';
 import { timeIsUp } from '../runner/scheduling/run-record.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
 import { make, runOutcomeOf, withSkippedSleeps } from '../runner/testing/scheduled-cases.ts';
-import { withoutKnownWaits } from './baseline/baseline.ts';
 import { EarlyFailures } from './early-failures.ts';
 import { Progress } from './terminal.ts';
 
@@ -43,7 +42,14 @@ async function waiting({ dueS = Infinity, budgetS = Infinity, id = 'META-001', w
   );
   return {
     printed,
-    ...assess({ cases: results, summary: { leftOut: withoutKnownWaits(leftOut, baseline) } }),
+    ...assess({
+      header: {
+        subject: { claims: { release: '4.3.1', profiles: ['protocol'] } },
+        ...(baseline && { baseline: { content: baseline } }),
+      },
+      cases: results,
+      summary: { leftOut },
+    }),
   };
 }
 

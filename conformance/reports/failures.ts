@@ -24,7 +24,7 @@ import type { Account } from '../judging/timeline/account.ts';
 import { printedCause } from '../judging/timeline/node-output.ts';
 import { isOutage } from '../judging/verdict/crashes.ts';
 import { isOfChecker } from '../judging/verdict/data.ts';
-import { ownResult } from '../judging/verdict/open-answers.ts';
+import { violatedChecks } from '../judging/verdict/problems/problems.ts';
 import { accountLines, accountOf } from './account-text.ts';
 import { frequencyText } from './attempts-text.ts';
 import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';
@@ -119,15 +119,10 @@ const showsUnreadable = (check: CheckResult): boolean => isOfChecker(check) && c
 const symptomOf = (check: CheckResult): string | undefined =>
   showsUnreadable(check) ? unreadableKey : check.symptom;
 
-/** Derives the failures of a result from its violated requirements and from its early end. */
+/** Describes the violated checks of a result and its early end, as the entries of a report show them. */
 export function failuresOf(result: CaseResult): Failure[] {
-  const { caseId, verdict, checks } = ownResult(result);
-  const hasEnded = verdict !== 'fail' && verdict !== 'warn';
-  // The end of a broker explains other failed checks, but no wrong records.
-  const broken = checks.filter(
-    (check) =>
-      isViolation(check) && (!hasEnded || isAboutData(check.consequence)) && !ownCheckFor(check, result),
-  );
+  const { caseId } = result;
+  const broken = violatedChecks(result).filter((check) => !ownCheckFor(check, result));
   const firsts = broken.filter(({ followUpOf }) => !followUpOf);
   const isFollowUp = (check: CheckResult): boolean =>
     firsts.some((cause) => cause.req === check.followUpOf && explainsFollowUp(cause, check));
@@ -147,7 +142,7 @@ export function failuresOf(result: CaseResult): Failure[] {
   });
 
   const cell = cellOf(result);
-  return [...ofChecks, ...endingOf(ownResult(result))].map((failure) => ({
+  return [...ofChecks, ...endingOf(result)].map((failure) => ({
     ...failure,
     ...(cell?.state === 'breaks' && { cell }),
     caseId,

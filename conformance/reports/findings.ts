@@ -9,8 +9,8 @@ import { grouped } from '../driver/grouped.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
 import type { ClientCell, Header, Suggestion, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { brokenFeatures } from '../judging/verdict/first-tests.ts';
+import { failsAsExpected, unacceptedWaits } from '../judging/verdict/problems/settle.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { lacksText } from './causes.ts';
 import {
@@ -105,16 +105,14 @@ export const isRepeatable = ({ cases, cells }: Pick<Finding, 'cases' | 'cells'>)
 /** Groups the failures of a report by their causes into findings, worst first. */
 export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const cells = summary?.clients ?? [];
-  const ofCases = cases.filter((result) => !isKnownFailure(result)).flatMap(failuresOf);
+  const ofCases = cases.filter((result) => !failsAsExpected(result)).flatMap(failuresOf);
   const failures = underOwnRules([
     // The other cells have failed cases.
     ...cells.filter((cell) => cell.lacks || !cell.case).flatMap(failuresOfCell),
-    ...withOpenWaits(ofCases, summary?.leftOut?.openWaits),
+    ...withOpenWaits(ofCases, unacceptedWaits(summary?.leftOut?.openWaits, header)),
   ]);
   const broken = brokenFeatures(cases);
-  const byCause = groupedByCause(
-    withListed(withUnreadableApart(failures), cases, header?.baseline?.wholeRows),
-  );
+  const byCause = groupedByCause(withListed(withUnreadableApart(failures), cases, header?.baseline?.content));
   const violatedAlone = new Set(
     failures.flatMap(({ requirement = [], followUpOf }) => (followUpOf ? [] : requirement)),
   );

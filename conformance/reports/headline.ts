@@ -2,12 +2,13 @@
 
 import type { Report } from '../judging/report.ts';
 import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';
-import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
+import { isKnown, problemsOf } from '../judging/verdict/problems/settle.ts';
 import { durabilityOfReport } from './derived-facts.ts';
 import { isOfLibrary } from './mechanism-results.ts';
 import { nothingTestedText } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
+import { fixedRowOf } from './result-fields.ts';
 import { coverageOf } from './statement.ts';
 import { outcomeOf } from './verdict-words.ts';
 
@@ -37,7 +38,7 @@ export function headlineOf(report: Report): Headline {
     alarm,
   ];
 
-  const isInDoubt = code || alarm || nothing || summary.leftOut || cases.some(isKnownFailure);
+  const isInDoubt = code || alarm || nothing || summary.leftOut || cases.flatMap(problemsOf).some(isKnown);
   return {
     tone: answer === 'failed' ? 'bad' : isInDoubt ? 'unsure' : 'good',
     answer: sentences.filter(Boolean).join(' '),
@@ -47,13 +48,12 @@ export function headlineOf(report: Report): Headline {
 
 /** Says that nothing has failed, or which kinds of failures do not count. */
 function whyPassed({ cases }: Report): string {
-  if (cases.some(({ expectation }) => expectation === 'stale'))
-    return 'no failure is new, but the baseline lists one that no longer occurs';
+  if (cases.some(fixedRowOf)) return 'no failure is new, but the baseline lists one that no longer occurs';
 
-  const known = cases.filter(isKnownFailure);
+  const known = cases.flatMap(problemsOf).filter(isKnown);
   const excuses = [
-    known.some((each) => !each.knownFault) && 'is in the baseline',
-    known.some(({ knownFault }) => knownFault) && 'is a known bug of Apache Kafka',
+    known.some(({ excuse }) => excuse?.by === 'baseline') && 'is in the baseline',
+    known.some(({ excuse }) => excuse?.by === 'known-bug') && 'is a known bug of Apache Kafka',
   ];
   return known.length === 0 ? 'no test failed' : `every failure ${excuses.filter(Boolean).join(' or ')}`;
 }

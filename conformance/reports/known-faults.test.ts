@@ -9,9 +9,11 @@ import { describe, expect, test } from 'vitest';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
+import { emptyBaseline } from '../judging/baseline.ts';
 import { judge } from '../judging/verdict/attempt.ts';
 import {
   faultBehind,
+  faultsShownBy,
   knownFaults,
   recognisedFaults,
   withKnownFault,
@@ -20,13 +22,14 @@ import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/execution/header.ts';
 import { loadCases } from '../runner/suite.ts';
 import { summarise } from '../runner/summary.ts';
+import { withBaseline } from '../runner/testing/made-results.ts';
 import { changed } from './baseline/changed-baseline.ts';
-import { marked } from './baseline/marked-result.ts';
 import { failedCases } from './failed-cases.ts';
 import { findingsOf } from './findings.ts';
 import { formats } from './formats/formats.ts';
 import { renderHtml } from './html/html.ts';
-import { faultsIn, faultsShownBy, violatedBy } from './known-faults.ts';
+import { faultsIn, violatedBy } from './known-faults.ts';
+import { storedResult } from './result-fields.ts';
 import { committedVerdicts } from './traceability/verdict-file.ts';
 import { totalsText } from './verdict-words.ts';
 
@@ -99,7 +102,7 @@ test('a finished result gets a fault that was recorded later, only on a release 
   const checks = [
     { req: 'GUA-019', key: 'read-at-returned-leader', verdict: 'fail', difference: { kind: 'lost-records' } },
   ];
-  const result = { caseId: 'situations/pause', verdict: 'fail', expectation: 'unexpected', checks };
+  const result = { caseId: 'situations/pause', verdict: 'fail', checks };
   expect(withKnownFault(result, 'apache-kafka@2.8.2')).toMatchObject({
     verdict: 'fail',
     knownFault: { id: 'FAULT-13' },
@@ -155,7 +158,7 @@ describe.each(knownFaults)('$id', async (fault) => {
       const { cases, summary } = reportOf(`apache-kafka@${release}`);
       expect([cases[0].verdict, cases[0].knownFault, summary.exitCode]).toEqual(['fail', fault, 0]);
       expect(failedCases({ cases })).toEqual([]);
-      expect(isResult(cases[0])).toBe(true);
+      expect(isResult(storedResult(cases[0]))).toBe(true);
     },
   );
 
@@ -221,8 +224,9 @@ describe.each(knownFaults)('$id', async (fault) => {
 
   test('needs no row in a baseline', () => {
     const { cases } = reportOf();
-    const empty = { schemaVersion: 1, failures: [] };
-    expect(marked(empty, cases[0])).toEqual(cases[0]);
+    const empty = emptyBaseline;
+    const excuses = withBaseline(empty, cases[0]).problems.map(({ excuse }) => excuse?.by);
+    expect(new Set(excuses)).toEqual(new Set(['known-bug']));
     expect(changed(empty, { results: cases, exists: () => true, reason: 'x' })).toEqual(empty);
   });
 });

@@ -2,16 +2,13 @@
 
 import type { Header } from '../judging/report.ts';
 import type { CaseResult, KnownFault } from '../judging/result.ts';
-import { faultsMatching } from '../judging/verdict/known-faults.ts';
+import { faultsMatching, faultsShownBy } from '../judging/verdict/known-faults.ts';
+import { settled } from '../judging/verdict/problems/settle.ts';
 
 /** The requirements that the fault violates. */
 export const violatedBy = ({ failures }: KnownFault): string[] => [
   ...new Set(failures.map(({ req }) => req)),
 ];
-
-/** Returns the known bugs that a result shows, even if it has other failures too. */
-export const faultsShownBy = ({ knownFault, shownFaults }: CaseResult): readonly KnownFault[] =>
-  shownFaults ?? (knownFault ? [knownFault] : []);
 
 /** The faults that explain these results, each once. */
 export const faultsIn = (results: readonly CaseResult[]): KnownFault[] => [
@@ -42,8 +39,9 @@ export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownFau
 ];
 
 /** Returns the result as an ordinary failure if a known bug explains it, so that it is printed like one. */
-export function withoutKnownFault({ knownFault, ...result }: CaseResult): CaseResult {
-  return knownFault ? { ...result, expectation: 'unexpected' } : result;
+export function withoutKnownFault(result: CaseResult): CaseResult {
+  const { knownFault, shownFaults: _shown, ...rest } = result;
+  return knownFault ? settled(rest) : result;
 }
 
 /**

@@ -4,9 +4,10 @@
  */
 
 import { isGone } from '../judging/attempts.ts';
-import type { CaseResult, Explanation } from '../judging/result.ts';
-import { failuresIn } from '../judging/verdict/comparison.ts';
-import { idOfRow } from './baseline/baseline.ts';
+import { type Baseline, isRowOfApi, wholeRowsOf } from '../judging/baseline.ts';
+import { idOfProblem } from '../judging/problem.ts';
+import type { CaseResult } from '../judging/result.ts';
+import { isOwnProblem, problemsOf } from '../judging/verdict/problems/settle.ts';
 import type { Failure } from './failures.ts';
 
 /** Returns the requirement of a failure, or else the outcome of its test. */
@@ -20,22 +21,27 @@ export function idOfFailure({ requirement, result }: Pick<Failure, 'requirement'
 export function withListed(
   failures: readonly Failure[],
   cases: readonly CaseResult[],
-  wholeRows: readonly Explanation[] = [],
+  baseline: Baseline | undefined,
 ): Failure[] {
-  const rows = [...wholeRows, ...cases.flatMap(({ explanations = [] }) => explanations)];
-  const isListedApi = (name: string): boolean => wholeRows.some(({ api }) => api === name.split(' ')[0]);
+  const wholeRows = wholeRowsOf(baseline);
+  const accepted = cases.flatMap(problemsOf).filter(({ excuse }) => excuse?.by === 'baseline');
+  const listedIds = new Set([...wholeRows, ...accepted].map(({ requirement }) => requirement));
+  const isListedApi = (name: string): boolean =>
+    wholeRows.some((row) => isRowOfApi(row) && row.api === name.split(' ')[0]);
+
   const isListed = (failure: Failure): boolean => {
     const { result, cell, requirement, exchange, alsoViolates = [] } = failure;
     if (result === undefined)
       return (
-        (requirement !== undefined && rows.some((row) => row.requirement === requirement)) ||
+        (requirement !== undefined && listedIds.has(requirement)) ||
         (cell?.lacks ?? [exchange?.api ?? '']).every(isListedApi)
       );
-    const listed = (result.explanations ?? []).map(idOfRow);
-    // What follows from a listed loss needs no row.
-    const needsRow = (id: string): boolean =>
-      listed.length === 0 || failuresIn(result).some((each) => each.id === id);
-    return [idOfFailure(failure), ...alsoViolates].every((id) => listed.includes(id) || !needsRow(id));
+
+    // What follows from a listed loss is no problem of its own.
+    const problems = problemsOf(result).filter(isOwnProblem);
+    const ids = [idOfFailure(failure), ...alsoViolates];
+    const isOpen = problems.some((each) => !each.excuse && ids.includes(idOfProblem(each)));
+    return !isOpen && problems.some(({ excuse }) => excuse?.by === 'baseline');
   };
   return failures.map((failure) => (isListed(failure) ? { ...failure, isListed: true } : failure));
 }

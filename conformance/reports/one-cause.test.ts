@@ -1,8 +1,9 @@
 /** Tests what an entry shows of many failures on a young broker, and which failures it joins. */
+
 import { expect, test } from 'vitest';
 import { requirements } from '../../spec/requirements/index.ts';
 import { asDataChecks } from '../judging/verdict/data.ts';
-import { checked, ended } from '../runner/testing/made-results.ts';
+import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
 import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
 
@@ -169,14 +170,20 @@ test.each([
 });
 
 test('a failure that the baseline lists comes last, and absorbs no new one', () => {
-  const listed = { ...accepts('FET-010'), explanations: [{ requirement: 'FET-010', reason: 'known' }] };
+  const listed = withBaseline(
+    { failures: [{ requirement: 'FET-010', reason: 'known' }] },
+    { ...accepts('FET-010'), whyUnread: 'no leader' },
+  );
   expect(findings(listed, accepts('LOF-011')).map(({ name }) => name)).toEqual(['LOF-011', 'FET-010']);
 });
 
 test('an API that is absent on purpose comes after new failures', () => {
   const clients = [{ client: 'Java 4.3.1', feature: 'transactions', state: 'breaks', lacks: ['EndTxn'] }];
   const firstWith = (api) => {
-    const header = { subject: { identity: {} }, baseline: { wholeRows: [{ api, onPurpose: true }] } };
+    const header = {
+      subject: { identity: {} },
+      baseline: { content: { failures: [{ api, onPurpose: true }] } },
+    };
     return findingsOf({ cases: [ordinary], summary: { clients }, header })[0].verdict;
   };
   expect([firstWith('EndTxn'), firstWith('DeleteAcls')]).toEqual(['fail', 'breaks']);

@@ -18,8 +18,8 @@ import {
   passesNeeded,
   stillFails,
 } from '../judging/verdict/comparison.ts';
-import { isKnownFailure } from '../judging/verdict/exit-code.ts';
 import { featureOfResult } from '../judging/verdict/first-tests.ts';
+import { failsAsExpected } from '../judging/verdict/problems/settle.ts';
 import { type Failure, failuresOf } from './failures.ts';
 import { idOfFailure } from './listed-failures.ts';
 import { isSameCell } from './verification.ts';
@@ -35,7 +35,7 @@ export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all'
   const isPlayed = (cell: ClientCell): boolean =>
     (later?.summary.clients ?? []).some((each) => isSameCell(cell, each) && closing.includes(each.state));
   const cases = report.cases
-    .filter((each) => !isKnownFailure(each) && failuresOf(each).some((failure) => !isSettled(failure, each)))
+    .filter((each) => !failsAsExpected(each) && failuresOf(each).some((failure) => !isSettled(failure, each)))
     .map((each) => ({ ...each, evidence: each.evidence.filter(({ account }) => account) }));
   const clients = (report.summary.clients ?? []).filter(
     (cell) => cell.state === 'breaks' && !cell.case && !isPlayed(cell),

@@ -22,7 +22,7 @@ function shown(isTTY: boolean, options = {}, forMs = 31_000): string[] {
       caseId: 'a/quick',
       axes: { as: verdict },
       verdict,
-      checks: [{ req: 'PRD-002', verdict }],
+      checks: [{ checkId: 'a/b#PRD-002', req: 'PRD-002', verdict }],
       reqs: [],
       evidence: [],
       repro: { command: '' },

@@ -13,9 +13,11 @@ import { dirname, join } from 'node:path';
 import { digest } from '../driver/chance.ts';
 import type { Footer, Header, Report, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
+import { settled } from '../judging/verdict/problems/settle.ts';
 import { canonical, canonicalPretty } from '../runner/canonical.ts';
 import { removeEvidence, removeReport, saveFile } from './own-files.ts';
 import { replaceFile } from './replace-file.ts';
+import { storedHeader, storedReport, storedResult } from './result-fields.ts';
 
 /** The place of some bytes in the folder. */
 export const evidencePath = (sha256: string): string => `evidence/${sha256.slice(0, 16)}.bin`;
@@ -51,13 +53,15 @@ export class ReportFolder {
   /** Records the header of the run as an event. */
   header(header: Header): void {
     this.#header = header;
-    this.#append({ event: 'header', header });
+    this.#append({ event: 'header', header: storedHeader(header) });
   }
 
-  /** Records the result of a test as an event. */
-  case(result: CaseResult): void {
+  /** Gives the result of a test its problems by the header, records it as an event, and returns it. */
+  case(facts: CaseResult): CaseResult {
+    const result = settled(facts, this.#header);
     this.#cases.push(result);
-    this.#append({ event: 'case', case: result });
+    this.#append({ event: 'case', case: storedResult(result, this.#header) });
+    return result;
   }
 
   /** Stores bytes once; returns their path in the folder. */
@@ -91,7 +95,7 @@ export class ReportFolder {
     this.#append({ event: 'footer', footer });
     if (!this.#header) return undefined;
     const report: Report = { header: this.#header, cases: this.#cases, summary, footer };
-    replaceFile(join(this.path, 'report.json'), canonicalPretty(report));
+    replaceFile(join(this.path, 'report.json'), canonicalPretty(storedReport(report)));
     return report;
   }
 

@@ -1,12 +1,12 @@
 /**
  * Tests the compatibility statement, and the rows of a baseline that stand for a whole requirement or API.
  */
+
 import { marked as markdown } from 'marked';
 import { expect, test } from 'vitest';
 import { summarise } from '../runner/summary.ts';
-import { checked, ended } from '../runner/testing/made-results.ts';
+import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
 import { changed } from './baseline/changed-baseline.ts';
-import { marked } from './baseline/marked-result.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { statementOf } from './statement.ts';
 
@@ -20,10 +20,10 @@ const wholeRows = [
   { requirement: 'FET-005', reason: 'limits are unfinished' },
 ];
 const record = (results) =>
-  changed({ schemaVersion: 1, failures: wholeRows }, { results, exists: () => true, reason: 'a bug' });
+  changed({ schemaVersion: 2, failures: wholeRows }, { results, exists: () => true, reason: 'a bug' });
 
 function reportOf(baseline, results, clients = undefined) {
-  const cases = results.map((each) => marked(baseline, each));
+  const cases = results.map((each) => withBaseline(baseline, each));
   const claims = { release: '4.3.1', profiles: ['protocol'] };
   return {
     header: {
@@ -31,7 +31,7 @@ function reportOf(baseline, results, clients = undefined) {
       tool: { version: '0.1.0' },
       subject: { name: 'mine', version: '1', claims, identity: { apiVersions: {} } },
       invocation: { argv: ['run', '--baseline', 'b.yaml'] },
-      baseline: { wholeRows },
+      baseline: { content: baseline },
     },
     cases,
     summary: { ...summarise(cases, [], false), clients },
@@ -41,7 +41,7 @@ function reportOf(baseline, results, clients = undefined) {
 
 test.each([
   ['its requirement', failing('PRD-002'), true],
-  ['a loss of its requirement', failing('PRD-002', {}, 'lost'), true],
+  ['a loss of its requirement', failing('PRD-002', {}, 'lost'), false],
   ['a response of its API', failing('FET-004', ofDeletion), true],
   ['a requirement that names its API', failing('DRC-001'), true],
   ['a loss at its API', failing('DRC-001', ofDeletion, 'lost'), false],
@@ -130,8 +130,7 @@ test.each([
   ['https://example.org/my_broker/issues/7#note', 'href="https://example.org/my_broker/issues/7#note"'],
   ['<b>7</b>', '&lt;b&gt;7'],
 ])('the issue %s of a row is a link or text', (issue, html) => {
-  const baseline = { schemaVersion: 1, failures: [{ ...wholeRows[0], issue }] };
+  const baseline = { schemaVersion: 2, failures: [{ ...wholeRows[0], issue }] };
   const report = reportOf(baseline, [known[0]]);
-  report.header.baseline = { wholeRows: baseline.failures };
   expect(markdown(renderMarkdown(report))).toContain(html);
 });

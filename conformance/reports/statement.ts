@@ -10,17 +10,19 @@ import { featureOf } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { grouped } from '../driver/grouped.ts';
 import { isGone } from '../judging/attempts.ts';
+import { isRowOfApi, rowOfRequirement, wholeRowsOf } from '../judging/baseline.ts';
 import { isEnforced } from '../judging/claims.ts';
 import { isViolation } from '../judging/diagnosis/checks.ts';
+import { type Explanation, idOfProblem } from '../judging/problem.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
-import type { CaseResult, CheckResult, Explanation } from '../judging/result.ts';
+import type { CaseResult, CheckResult } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
 import { type Assessment, type FeatureResult, ownTitle } from '../judging/verdict/assessment.ts';
-import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { faultsShownBy } from '../judging/verdict/known-faults.ts';
 import { losesRecords } from '../judging/verdict/one-loss.ts';
+import { isKnown, isOwnProblem, problemsOf } from '../judging/verdict/problems/settle.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
-import { wholeRowOf } from './baseline/baseline.ts';
 import { assessmentOfReport } from './derived-facts.ts';
 import { faultTitle } from './known-faults.ts';
 import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism-results.ts';
@@ -110,19 +112,24 @@ const standingOf = (explanations: readonly (Explanation | undefined)[]): Standin
 };
 
 /**
- * Finds the known bug or the baseline's row that explains a failure. Reports of earlier releases have the row
- * only as a text.
+ * Finds the known bug or the baseline's row that accepts the problems of a test under this requirement or
+ * outcome. A check that only repeats an accepted loss has the explanation of that loss.
  */
 function explanationOf(result: CaseResult, id?: string): Explanation | undefined {
-  const { explanations = [], knownFault, baselineRow = '' } = result;
-  if (knownFault) return { reason: faultTitle(knownFault) };
-  const own = explanations.find(({ requirement, outcome }) => (requirement ?? outcome) === id);
-  return own ?? (isKnownFailure(result) ? (explanations[0] ?? { reason: baselineRow }) : undefined);
+  const all = problemsOf(result).filter(isOwnProblem);
+  const own = all.filter((problem) => idOfProblem(problem) === id);
+  const deciding = own.length > 0 ? own : all;
+  if (deciding.some(({ excuse }) => excuse === undefined)) return undefined;
+
+  const { excuse } = deciding.find(isKnown) ?? {};
+  if (excuse?.by === 'baseline') return excuse.row;
+  const bug = excuse?.by === 'known-bug' && faultsShownBy(result).find((each) => each.id === excuse.bug);
+  return bug ? { reason: faultTitle(bug) } : undefined;
 }
 
 /** Lists the requirements of the statement, each with its standing and explanations. */
 function requirementItems({ header, cases }: Report, assessment: Assessment): Item[] {
-  const wholeRows = header.baseline?.wholeRows ?? [];
+  const wholeRows = wholeRowsOf(header.baseline?.content);
   const violating = byRequirement(cases, ({ checks }) => checks.filter(isViolation).map(({ req }) => req));
   return assessment.requirements.flatMap(({ id, level, state }): Item[] => {
     const requirement = requirements[id as RequirementId];
@@ -131,7 +138,7 @@ function requirementItems({ header, cases }: Report, assessment: Assessment): It
     if (!isChecked && (requirement.status || !isEnforced(requirement, header.subject.claims))) return [];
     const item = { id, feature: titleOfFeature(id), title: requirement.title, explanations: [] };
     if (state === 'covered-pass') return [{ ...item, standing: 'conforms' }];
-    const whole = wholeRowOf(wholeRows, id);
+    const whole = rowOfRequirement(wholeRows, id);
     if (!isChecked)
       return whole?.onPurpose
         ? [{ ...item, standing: 'differs on purpose', explanations: [whole], remark: 'not tested' }]
@@ -177,8 +184,8 @@ function standingOfCell(
   const standing = items.find(({ id }) => id !== undefined && id === requirement)?.standing;
   if (standing === 'differs on purpose' || standing === 'known bug') return standing;
   const apis = lacks.length > 0 ? lacks.map((each) => each.split(' ')[0]) : [exchange?.api];
-  const ofApis = (header.baseline?.wholeRows ?? []).filter(
-    ({ api }) => api !== undefined && apis.includes(api),
+  const ofApis = wholeRowsOf(header.baseline?.content).filter(
+    (row) => isRowOfApi(row) && apis.includes(row.api),
   );
   if (ofApis.length > 0 && cell.consequence !== 'lost') return standingOf(ofApis);
   if (state === 'not offered') return state;
@@ -266,7 +273,7 @@ export function coverageOf(report: Report): { covered: number; total: number } {
 /** Builds the data of the compatibility statement from a report. */
 export function statementOf(report: Report): Statement {
   const { tool, startedAt, invocation, baseline } = report.header;
-  const rows = baseline?.wholeRows ?? [];
+  const rows = wholeRowsOf(baseline?.content);
   const assessment = assessmentOfReport(report);
   const isLibrary = isOfLibrary(report);
   const results = isLibrary ? [] : assessment.features;

@@ -8,12 +8,12 @@ import { attemptsOf } from '../judging/attempts.ts';
 import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import type { Assessment, PlayedFault } from '../judging/verdict/assessment.ts';
-import { hasOpenAnswer, openAnswersOf } from '../judging/verdict/open-answers.ts';
+import { openProblemsOf } from '../judging/verdict/problems/settle.ts';
 import { assessmentOfReport, durabilityOfReport } from './derived-facts.ts';
 import { faultsIn } from './known-faults.ts';
 import { leftOutCases } from './not-run.ts';
-import { someOf } from './phrases.ts';
-import { outcomeOf, totalsText } from './verdict-words.ts';
+import { counted, someOf } from './phrases.ts';
+import { totalsText } from './verdict-words.ts';
 
 export interface SummaryRow {
   readonly label: string;
@@ -34,7 +34,7 @@ export const rowsOf = (labelled: Labelled): SummaryRow[] =>
 export function summaryRows(report: Report): SummaryRow[] {
   const { cases, summary } = report;
   return rowsOf({
-    Tests: [totalsText(cases), openAnswersText(cases)],
+    Tests: [totalsText(cases), wrongAnswersText(cases)],
     Data: dataText(report),
     'Left out': summary.leftOut && `${leftOutCases(summary.leftOut)}, for lack of time`,
     Known: knownBugLines(assessmentOfReport(report), cases),
@@ -59,12 +59,14 @@ export function reportRows(report: Report): SummaryRow[] {
 export const isReadyMade = ({ header }: Report): boolean =>
   /^(builtin:(?!limited\/stage:)|reference-process|apache-kafka@)/.test(header.subject.address);
 
-/** Explains the tests that are inconclusive and have no entry of their own. */
-function openAnswersText(cases: readonly CaseResult[]): string | undefined {
-  const open = cases.filter((each) => hasOpenAnswer(each) && outcomeOf(each) === 'inconclusive');
-  if (open.length === 0) return undefined;
-  const ids = someOf([...new Set(open.flatMap(openAnswersOf))]);
-  return `${open.length} inconclusive because of a wrong answer that other tests are about: ${ids}`;
+/** Names the requirements of the wrong answers that tests have only seen. They have no entry of their own. */
+function wrongAnswersText(cases: readonly CaseResult[]): string | undefined {
+  const seen = cases
+    .map((result) => openProblemsOf(result).filter(({ kind }) => kind === 'wrong-answer'))
+    .filter((problems) => problems.length > 0);
+  if (seen.length === 0) return undefined;
+  const ids = someOf([...new Set(seen.flat().map(({ requirement }) => requirement!))]);
+  return `${counted(seen.length, 'test')} saw a wrong answer that other tests are about: ${ids}`;
 }
 
 /** Says what became of the acknowledged data, without the alarm that the headline has. */

@@ -4,10 +4,11 @@
  */
 
 import { isOwnCase } from '../case.ts';
-import { hasFailed, isNoteworthy } from '../judging/attempts.ts';
+import { isNoteworthy } from '../judging/attempts.ts';
+import { failsRun } from '../judging/problem.ts';
 import type { CaseResult, Verdict } from '../judging/result.ts';
 import type { FeatureResult } from '../judging/verdict/assessment.ts';
-import { isKnownFailure } from '../judging/verdict/exit-code.ts';
+import { failsAsExpected, isOwnProblem, openProblemsOf } from '../judging/verdict/problems/settle.ts';
 import { counted } from './phrases.ts';
 
 export const verdictWords: Readonly<Record<Verdict | 'breaks', string>> = {
@@ -43,13 +44,17 @@ export const isFlaky = ({ verdict, replaces, otherAttempts = [] }: CaseResult): 
   verdict === 'pass' &&
   (replaces !== undefined || otherAttempts.some((each) => each.verdict !== 'pass' && isNoteworthy(each)));
 
-/** Maps a result to the word under which it is counted. A test with a warning has passed. */
+/**
+ * Maps a result to the word under which it is counted. A test has passed if it has only a warning, or has
+ * only seen a wrong answer that it is not about.
+ */
 export function outcomeOf(result: CaseResult): TestOutcome {
+  const open = openProblemsOf(result).filter(isOwnProblem);
+  if (open.some(failsRun)) return 'failed';
   if (result.verdict === 'inapplicable') return 'not applicable';
   if (result.verdict === 'untestable') return 'skipped';
-  if (result.verdict === 'pass' || result.verdict === 'warn') return 'passed';
-  if (isKnownFailure(result)) return 'failed as expected';
-  return hasFailed(result) ? 'failed' : 'inconclusive';
+  if (open.length > 0) return 'inconclusive';
+  return result.verdict !== 'pass' && failsAsExpected(result) ? 'failed as expected' : 'passed';
 }
 
 /** Counts the tests with each outcome that occurs. Each test is counted once. */

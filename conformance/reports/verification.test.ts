@@ -2,12 +2,13 @@
  * Tests what a maker is told after a change: whether an entry or a requirement is fixed, and whether records
  * survived.
  */
+
 import { expect, test } from 'vitest';
+import { emptyBaseline } from '../judging/baseline.ts';
 import { afterSharedEnd } from '../judging/verdict/crashes.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
-import { checked, ended } from '../runner/testing/made-results.ts';
+import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
 import { changed } from './baseline/changed-baseline.ts';
-import { marked } from './baseline/marked-result.ts';
 import { durabilityOf } from './durability.ts';
 import { findingsOf } from './findings.ts';
 import { defaultBudgetMs, entriesWithin, firstTestsOf, verificationOf } from './verification.ts';
@@ -18,8 +19,7 @@ const result = (holds: Record<string, boolean>, more = {}, meaning = undefined) 
     more,
   );
 const before = result({ 'FET-004': false, 'GRP-007': false });
-const baselineOf = (...results) =>
-  changed({ schemaVersion: 1, failures: [] }, { results, exists: () => true, reason: 'r' });
+const baselineOf = (...results) => changed(emptyBaseline, { results, exists: () => true, reason: 'r' });
 const crash = { kind: 'gone', how: 'crash', message: 'x' };
 
 test.each([
@@ -171,7 +171,7 @@ const readBack = (found, unread) => ({
 const loss = result({ 'GUA-014': false }, {}, 'lost-records');
 test.each([
   ['lost', [loss, result({ 'GUA-012': true })]],
-  ['lost', [marked(baselineOf(loss), loss)]],
+  ['lost', [withBaseline(baselineOf(loss), loss)]],
   ['unclear', [result({ 'GUA-019': false }), result({ 'GUA-012': true })]],
   ['survived', [readBack(3, 0)]],
   ['unclear', [readBack(3, 0), readBack(0, 1)]],

@@ -6,8 +6,9 @@
  */
 
 import { grouped } from '../driver/grouped.ts';
-import { isIntermittent } from '../judging/attempts.ts';
+import { hasRequiredGap, isIntermittent } from '../judging/attempts.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
+import { isOutcome } from '../judging/problem.ts';
 import type { ClientCell } from '../judging/report.ts';
 import { type CaseResult, type CheckResult, testsToRepeat } from '../judging/result.ts';
 import {
@@ -15,7 +16,6 @@ import {
   changeOf,
   type Expected,
   fewestPasses,
-  isOutcome,
   nameOf,
   needsOtherCases,
   passesIn,
@@ -24,6 +24,7 @@ import {
   stillFails,
   worstState,
 } from '../judging/verdict/comparison.ts';
+import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
 import { accountLines } from './account-text.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
@@ -172,11 +173,12 @@ function partOf(group: readonly Shown[], runsOf: (test: string) => readonly Case
     return { state: 'not tested', detail: `${testsOf(notRun)} did not run`, next };
   }
 
-  // A test that has met the failure only on its way may now end at another bug. Then the other tests decide,
-  // except about a loss.
+  // A test that has met the failure only on its way may now end at another bug, or get as far as something
+  // that the broker does not offer. Then the other tests decide, except about a loss.
   const isIncidental = ({ id, test, before }: Shown): boolean =>
     before.isDrawn ||
     before.endedEarly ||
+    runsOf(test).every((now) => isSkipped(now) && !hasRequiredGap(now)) ||
     (!isOutcome(id) && runsOf(test).every(({ reqs }) => !reqs.includes(id)));
   const passed = changes.filter(({ cause }) => cause !== 'not checked');
   const blocked = having('not checked').find(
@@ -185,7 +187,9 @@ function partOf(group: readonly Shown[], runsOf: (test: string) => readonly Case
   if (blocked) return { state: 'not tested', detail: `${blocked.test}: ${blocked.why}` };
 
   const ended =
-    passed.length < changes.length ? ` (${testsOf(having('not checked'))} did not get to the check)` : '';
+    passed.length < changes.length
+      ? ` (${testsOf(having('not checked'))} is left out, because it did not get to the check)`
+      : '';
   const held = `it holds in ${testsOf(passed)}${ended}`;
   if (all.some(({ before }) => needsOtherCases(before)))
     return { state: 'not tested', detail: `${held}, but it needed other tests, so only ktck run can decide` };

@@ -9,7 +9,6 @@ import { addressOfKnownBugs, derivationOf, type Identifiable } from '../driver/s
 import type { Claims } from '../judging/claims.ts';
 import { type CaseResult, type CheckResult, caseName, type Evidence } from '../judging/result.ts';
 import type { Judgement } from '../judging/verdict/attempt.ts';
-import { attributionOf } from '../judging/verdict/changed-verdict.ts';
 import { recognisedFaults } from '../judging/verdict/known-faults.ts';
 import { withGaps, withRequiredGap } from '../judging/verdict/result-gaps.ts';
 import { originalOf } from './case-needs.ts';
@@ -43,8 +42,8 @@ const causesOfMissedTests: readonly (Cause | undefined)[] = [
 ];
 
 /**
- * Builds the result of one attempt from its judgement, without secrets. A failure that a known bug explains
- * is marked as expected.
+ * Builds the result of one attempt from its judgement, without secrets, and with the known bugs that it
+ * shows.
  */
 export function caseResult({
   definition,
@@ -61,7 +60,6 @@ export function caseResult({
     addressOfKnownBugs(run),
     derivationOf(run)?.basis,
   );
-  const fine = verdict === 'pass' || verdict === 'inapplicable' || faults.knownFault !== undefined;
 
   const result: CaseResult = {
     caseId: definition.id,
@@ -72,7 +70,6 @@ export function caseResult({
     axes: axis,
     ...(judgement.extent ?? extentOf(definition, axis)),
     verdict,
-    expectation: fine ? 'expected' : 'unexpected',
     ...timing,
     checks: checks.map((check) => (check.diag === 'held' ? check : checkWithoutSecrets(check))),
     ...(held && { held }),
@@ -81,7 +78,6 @@ export function caseResult({
     vacuity: { need: definition.minEvidence ?? {}, got: counters },
     evidence,
     repro: { command: reproCommand(definition, axis, run), env: {} },
-    attribution: attributionOf(verdict),
     ...(reason === undefined ? {} : { reason: withoutSecrets(reason) }),
     ...(judgement.lacks && { lacks: judgement.lacks }),
     ...(ending && { ending: { ...ending, ...(ending.exit && { exit: withoutSecrets(ending.exit) }) } }),

@@ -16,18 +16,17 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { failedChecks } from '../../conformance/judging/attempts.ts';
+import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { isEnforced } from '../../conformance/judging/claims.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { emptyBaseline } from '../../conformance/reports/baseline/baseline.ts';
-import { marked } from '../../conformance/reports/baseline/marked-result.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { summaryRows } from '../../conformance/reports/summary-rows.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { totalsText } from '../../conformance/reports/verdict-words.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { withBaseline } from '../../conformance/runner/testing/made-results.ts';
 import { splitClause } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
@@ -163,23 +162,28 @@ describe('a wrong answer', () => {
     const open = async () =>
       withLimitations(await openSimulated(isrClaims), [{ apis: ['Fetch'], response }], 1);
     const { exitCode, reason, report, stateOf } = await run(open, ['produce/read-your-write']);
-    expect([exitCode, report.cases[0].verdict, stateOf('FET-009')]).toEqual([2, 'inconclusive', 'undecided']);
+    expect([exitCode, report.cases[0].verdict, stateOf('FET-009')]).toEqual([2, 'pass', 'undecided']);
     expect(reason).toContain('--req FET-009');
 
     // Beside a test of that requirement it is one failure, and the first test has the same result.
     const both = await run(open, ['produce/read-your-write', 'fetch/ends-agree']);
     const first = both.report.cases.find(({ caseId }) => caseId === 'produce/read-your-write');
-    expect(first).toMatchObject({ verdict: 'inconclusive', ownVerdict: 'pass' });
+    expect(first).toMatchObject({
+      verdict: 'pass',
+      problems: [{ kind: 'wrong-answer', requirement: 'FET-009' }],
+    });
     expect([both.exitCode, first.gaps[0].requirements]).toEqual([1, ['FET-009']]);
     expect(findingsOf(both.report).map(({ requirement }) => requirement)).toEqual(['FET-009']);
-    expect(summaryRows(both.report)[0].lines[1]).toMatch(/^\d inconclusive .*: FET-009$/);
+    expect(summaryRows(both.report)[0].lines[1]).toMatch(/^\d tests? saw a wrong answer .*: FET-009$/);
 
     // A row for the bug covers the tests that only see it.
     const failures = [{ requirement: 'FET-009', reason: 'known' }];
-    expect(totalsText([marked({ ...emptyBaseline, failures }, first)])).toBe('1 failed as expected');
-    expect(totalsText([marked(emptyBaseline, first)])).toBe('1 inconclusive');
+    const exitCodeOf = (rows, result) =>
+      assess({ cases: [withBaseline({ ...emptyBaseline, failures: rows }, result)] }).exitCode;
     const unread = { ...first, whyUnread: 'no leader' };
-    expect(totalsText([marked({ ...emptyBaseline, failures }, unread)])).toBe('1 inconclusive');
+    expect([exitCodeOf(failures, first), exitCodeOf([], first), exitCodeOf(failures, unread)]).toEqual([
+      0, 2, 2,
+    ]);
   });
 });
 

@@ -105,8 +105,8 @@ export async function gate(
     await ktck('merge', ...parts, '--out', out);
   }
 
-  const { cases, summary } = readReport(out);
-  const text = `${comparisonText(known.baseline, cases, path)}${summary.exitReason}`;
+  const { header, cases, summary } = readReport(out);
+  const text = `${comparisonText({ header, cases })}${summary.exitReason}`;
   return { cases, exitCode: summary.exitCode, text };
 }
 

@@ -8,15 +8,17 @@ import { describe, expect, test } from 'vitest';
 import { withLimits } from '../../adapters/common/limits.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { failedChecks, leftOutOf } from '../../conformance/judging/attempts.ts';
+import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { asReal, nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { marked } from '../../conformance/reports/baseline/marked-result.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
+import { outcomeOf } from '../../conformance/reports/verdict-words.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
+import { withBaseline } from '../../conformance/runner/testing/made-results.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 import {
   changing,
@@ -169,10 +171,10 @@ describe('an older bug', () => {
   test('in SyncGroup does not hide that the members reach different coordinators', async () => {
     const select = ['groups/any-connection', 'groups/generations[version=5]'];
     const { results } = await runWith([replacedAssignments], select);
-    const baseline = changed({ schemaVersion: 1, failures: [] }, { results, exists: () => true, reason: '' });
+    const baseline = changed(emptyBaseline, { results, exists: () => true, reason: '' });
 
     const now = await runWith([replacedAssignments, splitGroups], select);
-    expect(marked(baseline, now.of('groups/any-connection')).expectation).toBe('new');
+    expect(outcomeOf(withBaseline(baseline, now.of('groups/any-connection')))).toBe('failed');
     expect(
       findingsOf({ cases: now.results })
         .map(({ found }) => found)

@@ -4,18 +4,20 @@
  * Method  real cases on the simulated reference with changed messages. disturbed-mutants.long.test.ts has the
  *         bugs that strike every time.
  */
+
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { attemptsOf, failedChecks, hasFailed } from '../../conformance/judging/attempts.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { checkedState } from '../../conformance/judging/verdict/case-outcomes.ts';
 import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { asReal, withLateRequests, withStall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { acknowledgedFencedWrite, lostCommit } from '../../conformance/mutants/messages/wrong-data.ts';
-import { marked } from '../../conformance/reports/baseline/marked-result.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
+import { withBaseline } from '../../conformance/runner/testing/made-results.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
@@ -127,8 +129,8 @@ describe('a missing or unreadable response fails PIPE-011, and leaves the requir
       ['PIPE-011'],
       'untestable',
     ]);
-    const baseline = { schemaVersion: 1, failures: [{ requirement, reason: 'x' }] };
-    expect(marked(baseline, result).expectation).toBe('new');
+    const baseline = { schemaVersion: 2, failures: [{ requirement, reason: 'x' }] };
+    expect(assess({ cases: [withBaseline(baseline, result)] }).exitCode).toBe(1);
   });
 
   test('also after a kill', async () => {

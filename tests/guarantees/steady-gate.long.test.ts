@@ -140,7 +140,9 @@ test('a known loss in the rounds of faults covers its requirement with any seed,
 test('a loss at the restart after the tests is one row, which covers no wider loss', async () => {
   const forgetful = bug({ apis: [], losesDisk: true });
   const { run, text } = await recordedGate([forgetful], { select: ['fetch/limits'], briefly: true });
-  expect(text).toMatch(/^\+ ACK-\d+ +restart\/after-tests \(the records of fetch\/limits\)$/m);
+  expect(text).toMatch(
+    /^\+ ACK-\d+ \(lost after restart\) +restart\/after-tests \(the records of fetch\/limits\)$/m,
+  );
   expect((await run([forgetful])).exitCode).toBe(0);
   expect((await run([forgetful], { select: ['fetch/limits', 'offsets/by-time'] })).exitCode).toBe(1);
 });
@@ -157,7 +159,7 @@ test('a broker that loses its disk at random passes with a baseline of three run
   const durable = ['log/restarted', 'log/killed', 'log/written-after-recovery', 'offsets/across-restarts'];
   const select = [...durable, 'fetch/limits', 'produce/bad-checksum'];
   const { run, text } = await recordedGate([atRandom], { select, briefly: true }, 3);
-  expect(text).toMatch(/comes and goes in several tests.*No run now guards this/);
+  expect(text).toMatch(/comes and goes, so its row covers all tests. No run now stops for this/);
 
   for (let count = 0; count < 3; count++) {
     const gate = await run([atRandom]);

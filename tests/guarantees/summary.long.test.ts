@@ -3,6 +3,7 @@
  *         With a baseline it shows only what has changed.
  * Method  runs in the simulator, on the reference and on faulty brokers.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,18 +11,20 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
+import type { Baseline } from '../../conformance/judging/baseline.ts';
+import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { coreFaults } from '../../conformance/judging/verdict/core-faults.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-summary-'));
@@ -55,7 +58,7 @@ async function run(select, { limitations = [], until, known, ...more } = {}) {
     argv: ['run', 'SUBJECT'],
     ...more,
   });
-  const comparison = known && comparisonText(known.baseline, outcome.report.cases, known.path);
+  const comparison = comparisonText(outcome.report);
   const textWith = (options) => endingText(outcome, screen, { comparison, ...options });
   const page = readFileSync(join(outcome.folder, 'report.html'), 'utf8');
   const [overview] = page.split('<noscript');
@@ -63,7 +66,7 @@ async function run(select, { limitations = [], until, known, ...more } = {}) {
 }
 
 const baselineOf = ({ cases }): Baseline =>
-  changed({ schemaVersion: 1, failures: [] }, { results: cases, exists: () => true, reason: 'a bug' });
+  changed(emptyBaseline, { results: cases, exists: () => true, reason: 'a bug' });
 
 /** Checks that every format begins with the same headline, and that the guides explain each row. */
 function expectReadable({ text, report, overview }, answer) {
@@ -154,7 +157,9 @@ test('a run names the known bugs that its tests have avoided', async () => {
 test('an undecided run gives its reason, and the command that repeats its tests', async () => {
   const refusesTopics = {
     apis: ['CreateTopics'],
-    answer: ({ body }) => ({ topics: body.topics.map(({ name }) => ({ name, errorCode: -1 })) }),
+    answer: ({ body }) => ({
+      topics: body.topics.map(({ name }) => ({ name, errorCode: REQUEST_TIMED_OUT })),
+    }),
     config: { 'auto.create.topics.enable': 'false' },
   };
   const open = await run(['offsets/both-ends'], { limitations: [refusesTopics] });

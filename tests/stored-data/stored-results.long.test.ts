@@ -12,13 +12,14 @@ import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readBaseline, writeBaseline } from '../../cli/io/baseline-file.ts';
 import { readReport } from '../../cli/io/read-report.ts';
+import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
-import { emptyBaseline } from '../../conformance/reports/baseline/baseline.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { marked } from '../../conformance/reports/baseline/marked-result.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import { ended } from '../../conformance/runner/testing/made-results.ts';
+import { storedResult } from '../../conformance/reports/result-fields.ts';
+import { outcomeOf } from '../../conformance/reports/verdict-words.ts';
+import { ended, withBaseline } from '../../conformance/runner/testing/made-results.ts';
 import { start } from '../support/children.ts';
 
 const here = import.meta.dirname;
@@ -84,14 +85,14 @@ test('the rows of a baseline with diagnoses become one for each requirement or o
   const path = join(folder, 'diagnoses.yaml');
   writeFileSync(path, JSON.stringify({ schemaVersion: 1, seeds: [1], failures, tested: ['a/b', 'a/i'] }));
   expect(readBaseline(path)).toEqual({
-    schemaVersion: 1,
+    schemaVersion: 2,
     failures: [
       { requirement: 'PRD-002', reason: 'r', intermittent: true, cases: ['a/b', 'a/c'] },
       { requirement: 'PRD-002', reason: 'other', cases: ['a/d'] },
       { outcome: 'crash', reason: 'r', cases: ['a/e', 'a/f'] },
       { outcome: 'undecided', reason: 'r', cases: ['a/g'] },
       { outcome: 'unread', reason: 'r', cases: ['a/h'] },
-    ],
+    ].map((each) => ({ ...each, harm: 'any' })),
     tested: ['a/b'],
   });
 });
@@ -107,13 +108,13 @@ test.each(globSync('library-baseline-*.yaml', { cwd: here }))(
     const { cases: results } = readReport(out);
     expect(results.map(({ verdict }) => verdict)).toEqual(names.map(() => 'fail'));
     // These cases now count some of the wrong answers against other requirements.
-    const added = results.filter(({ expectation }) => expectation === 'new').map(({ caseId }) => caseId);
+    const added = results.filter((each) => outcomeOf(each) === 'failed').map(({ caseId }) => caseId);
     expect(new Set(added)).toEqual(
       new Set(['compaction/compressed-batches', 'compaction/one-round', 'offsets/where-an-epoch-ended']),
     );
 
     const updated = changed(baseline, { results, exists: () => true, reason: 'another reason' });
-    expect(assess({ cases: results.map((each) => marked(updated, each)) }).exitCode).toBe(0);
+    expect(assess({ cases: results.map((each) => withBaseline(updated, each)) }).exitCode).toBe(0);
   },
 );
 
@@ -126,7 +127,7 @@ test.each(globSync('report-*.json.gz', { cwd: here }))(
     const { cases: results } = report;
     const baseline = changed(emptyBaseline, { results, exists: () => true, reason: 'known' });
     expect(findingsOf(report).length > 0).toBe(report.summary.exitCode === 1);
-    expect(assess({ cases: results.map((each) => marked(baseline, each)) }).exitCode).toBe(0);
+    expect(assess({ cases: results.map((each) => withBaseline(baseline, each)) }).exitCode).toBe(0);
   },
 );
 
@@ -135,7 +136,10 @@ test('a missing response that an earlier release charged to the next requirement
   const result = ended({ kind: 'unexpected', diagnosis: 'closed', message: 'the connection was closed' });
   const checks = result.checks.map((check) => ({ ...check, req: 'META-002' }));
   const path = join(folder, 'charged.json');
-  writeFileSync(path, JSON.stringify({ ...stored, cases: [{ ...result, checks, reqs: ['META-002'] }] }));
+  writeFileSync(
+    path,
+    JSON.stringify({ ...stored, cases: [{ ...storedResult(result), checks, reqs: ['META-002'] }] }),
+  );
 
   const { cases, summary } = readReport(path);
   expect(cases).toMatchObject([{ verdict: 'fail', checks: [{ req: 'PIPE-011', verdict: 'fail' }] }]);

@@ -74,7 +74,7 @@ test.each<[string, string, string]>([
 ])('an adapter that %s is at fault, not the library', limits, async (name, answer, sentence) => {
   const { report, exitCode } = await run(command(name.replaceAll(' ', '-'), answer));
   const [result] = report!.cases;
-  expect(result).toMatchObject({ verdict: 'harness-fault', attribution: 'harness' });
+  expect(result).toMatchObject({ verdict: 'harness-fault' });
   expect(result!.reason).toContain(sentence);
   expect(result!.reason).toContain(`${name.replaceAll(' ', '-')}.cjs`);
   expect(exitCode).toBe(2);

@@ -139,7 +139,7 @@ test.each<[string, string, () => string, string]>([
 ])('%s: the file is at fault', limits, async (name, select, text, sentence) => {
   const file = written(`${name}.mjs`, text());
   const { report, exitCode } = await run(file, select, name === 'library-hangs' ? 0.01 : 1);
-  expect(report!.cases).toMatchObject([{ verdict: 'harness-fault', attribution: 'harness' }]);
+  expect(report!.cases).toMatchObject([{ verdict: 'harness-fault', problems: [{ kind: 'adapter-error' }] }]);
   expect(report!.cases[0]!.reason).toContain(`${file} ${sentence}`);
   expect(exitCode).toBe(2);
 });

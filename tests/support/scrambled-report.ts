@@ -1,8 +1,10 @@
 /** Shows that nothing is decided by the words of a report. */
+
 import { chanceOf, digest } from '../../conformance/driver/chance.ts';
+import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { recognisedFaults } from '../../conformance/judging/verdict/known-faults.ts';
+import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { marked } from '../../conformance/reports/baseline/marked-result.ts';
 import { type Findable, findingsOf } from '../../conformance/reports/findings.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 
@@ -46,10 +48,7 @@ export function scrambled<Value>(
  */
 export function decisionsOf(report: Findable): object {
   const { cases: results } = report;
-  const baseline = changed(
-    { schemaVersion: 1, failures: [] },
-    { results, exists: () => true, reason: 'known' },
-  );
+  const baseline = changed(emptyBaseline, { results, exists: () => true, reason: 'known' });
   return {
     entries: findingsOf(report).map((each) => [
       each.requirement,
@@ -60,8 +59,8 @@ export function decisionsOf(report: Findable): object {
     ]),
     faults: results.map((result) => recognisedFaults(result, 'apache-kafka@4.3.1').knownFault?.id),
     baseline: linesOf(baseline),
-    summaries: [results, results.map((result) => marked(baseline, result))].map((each) =>
-      summarise(each, [], false),
+    summaries: [results, results.map((result) => settled(result, { baseline: { content: baseline } }))].map(
+      (each) => summarise(each, [], false),
     ),
   };
 }

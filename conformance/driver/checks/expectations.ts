@@ -26,6 +26,8 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly isEmpty?: boolean;
   /** The case had stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
+  /** The kind of the last such fault. */
+  readonly lastFault?: string | undefined;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string | undefined;
   /** It has failed after a wait that has ended in a stall; see ../stall-rule.ts. */

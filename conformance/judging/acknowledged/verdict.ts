@@ -4,19 +4,22 @@
  *
  * Shape   pure functions.
  */
+
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { entryOf } from '../../driver/map-entries.ts';
 import type { AcknowledgedData, Finding } from './acknowledged-data.ts';
 import type { CaseData } from './case-data.ts';
+import type { ControlCall } from './state/cluster-watch.ts';
 import type { Violation } from './state/events.ts';
+import { lastFaultIn } from './state/faults.ts';
 import { PartitionScope } from './state/partition-scope.ts';
 import { type Unreadable, unreadableKey } from './unreadable.ts';
 
 export interface DataVerdict {
   readonly outcome: 'kept' | 'violated' | 'unread';
   /**
-   * A failed one for each kind of finding, and one that held for each other kind of data that has survived a
-   * fault.
+   * A failed one for each kind of finding and for each fault with a loss, and one that held for each other
+   * kind of data that has survived a fault.
    */
   readonly observations: readonly Observation[];
 }
@@ -80,11 +83,17 @@ export function dataVerdict({
 }: Pick<CaseData, 'acknowledged' | 'journal'> &
   Partial<Pick<CaseData, 'readBack' | 'whyUnread' | 'unreadable'>>): DataVerdict {
   const byKind = new Map<string, Observation>();
-  for (const finding of acknowledged.findings)
-    entryOf(byKind, `${finding.violates} ${finding.isLoss}`, () => observationOf(finding));
+  for (const finding of acknowledged.findings) {
+    const lastFault = lastFaultBefore(finding, journal.calls);
+    const kind = `${finding.violates} ${finding.isLoss && lastFault}`;
+    entryOf(byKind, kind, () => ({ ...observationOf(finding), lastFault }));
+  }
   const answers = acknowledged.answers?.() ?? [];
   const failed = [...byKind.values(), ...answers.filter(({ passed }) => !passed)];
-  if (unreadable) failed.push(observationOfUnreadable(unreadable, journal.calls.length > 0));
+  if (unreadable) {
+    const lastFault = lastFaultIn(journal.calls);
+    failed.push({ ...observationOfUnreadable(unreadable, journal.calls.length > 0), lastFault });
+  }
 
   const hasSurvived = whyUnread === undefined && Boolean(readBack?.faults.length);
   const held = (hasSurvived ? rulesThatApplyTo(acknowledged) : [])
@@ -95,6 +104,13 @@ export function dataVerdict({
     outcome: failed.length > 0 ? 'violated' : otherwise,
     observations: [...failed, ...held, ...answers.filter(({ passed }) => passed)],
   };
+}
+
+/**
+ * Names the last fault before a finding was seen. Without one of the runner, a leader has moved by itself.
+ */
+function lastFaultBefore({ event, isAfterFault }: Finding, calls: readonly ControlCall[]): string {
+  return lastFaultIn(calls.filter(({ atMs }) => atMs <= event.atMs)) ?? (isAfterFault ? 'election' : 'none');
 }
 
 /**

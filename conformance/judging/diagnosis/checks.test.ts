@@ -2,6 +2,7 @@
  * Goal    whatever values a check compares, its result is valid by the schema of reports.
  * Method  generated values with each quantity; the lists of codes beside those of the schema.
  */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -10,6 +11,7 @@ import challengeSchema from '../../../spec/schemas/challenge.schema.json' with {
 import resultSchema from '../../../spec/schemas/result.schema.json' with { type: 'json' };
 import { consequences, quantities } from '../../driver/checks/meaning.ts';
 import { endingCauses } from '../../driver/endings.ts';
+import { storedResult } from '../../reports/result-fields.ts';
 import { checked } from '../../runner/testing/made-results.ts';
 
 test('the schema has every cause, consequence and trigger', () => {
@@ -37,7 +39,10 @@ test('any two values give a valid result', () => {
       fc.oneof(quantity, fc.array(quantity), fc.constant(undefined)),
       (actual, wanted, compares) => {
         const result = checked((check) => check('PRD-009', actual, 'x', compares).equals(wanted));
-        expect(isResult(JSON.parse(JSON.stringify(result))), JSON.stringify(isResult.errors)).toBe(true);
+        expect(
+          isResult(JSON.parse(JSON.stringify(storedResult(result)))),
+          JSON.stringify(isResult.errors),
+        ).toBe(true);
       },
     ),
     { numRuns: 1_000 },

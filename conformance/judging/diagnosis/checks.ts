@@ -83,6 +83,8 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
   const difference = differenceIn(observation);
   const clause = observation.clause ?? impliedClause(id, difference?.errors);
   const { exchange, definedBy } = sourceOf(observation);
+  const consequence = consequenceOfObservation(observation);
+  const lastFault = consequence === 'lost' && isAfterFault && (observation.lastFault ?? checked.lastFault);
   return {
     checkId: `${checked.definition.id}#${id}-${number}`,
     req: id,
@@ -102,11 +104,12 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(exchange && { exchange }),
     ...(definedBy && definedBy !== id && { followsFrom: definedBy }),
     ...(isAfterFault !== undefined && { isAfterFault }),
+    ...(lastFault && { lastFault }),
     ...(observation.unsettledError && { unsettledError: observation.unsettledError }),
     ...(observation.isStall && { isStall: true }),
     ...(observation.isSideIssue && { isSideIssue: true }),
     ...(observation.disputes && { disputes: observation.disputes }),
-    consequence: consequenceOfObservation(observation),
+    consequence,
     trigger: observation.trigger ?? triggerOfFailure(checked.definition, observation),
     specUrl: specUrlOf(id),
   };

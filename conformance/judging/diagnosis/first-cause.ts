@@ -17,6 +17,7 @@ import { same, show } from '../../driver/checks/values.ts';
 import type { RecentExchanges, TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
 import type { Gap } from '../../driver/gaps.ts';
+import { grouped } from '../../driver/grouped.ts';
 import type { Reach, Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
 import type { CheckResult } from '../result.ts';
 import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
@@ -34,6 +35,8 @@ export interface Observations {
   readonly earlierEndings?: readonly Unexpected[];
   /** The case has stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
+  /** The kind of the last such fault. */
+  readonly lastFault?: string | undefined;
   /** The retriable error of a request whose result the case lacks. */
   readonly unsettledError?: string | undefined;
 }
@@ -276,8 +279,9 @@ export function failedObservations(
 }
 
 /**
- * Returns a gap for each requirement of which the checks below the case have found a certain violation that
- * does not count in this case. The case keeps its verdict, but the run cannot pass with such an answer.
+ * Returns a gap for each clause and consequence of which the checks below the case have found a certain
+ * violation that does not count in this case. The case keeps its verdict, but the run cannot pass with such
+ * an answer.
  */
 export function gapsOfWrongResponses(
   { wrongResponses = [], observations, enforces }: Checked,
@@ -291,10 +295,15 @@ export function gapsOfWrongResponses(
       ({ requirement }) => !checks.some(({ req, verdict }) => req === requirement && verdict !== 'pass'),
     );
 
-  const first = new Map(uncounted.toReversed().map((each) => [each.requirement, each]));
-  return [...first.values()].map(({ requirement, at, actual, expected }) => ({
-    cause: 'undecided',
-    text: `a wrong answer that it does not test (${at}: got ${actual}, expected ${expected}); --req ${requirement} tests it`,
-    requirements: [requirement],
-  }));
+  const alike = grouped(uncounted, (each) => `${each.requirement} ${each.clause} ${each.consequence}`);
+  return [...alike.values()].map(([first]) => {
+    const { requirement, clause, at, actual, expected } = first!;
+    return {
+      cause: 'undecided',
+      text: `a wrong answer that it does not test (${at}: got ${actual}, expected ${expected}); --req ${requirement} tests it`,
+      requirements: [requirement],
+      ...(clause !== undefined && { clause }),
+      consequence: consequenceOfObservation(first!),
+    };
+  });
 }

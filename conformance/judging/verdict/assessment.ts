@@ -14,7 +14,7 @@ import { type PlayedFault, playedFaults } from './run/played-faults.ts';
 import { requirementStates } from './run/requirements.ts';
 import { cutsOf, hasMutants, type RunFacts } from './run/run-facts.ts';
 
-export { answerOf, exitRules } from './run/exit.ts';
+export { answerOf } from './run/exit.ts';
 export { ownTitle } from './run/features.ts';
 export { selectingFlags } from './run/run-facts.ts';
 export type { FeatureResult, PlayedFault, RunFacts };

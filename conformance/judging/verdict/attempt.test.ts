@@ -23,7 +23,6 @@ const result = (verdict: Verdict, extra: Partial<CaseResult> = {}): CaseResult =
   surface: 'wire',
   axes: {},
   verdict,
-  expectation: 'expected',
   attempt: 1,
   startedAt: 0,
   durationMs: 0,
@@ -31,7 +30,6 @@ const result = (verdict: Verdict, extra: Partial<CaseResult> = {}): CaseResult =
   vacuity: { need: {}, got: {} },
   evidence: [],
   repro: { command: '', env: {} },
-  attribution: 'subject',
   ...extra,
 });
 

@@ -12,11 +12,10 @@ import type { RequirementState } from '../report.ts';
 import type { CaseResult } from '../result.ts';
 import { failsFirstTest } from './first-tests.ts';
 import { gapRules } from './gap-rules.ts';
-import { ownResult } from './open-answers.ts';
 import { unplayedFaults } from './unplayed-faults.ts';
 
 export interface CaseOutcome {
-  /** The number of its results with each verdict of their own checks. */
+  /** The number of its results with each verdict. */
   readonly counts: Readonly<Record<string, number>>;
   /**
    * The `checkedState` of each of its requirements, and `disputed` for those that its failures or gaps
@@ -44,7 +43,7 @@ export const hasOnly = ({ counts }: CaseOutcome, ...verdicts: string[]): boolean
  * that a check has held; assessment.ts says what is met.
  */
 export function checkedState(id: string, results: readonly CaseResult[], claims?: Claims): RequirementState {
-  const mine = results.filter((result) => result.reqs.includes(id)).map(ownResult);
+  const mine = results.filter((result) => result.reqs.includes(id));
   if (mine.length === 0) return 'not-selected';
   const requirement = requirements[id as RequirementId];
   if (claims && !mine.some(({ testedAs }) => isEnforced(requirement, { ...claims, ...testedAs })))
@@ -133,9 +132,4 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
 
 /** Groups the results by case id, and combines those of each case into its outcome. */
 export const caseOutcomes = (results: readonly CaseResult[], claims?: Claims): CaseOutcomes =>
-  new Map(
-    [...grouped(results.map(ownResult), ({ caseId }) => caseId)].map(([id, own]) => [
-      id,
-      outcomeOf(own, claims),
-    ]),
-  );
+  new Map([...grouped(results, ({ caseId }) => caseId)].map(([id, own]) => [id, outcomeOf(own, claims)]));

@@ -1,27 +1,14 @@
-/** Gives a result another verdict, with the fields that follow from it. */
+/** Gives the result of an attempt another verdict. */
 
 import type { Cause } from '../../driver/endings.ts';
 import { failedChecks } from '../attempts.ts';
-import type { Attribution, CaseResult, CheckResult, Verdict } from '../result.ts';
+import type { CaseResult, CheckResult, Verdict } from '../result.ts';
 import { withoutRequiredGaps } from './result-gaps.ts';
 
-/**
- * Returns the party that is responsible for a verdict: the kit, the adapter, the environment or the subject.
- */
-export function attributionOf(verdict: Verdict): Attribution {
-  if (verdict === 'kit-fault') return 'kit';
-  if (verdict === 'harness-fault') return 'harness';
-  return ['inapplicable', 'untestable', 'inconclusive'].includes(verdict) ? 'environment' : 'subject';
-}
-
-/**
- * Copies the result with another verdict and the fields of `more`. Attribution and expectation follow the
- * verdict; the known bugs and the required gaps are dropped.
- */
+/** Copies the result with another verdict and the fields of `more`, without known bugs and required gaps. */
 export function withVerdict(result: CaseResult, verdict: Verdict, more: Partial<CaseResult>): CaseResult {
-  const { knownFault: _fault, shownFaults: _shown, ownVerdict: _own, ...rest } = withoutRequiredGaps(result);
-  const expectation = verdict === 'pass' ? 'expected' : 'unexpected';
-  return { ...rest, ...more, verdict, attribution: attributionOf(verdict), expectation };
+  const { knownFault: _fault, shownFaults: _shown, ...rest } = withoutRequiredGaps(result);
+  return { ...rest, ...more, verdict };
 }
 
 /**

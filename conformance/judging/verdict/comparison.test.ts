@@ -2,6 +2,7 @@
  * Tests that `verify`, `diff`, a baseline, `prune` and the open entries agree on what is fixed, newly
  * failing and not tested.
  */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { changed, linesOf } from '../../reports/baseline/changed-baseline.ts';
@@ -12,10 +13,11 @@ import { findingsOf } from '../../reports/findings.ts';
 import { openIn } from '../../reports/open-entries.ts';
 import { verificationOf } from '../../reports/verification.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
+import { emptyBaseline } from '../baseline.ts';
 import { resultOf } from './result-of.ts';
 
 const exists = () => true;
-const record = (results) => changed({ schemaVersion: 1, failures: [] }, { results, exists, reason: 'r' });
+const record = (results) => changed(emptyBaseline, { results, exists, reason: 'r' });
 const pruned = (before, results) => linesOf(changed(record(before), { results, exists }));
 const report = (cases) => ({
   header: {
@@ -143,7 +145,7 @@ test.each([
 test.each([
   ['passes', true, made([kill(true)])],
   ['fails only a later check', true, made([kill(true), other(false)])],
-  ['skips what the broker does not offer', true, made([kill(true)], noPower)],
+  ['newly skips what the broker does not offer', false, made([kill(true)], noPower)],
   ['skips a part for lack of time', false, skipping(made([kill(true)]), 'a half', [], 'time')],
   ['skips a check of the requirement', false, skipping(made([kill(true)]), 'x', ['RCV-001'], 'not-offered')],
   ['ends early', false, made([kill(true)], { ending: noTopic })],

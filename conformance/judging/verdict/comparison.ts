@@ -7,106 +7,38 @@
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
-import { isAboutData } from '../../driver/checks/consequences.ts';
-import { isUndecided } from '../../driver/gaps.ts';
-import { grouped } from '../../driver/grouped.ts';
-import { attemptCounts, attemptsOf, hasFailed, isGone, isIntermittent } from '../attempts.ts';
+import { type Gap, isUndecided } from '../../driver/gaps.ts';
+import {
+  attemptCounts,
+  attemptsOf,
+  hasFailed,
+  hasVerdict,
+  isGone,
+  isIntermittent,
+  isRandomScenario,
+  isSeenOnce,
+} from '../attempts.ts';
+import { type Baseline, type BaselineRow, idOfRow, records } from '../baseline.ts';
 import { requirementIn } from '../diagnosis/check-names.ts';
 import { isCutShort, isViolation, showsWrongData, triggerOfCheck } from '../diagnosis/checks.ts';
-import { type Attempt, type CaseResult, type CheckResult, caseName, idOf } from '../result.ts';
-import { harmsData } from './data-rule.ts';
-import { repeatsLoss } from './one-loss.ts';
-import { ownResult } from './open-answers.ts';
-import { classifyResponse } from './rule.ts';
+import { isOutcome } from '../problem.ts';
+import { type Attempt, type CaseResult, type CheckResult, caseName } from '../result.ts';
+import { findProblems, identityOf, unconfirmedChecks, violatedChecks } from './problems/problems.ts';
 
 /** What has become of a failure, from the worst. */
 export const states = ['newly failing', 'still failing', 'not tested', 'fixed'] as const;
 export type State = (typeof states)[number];
 
-/** The ways in which a test goes wrong without violating a requirement, each with its title. */
-export const outcomes = {
-  crash: 'The broker crashes or hangs',
-  unread: 'Acknowledged data cannot be read back',
-  undecided: 'A test is undecided',
-} as const;
-export type Outcome = keyof typeof outcomes;
-
-export const isOutcome = (id: string): id is Outcome => Object.hasOwn(outcomes, id);
-
-/** One requirement that a test violates, or one of its outcomes. */
-export interface TestFailure {
-  /** The id of the requirement, or the outcome. */
-  readonly id: string;
-  readonly test: string;
-  /** The steps of the test depend on the seed. */
-  readonly isGenerated: boolean;
-  /** Of the restart after the tests: the cases whose data has gone wrong. */
-  readonly writers?: readonly string[];
-  /** Data is lost or changed. */
-  readonly harmsData: boolean;
-  /** The API of each response that it is about. */
-  readonly apis: readonly (string | undefined)[];
-}
-
 /** Returns the name of a test: its case id with its parameter values. */
 export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
-
-/** Whether the test has failed, but no repetition has confirmed that. */
-const isSeenOnce = ({ ending }: CaseResult): boolean => ending?.cause === 'not-repeated';
-
-const hasVerdict = (result: CaseResult): boolean =>
-  ['pass', 'warn', 'fail'].includes(ownResult(result).verdict);
 
 /** Whether the check did not hold, even if it was excused or only warns. */
 const isBroken = ({ diag, verdict }: CheckResult): boolean =>
   diag !== 'held' && verdict !== 'pass' && verdict !== 'inapplicable';
 
-/** Returns the checks that the test has violated. The end of a broker explains all but wrong responses. */
-function violationsIn(result: CaseResult): CheckResult[] {
-  if (isSeenOnce(result)) return result.checks.filter(({ verdict }) => verdict === 'inconclusive');
-  const isWrongAnswer = (check: CheckResult): boolean =>
-    harmsData(check) ||
-    isAboutData(check.consequence) ||
-    (check.difference !== undefined && classifyResponse(check) === 'wrong');
-  return result.checks.filter((check) => isViolation(check) && (hasVerdict(result) || isWrongAnswer(check)));
-}
-
-/** Returns the outcomes of a test. */
-function outcomesOf(result: CaseResult): Outcome[] {
-  const { verdict, whyUnread, ending, gaps = [] } = result;
-  const isInconclusive =
-    verdict === 'inconclusive' && !whyUnread && !(isSeenOnce(result) && violationsIn(result)[0]);
-  const found: Record<Outcome, boolean> = {
-    crash: isGone(result),
-    unread: whyUnread !== undefined,
-    undecided: isInconclusive || ending?.cause === 'too-little-evidence' || gaps.some(isUndecided),
-  };
-  return (Object.keys(found) as Outcome[]).filter((outcome) => found[outcome]);
-}
-
-/**
- * Returns the failures of a test, with each loss once. A warning is none unless data is lost, nor is an error
- * of ktck, an adapter or the machine.
- */
-export function failuresIn(result: CaseResult): TestFailure[] {
-  const { verdict, ending, exchange, isDrawn } = result;
-  if (verdict === 'kit-fault' || verdict === 'harness-fault' || ending?.cause === 'machine') return [];
-
-  const writers = result.writers && [...new Set(result.writers.map(idOf))].sort();
-  const common = { test: nameOf(result), isGenerated: isDrawn === true, ...(writers && { writers }) };
-  const failed = violationsIn(result).filter(
-    (check) => (check.verdict !== 'warn' || harmsData(check)) && !repeatsLoss(check, result),
-  );
-  return [
-    ...outcomesOf(result).map((id) => ({ ...common, id, harmsData: false, apis: [exchange?.api] })),
-    ...[...grouped(failed, ({ req }) => req)].map(([id, checks]) => ({
-      ...common,
-      id,
-      harmsData: checks.some(harmsData),
-      apis: checks.map((check) => check.exchange?.api),
-    })),
-  ];
-}
+/** Returns the checks that the test has violated, also if no retry has confirmed that. */
+const violationsIn = (result: CaseResult): CheckResult[] =>
+  isSeenOnce(result) ? unconfirmedChecks(result) : violatedChecks(result);
 
 /** A failure that an earlier run has had. */
 export interface Expected {
@@ -116,6 +48,8 @@ export interface Expected {
   readonly passes: number;
   /** The result that has shown it. A baseline does not keep that. */
   readonly before?: CaseResult;
+  /** Without `before`: how many parts the test has left out then. */
+  readonly formerGaps?: number;
   /** Selects the checks that are this failure, where one requirement has several causes. */
   readonly isOwn?: ((check: CheckResult) => boolean) | undefined;
 }
@@ -143,6 +77,35 @@ export function changeOf(expected: Expected, runs: readonly CaseResult[]): Chang
   return { ...open, cause: 'too few passes', why: 'the test passed, but that may be chance' };
 }
 
+/** Returns the rows that name the test of a result. */
+export const rowsNaming = ({ failures }: Baseline, result: CaseResult): BaselineRow[] =>
+  failures.filter(({ cases }) => cases?.includes(nameOf(result)));
+
+/**
+ * Decides what has become of the problem that a row lists for a test. `runs` are the results of that test.
+ */
+export function changeOfRow(
+  { gaps }: Baseline,
+  row: BaselineRow,
+  test: string,
+  runs: readonly CaseResult[],
+  passes = row.intermittent ? Infinity : fewestPasses,
+): Change {
+  const id = idOfRow(row);
+  if (runs.some((result) => hasProblemOf(row, result))) return { id, test, state: 'still failing' };
+
+  const isOwn = (check: CheckResult): boolean =>
+    runs.some((result) => records(row, { kind: 'violation', ...identityOf(check, result) }));
+  return changeOf({ id, test, passes, isOwn, formerGaps: gaps?.[test] ?? 0 }, runs);
+}
+
+/**
+ * Whether any attempt of the test has the problem of a row. Version 1 has listed wrong answers as undecided.
+ */
+export const hasProblemOf = (row: BaselineRow, result: CaseResult): boolean =>
+  findProblems(result).some(({ problem }) => records(row, problem)) ||
+  (row.outcome === 'undecided' && row.harm === 'any' && (result.gaps ?? []).some(isUndecided));
+
 /** Returns the worst state of some changes. */
 export const worstState = (changes: readonly Pick<Change, 'state'>[]): State =>
   states.find((state) => changes.some((each) => each.state === state)) ?? 'not tested';
@@ -150,7 +113,7 @@ export const worstState = (changes: readonly Pick<Change, 'state'>[]): State =>
 /** Whether the result has the failure. */
 export const stillFails = ({ id, isOwn }: Pick<Expected, 'id' | 'isOwn'>, result: CaseResult): boolean =>
   isOutcome(id)
-    ? outcomesOf(result).includes(id)
+    ? findProblems(result).some(({ problem, attempt }) => problem.kind === id && attempt === result)
     : violationsIn(result).some((check) => check.req === id && (isOwn?.(check) ?? true));
 
 /**
@@ -158,7 +121,7 @@ export const stillFails = ({ id, isOwn }: Pick<Expected, 'id' | 'isOwn'>, result
  * test has made the check under the same faults, and has run to its end or at least as far as `before`.
  */
 export function whyNotChecked(
-  { id, before, isOwn = () => true }: Omit<Expected, 'test' | 'passes'>,
+  { id, before, formerGaps, isOwn = () => true }: Omit<Expected, 'test' | 'passes'>,
   result: CaseResult,
 ): string | undefined {
   const { reason = 'the test did not reach the check' } = result;
@@ -174,7 +137,7 @@ export function whyNotChecked(
   if (!hasChecked(id, result)) return reason;
   if (before && hasGotAsFar(id, before, result)) return undefined;
 
-  const skipped = newlySkipped(id, before, result);
+  const skipped = newlySkipped(id, before ? partsLeftOut(id, before).length : (formerGaps ?? 0), result);
   if (skipped) return `the test skipped ${skipped}`;
   return hasRunThrough(id, before, result) || hasHeldBesideBugs(id, before, result) ? undefined : reason;
 }
@@ -235,17 +198,16 @@ function hasGotAsFar(id: string, before: CaseResult, now: CaseResult): boolean {
 }
 
 /**
- * Returns the text of a part that the test has skipped now and not before, if that may contain the check. A
- * generated test names the requirements of such a part. Without an earlier result, what the subject does not
- * offer counts as skipped before.
+ * Returns the parts that a test has left out and that may contain a check of the requirement. A generated
+ * test names the requirements of such a part.
  */
-function newlySkipped(id: string, before: CaseResult | undefined, now: CaseResult): string | undefined {
-  const partsOf = ({ gaps = [], isDrawn }: CaseResult): { key: string; text: string }[] =>
-    gaps
-      .filter(({ requirements }) => requirements.includes(id) || (requirements.length === 0 && !isDrawn))
-      .map(({ requirements, cause, text }) => ({ key: requirements.length > 0 ? id : cause, text }));
-  const former = before ? partsOf(before).map(({ key }) => key) : ['not-offered', 'known-bug'];
-  return partsOf(now).find(({ key }) => !former.includes(key))?.text;
+export const partsLeftOut = (id: string, { gaps = [], isDrawn }: CaseResult): Gap[] =>
+  gaps.filter(({ requirements }) => requirements.includes(id) || (requirements.length === 0 && !isDrawn));
+
+/** Returns the text of such a part, if the test has left out more of them than when it failed. */
+function newlySkipped(id: string, formerCount: number, now: CaseResult): string | undefined {
+  const parts = partsLeftOut(id, now);
+  return parts.length > formerCount ? parts.at(-1)!.text : undefined;
 }
 
 /**
@@ -279,13 +241,6 @@ export const fewestPasses = 3;
 const mostPasses = 10;
 /** How often an unchanged race may be called fixed. */
 const acceptedChance = 0.05;
-
-/**
- * Whether the case is a random history, which may miss a bug that is still there. A situation is none,
- * because it asks the same questions again.
- */
-export const isRandomScenario = ({ isDrawn, caseId }: CaseResult): boolean =>
-  isDrawn === true && !caseId.startsWith('situations/');
 
 /**
  * Whether the case went wrong beside others, and was not seen to do so alone. No pass of it alone decides

@@ -1,5 +1,5 @@
-/** What follows from a gap: for its requirements, for the ticks of their features, and for the exit code. */
-import type { Gap, GapCause } from '../../driver/gaps.ts';
+/** What follows from a gap: for its requirements, and for the ticks of their features. */
+import type { GapCause } from '../../driver/gaps.ts';
 
 interface GapRule {
   /** For docs/verdicts.md. */
@@ -11,8 +11,6 @@ interface GapRule {
   readonly state: 'untestable' | 'disputed';
   /** Whether a feature can conform while such a requirement is not met. */
   readonly allowsTick: boolean;
-  /** When it leaves the run undecided. */
-  readonly undecides: 'if required' | 'always';
 }
 
 export const gapRules: Readonly<Record<GapCause, GapRule>> = {
@@ -20,34 +18,25 @@ export const gapRules: Readonly<Record<GapCause, GapRule>> = {
     meaning: 'The broker lacks an API or a setting, or ktck cannot cause a fault on it.',
     state: 'untestable',
     allowsTick: true,
-    undecides: 'if required',
   },
   'known-bug': {
     meaning: 'The test has avoided a known bug of Apache Kafka, which the summary names.',
     state: 'untestable',
     allowsTick: false,
-    undecides: 'if required',
   },
   time: {
     meaning: 'The time has ended.',
     state: 'untestable',
     allowsTick: false,
-    undecides: 'if required',
   },
   'not-occurred': {
     meaning: 'The situation that the test wanted to create did not occur.',
     state: 'untestable',
     allowsTick: false,
-    undecides: 'if required',
   },
   undecided: {
     meaning: 'The test has seen a wrong answer, and could not decide whether it is a violation.',
     state: 'disputed',
     allowsTick: false,
-    undecides: 'always',
   },
 };
-
-/** Whether nothing can pass with this gap. */
-export const preventsPass = ({ cause, isRequired }: Gap): boolean =>
-  isRequired === true || gapRules[cause].undecides === 'always';

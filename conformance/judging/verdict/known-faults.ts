@@ -61,17 +61,22 @@ export function recognisedFaults(
   return shownFaults.length === 1 ? { knownFault } : { knownFault, shownFaults };
 }
 
+/** Returns the known bugs that a result shows, even if it has other failures too. */
+export const faultsShownBy = ({ knownFault, shownFaults }: Faults): readonly KnownFault[] =>
+  shownFaults ?? (knownFault ? [knownFault] : []);
+
+/** Finds the one of these bugs that has the signature of a failed check. */
+export const faultCausing = (check: CheckResult, faults: readonly KnownFault[]): KnownFault | undefined =>
+  faults.find((fault) => causes(fault, check));
+
 /** Returns the bug that explains a failed check of a result, if the whole failure of the result is known. */
-export const faultBehind = (
-  check: CheckResult,
-  { knownFault, shownFaults }: Faults,
-): KnownFault | undefined =>
-  knownFault && (shownFaults ?? [knownFault]).find((fault) => causes(fault, check));
+export const faultBehind = (check: CheckResult, result: Faults): KnownFault | undefined =>
+  result.knownFault && faultCausing(check, faultsShownBy(result));
 
 /** The result with the faults that explain it, which may have been recorded after the run. */
 export function withKnownFault(result: CaseResult, address: string, basis?: Derivation['basis']): CaseResult {
   const faults = recognisedFaults(result, address, basis);
-  if (faults.knownFault) return { ...result, ...faults, expectation: 'expected' };
+  if (faults.knownFault) return { ...result, ...faults };
   return faults.shownFaults && !result.knownFault ? { ...result, ...faults } : result;
 }
 

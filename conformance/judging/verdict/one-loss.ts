@@ -9,11 +9,11 @@
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { consequenceOfCheck } from '../diagnosis/checks.ts';
-import type { CaseResult, CheckResult } from '../result.ts';
+import type { Attempt, CheckResult } from '../result.ts';
 import { harmsData } from './data-rule.ts';
 
 /** Whether the test has violated this requirement by a loss. */
-export const losesRecords = (requirement: string, { checks }: CaseResult): boolean =>
+export const losesRecords = (requirement: string, { checks }: Attempt): boolean =>
   checks.some(
     (check) => check.req === requirement && check.verdict === 'fail' && consequenceOfCheck(check) === 'lost',
   );
@@ -22,7 +22,7 @@ export const losesRecords = (requirement: string, { checks }: CaseResult): boole
  * Whether the check shows a loss that another requirement of its test stands for: it misses the same kind of
  * data, has got wrong data from the damaged partition, or follows from a check that has found the loss.
  */
-export function repeatsLoss(check: CheckResult, result: CaseResult): boolean {
+export function repeatsLoss(check: CheckResult, result: Attempt): boolean {
   if (ofAcknowledgedData.some((id) => id === check.req)) return false;
   if (!harmsData(check) && losesRecords(check.followUpOf ?? '', result)) return true;
 
@@ -38,5 +38,5 @@ export function repeatsLoss(check: CheckResult, result: CaseResult): boolean {
 }
 
 /** Returns the partitions and groups in which the test has violated a requirement. */
-const placesOf = (requirement: string, { evidence }: CaseResult): string[] =>
+const placesOf = (requirement: string, { evidence }: Attempt): string[] =>
   evidence.flatMap(({ account }) => (account?.reqs.includes(requirement) ? account.about : []));

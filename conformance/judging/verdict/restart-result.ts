@@ -10,21 +10,25 @@ import { distinctShown } from '../acknowledged/state/effects.ts';
 import { totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, isViolation } from '../diagnosis/checks.ts';
 import { type CaseResult, type CheckResult, restartTest, type Verdict } from '../result.ts';
-import { isKnownFailure } from './exit-code.ts';
 import { withGaps } from './result-gaps.ts';
 
-const worstFirst: readonly Verdict[] = [
-  'crash',
-  'fail',
-  'inconclusive',
-  'pass',
-  'untestable',
-  'inapplicable',
-];
+/** The ranks of the verdicts, from the worst. */
+const ranks: Readonly<Record<Verdict, number>> = {
+  crash: 0,
+  timeout: 1,
+  fail: 2,
+  'kit-fault': 3,
+  'harness-fault': 4,
+  inconclusive: 5,
+  warn: 6,
+  pass: 7,
+  untestable: 8,
+  inapplicable: 9,
+};
 
-const rankOf = ({ verdict }: CaseResult): number => worstFirst.indexOf(verdict);
+const rankOf = ({ verdict }: CaseResult): number => ranks[verdict];
 
-const hasGoneWrong = (part: CaseResult): boolean => rankOf(part) < worstFirst.indexOf('pass');
+const hasGoneWrong = (part: CaseResult): boolean => rankOf(part) < ranks.pass;
 
 /** Is equal for two failed checks that show the same harm in different topics. */
 export const kindOfHarm = (check: CheckResult): string =>
@@ -35,7 +39,7 @@ const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => string
 
 /**
  * Joins the parts, of which there is at least one. The result has the verdict and the command of the worst
- * part, and one failed check with its evidence for each kind of harm.
+ * part, and one failed check with its evidence for each kind of harm and each fault.
  */
 export function joinedRestart(parts: readonly CaseResult[]): CaseResult {
   // The order in which the reads have ended must not choose the examples.
@@ -44,7 +48,7 @@ export function joinedRestart(parts: readonly CaseResult[]): CaseResult {
   );
   const worst = sorted[0]!;
   const all = sorted.flatMap(({ checks }) => checks);
-  const failed = firstOfEach(all.filter(isViolation), kindOfHarm);
+  const failed = firstOfEach(all.filter(isViolation), (check) => `${kindOfHarm(check)} ${check.lastFault}`);
   const held = all.filter(
     ({ req, verdict }) => verdict === 'pass' && !failed.some((each) => each.req === req),
   );
@@ -56,13 +60,8 @@ export function joinedRestart(parts: readonly CaseResult[]): CaseResult {
   const readBack = totalReadBack(sorted);
   const whyUnread = sorted.find((part) => part.whyUnread)?.whyUnread;
   const startedAt = Math.min(...parts.map((part) => part.startedAt));
-  // Each shard may have been compared with a baseline, which must list the failures of all.
-  const { expectation } = sorted.find((part) => hasGoneWrong(part) && !isKnownFailure(part)) ?? worst;
-  const explanations = sorted.flatMap((part) => part.explanations ?? []);
   const joined: CaseResult = {
     ...worst,
-    expectation,
-    ...(explanations.length > 0 && { explanations }),
     checks: [...failed, ...firstOfEach(held, ({ req }) => req)],
     ...(worst.held && { held: Object.assign({}, ...sorted.map((part) => part.held)) }),
     evidence: firstOfEach(

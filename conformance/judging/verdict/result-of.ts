@@ -10,7 +10,15 @@ import type { Cause } from '../../driver/endings.ts';
 import { isUndecided } from '../../driver/gaps.ts';
 import { distinctShown } from '../acknowledged/state/effects.ts';
 import { unreadableKey } from '../acknowledged/unreadable.ts';
-import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
+import {
+  attemptOf,
+  attemptsOf,
+  failedChecks,
+  hasFailed,
+  hasVerdict,
+  isGone,
+  totalReadBack,
+} from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../diagnosis/checks.ts';
 import type { Attempt, CaseResult, CheckResult } from '../result.ts';
 import { undecided } from './changed-verdict.ts';
@@ -18,9 +26,8 @@ import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from '.
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
 import { asUnread, type DataFacts, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
-import { hasOpenAnswer, ownResult, withOpenAnswer } from './open-answers.ts';
 import { withGaps, withoutUndecidedGaps } from './result-gaps.ts';
-import { classifyResponse, mayMeanLoss, withTransient } from './rule.ts';
+import { classifyResponse, staysUndecided, withTransient } from './rule.ts';
 
 /** Everything that is known about one attempt. */
 export interface AttemptFacts {
@@ -91,14 +98,12 @@ const withUndecidedGapsOf = (attempts: readonly CaseResult[], result: CaseResult
 export function resultAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
   const count = attemptsOf(earlier).at(-1)!.attempt;
   const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
-  const first = ownResult(earlier);
-  const result = combineAttempts([first, renumbered(ownResult(later))], () => ({}), first);
+  const result = combineAttempts([earlier, renumbered(later)], () => ({}), earlier);
   const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
-  const joined = withUndecidedGapsOf([earlier, later], {
+  return withUndecidedGapsOf([earlier, later], {
     ...result,
     otherAttempts: [...result.otherAttempts!, ...others],
   });
-  return [earlier, later].some(hasOpenAnswer) ? withOpenAnswer(joined) : joined;
 }
 
 /** Whether one more attempt can change the result. An attempt without a verdict gets one retry. */
@@ -129,16 +134,6 @@ const isTransient = (result: CaseResult): boolean =>
   failedChecks(result).every((check) => check.isTransient);
 
 /**
- * Whether an attempt without a verdict has seen something that no later pass explains, such as unread data.
- */
-const staysUndecided = ({ verdict, ending, exchange, whyUnread }: CaseResult): boolean =>
-  whyUnread !== undefined ||
-  verdict === 'kit-fault' ||
-  verdict === 'harness-fault' ||
-  (ending?.cause === 'unusable-answers' && !ending.isTransient) ||
-  ((ending?.cause === 'refused' || ending?.cause === 'not-reached') && mayMeanLoss(exchange?.error));
-
-/**
  * Returns a key for each failed check, by which attempts are compared: its requirement, or one common key for
  * all missing answers.
  */
@@ -157,8 +152,8 @@ function combineAttempts(
 ): CaseResult {
   const telling = attempts.filter((each) => !isVoid(each));
   const last =
-    telling.findLast(({ attribution }) => attribution === 'subject') ?? telling.at(-1) ?? attempts.at(-1)!;
-  const hasPassed = last.attribution === 'subject' && !hasFailed(last);
+    telling.findLast((each) => hasVerdict(each) || isGone(each)) ?? telling.at(-1) ?? attempts.at(-1)!;
+  const hasPassed = hasVerdict(last) && !hasFailed(last);
 
   const failed = telling.filter(hasFailed);
   const listed = failed.filter((each) => factsOf(each).isListed);

@@ -7,7 +7,7 @@
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { isRetriableName } from '../../driver/client/retriable-errors.ts';
 import type { Cause } from '../../driver/endings.ts';
-import type { CheckResult } from '../result.ts';
+import type { Attempt, CaseResult, CheckResult } from '../result.ts';
 
 /**
  * What a failed check has seen. It decides whether a successful retry clears the failure.
@@ -60,6 +60,10 @@ export const mayMeanLoss = (error = ''): boolean =>
  */
 export const isTemporaryError = (error = ''): boolean =>
   expiryErrors.has(error) || (isRetriableName(error) && !mayMeanLoss(error) && error !== 'CORRUPT_MESSAGE');
+
+/** Whether a slow machine or an election may be the cause of this error. */
+export const mayBeDelay = (error: string): boolean =>
+  isTemporaryError(error) || unknownTopicErrors.has(error) || roleErrors.has(error);
 
 /**
  * Whether the failure shows unreadable bytes, or changed or repeated records. No state of a correct broker
@@ -162,3 +166,21 @@ export const areLateOrExpired = (checks: readonly CheckResult[]): boolean =>
     .every(
       (check) => check.diag !== 'closed' && ['missing', 'cluster-state'].includes(classifyResponse(check)),
     );
+
+/**
+ * Whether an attempt without a verdict has seen something that no later pass explains, such as unread data.
+ */
+export const staysUndecided = ({
+  verdict,
+  ending,
+  exchange,
+  whyUnread,
+}: Attempt & Pick<CaseResult, 'whyUnread'>): boolean =>
+  whyUnread !== undefined ||
+  verdict === 'kit-fault' ||
+  verdict === 'harness-fault' ||
+  (ending?.cause === 'unusable-answers' && !ending.isTransient) ||
+  ((ending?.cause === 'refused' || ending?.cause === 'not-reached') && mayMeanLoss(exchange?.error)) ||
+  ((ending?.cause === 'refused' || ending?.cause === 'no-topic') &&
+    !!exchange?.error &&
+    !mayBeDelay(exchange.error));

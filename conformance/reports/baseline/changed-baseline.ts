@@ -1,25 +1,35 @@
 /** Changes a baseline to the results of one or more runs of the same subject. */
 
 import { grouped } from '../../driver/grouped.ts';
+import {
+  type Baseline,
+  type BaselineRow,
+  idOfRow,
+  listable,
+  records,
+  rowFor,
+} from '../../judging/baseline.ts';
+import { idOfProblem, isOutcome, keyOfProblem, type Problem } from '../../judging/problem.ts';
 import { type CaseResult, idOf, restartTest } from '../../judging/result.ts';
 import {
-  changeOf,
-  failuresIn,
+  changeOfRow,
   fewestPasses,
-  isOutcome,
+  hasProblemOf,
   isUnsteady,
   nameOf,
-  stillFails,
-  type TestFailure,
-  whyNotChecked,
+  partsLeftOut,
 } from '../../judging/verdict/comparison.ts';
-import { type Baseline, type BaselineRow, idOfRow, rowFor } from './baseline.ts';
-import { wasTested } from './tested-cases.ts';
+import { isListable } from '../../judging/verdict/problems/excuses.ts';
+import { openProblemsOf, settled, type Terms } from '../../judging/verdict/problems/settle.ts';
+import { wasTested } from '../../judging/verdict/problems/tested-cases.ts';
+import { rowName } from '../problem-text.ts';
 
 /** How a baseline is changed. */
 export interface Update {
   /** Of all runs, so a test can have several. */
   readonly results: readonly CaseResult[];
+  /** The claims and the release under which they were tested. */
+  readonly subject?: Terms['subject'];
   /** Whether the suite still has a case. */
   readonly exists: (caseId: string) => boolean;
   /** The reason for new rows; without it nothing is added. */
@@ -31,126 +41,206 @@ export interface Update {
 /** The results of each test, by its name. */
 type Runs = ReadonlyMap<string, readonly CaseResult[]>;
 
+/** A problem that a row can accept, with the test that has it. */
+interface Found {
+  readonly problem: Problem;
+  readonly result: CaseResult;
+}
+
 /**
- * Removes the tests that no longer fail, and adds new failures if there is a reason for them. Tests that did
+ * Removes the tests that no longer fail, and adds new problems if there is a reason for them. Tests that did
  * not run stay, and so do the rows without tests.
  */
 export function changed(baseline: Baseline, update: Update): Baseline {
-  const { results, reason } = update;
-  const runs = grouped(
-    results.filter(({ knownFault }) => !knownFault),
-    nameOf,
+  const { results, subject, reason } = update;
+  const runs = grouped(results, nameOf);
+  const found = results.flatMap((result) =>
+    openProblemsOf(settled(result, { ...(subject && { subject }) }))
+      .filter(isListable)
+      .map((problem) => ({ problem, result })),
   );
-  const found = grouped([...runs.values()].flat().flatMap(failuresIn), ({ id }) => id);
 
-  let rows = baseline.failures.flatMap((row) =>
-    withoutFixedTests(row, runs, found.has(idOfRow(row)), update),
+  let rows: readonly BaselineRow[] = baseline.failures.flatMap((row) =>
+    withoutFixedTests(row, { baseline, runs, found }, update),
   );
-  if (reason === undefined) return { ...baseline, failures: rows };
+  if (reason === undefined) return withGaps({ ...baseline, failures: rows }, new Map());
 
-  const wholeRows = { ...baseline, failures: rows.filter(({ cases }) => cases === undefined) };
-  for (const id of new Set([...found.keys(), ...rows.map(idOfRow)])) {
-    const failures = (found.get(id) ?? []).filter((failure) => !rowFor(wholeRows, failure));
-    const unsteady = unsteadyTests(id, failures, runs, update.intermittent ? baseline : undefined);
-    // Any of the tests that ran beside a crash may be blamed for it the next time.
-    const tests = failures.flatMap(({ test }) => [
-      test,
-      ...(id === 'crash' ? suspectsIn(runs.get(test)!) : []),
-    ]);
-    const atRestart = failures.filter(({ test }) => test === restartTest);
-    const former = rows.find((row) => isOfRestart(row, id));
-    if (tests.length + unsteady.length > 0) rows = withTests(rows, id, { tests, unsteady, reason });
-    if (atRestart[0])
-      rows = rows.map((row) => (isOfRestart(row, id) ? withWriters(row, atRestart, former, update) : row));
+  rows = rows.flatMap((row) => narrowed(row, runs));
+  for (const [row, own] of rowsToRecord(rows, found, { baseline, reason })) {
+    const earlier = update.intermittent ? baseline : undefined;
+    rows = withProblem(rows, row, own, unsteadyTests(row, own, { runs, baseline, earlier }), update);
   }
-  return { ...baseline, failures: rows.toSorted((a, b) => placeOf(a).localeCompare(placeOf(b), 'en')) };
+  const failures = rows.toSorted((a, b) => placeOf(a).localeCompare(placeOf(b), 'en'));
+  return withGaps({ ...baseline, failures }, runs);
 }
 
-const suspectsIn = (results: readonly CaseResult[]): string[] =>
-  results.flatMap(({ ending }) => ending?.suspects ?? []);
-
 /** The rows that users write come first, in their order. */
-const placeOf = (row: BaselineRow): string => (row.cases || row.intermittent ? idOfRow(row) : '');
+const placeOf = (row: BaselineRow): string => (row.cases || row.intermittent ? rowName(row) : '');
+
+const isSameProblem = (one: BaselineRow, other: BaselineRow): boolean =>
+  rowName(one) === rowName(other) && one.fault === other.fault;
 
 /**
  * Removes from a row the tests that have passed, and the row with its last test. Other steps may meet the bug
  * again, so a generated test or the restart needs three passes, unless `prune` finds it in no test.
  */
-function withoutFixedTests(row: BaselineRow, runs: Runs, isFound: boolean, update: Update): BaselineRow[] {
+function withoutFixedTests(
+  row: BaselineRow,
+  { baseline, runs, found }: { baseline: Baseline; runs: Runs; found: readonly Found[] },
+  update: Update,
+): BaselineRow[] {
   if (row.cases === undefined) return [row];
 
+  const isFound = found.some(({ problem }) => records(row, problem));
   const isFixed = (test: string): boolean => {
     const own = runs.get(test) ?? [];
     const mayMissIt = (own[0]?.isDrawn || test === restartTest) && (isFound || update.reason !== undefined);
-    return changeOf({ id: idOfRow(row), test, passes: mayMissIt ? fewestPasses : 1 }, own).state === 'fixed';
+    return changeOfRow(baseline, row, test, own, mayMissIt ? fewestPasses : 1).state === 'fixed';
   };
   const mayBeFixed = !row.intermittent && !update.intermittent;
-  const cases = row.cases.filter((test) => update.exists(idOf(test)) && !(mayBeFixed && isFixed(test)));
+  return withOnly(row, (test) => update.exists(idOf(test)) && !(mayBeFixed && isFixed(test)));
+}
+
+/** Keeps the tests of a row that fit, and the row only if there is one. */
+function withOnly(row: BaselineRow, fits: (test: string) => boolean): BaselineRow[] {
+  const cases = row.cases!.filter(fits);
   return cases.length > 0 ? [{ ...row, cases }] : [];
 }
 
+/** Removes from a row of version 1 the tests that show which problem they have, so that it is recorded. */
+function narrowed(row: BaselineRow, runs: Runs): BaselineRow[] {
+  if (row.harm !== 'any' || row.cases === undefined) return [row];
+  return withOnly(row, (test) => !runs.get(test)?.some((result) => hasProblemOf(row, result)));
+}
+
 /**
- * Returns the tests in which a failure comes and goes. A generated test counts only where it needs a row of
+ * Returns a row without tests for each problem that needs one or has one, with the tests that have it. A
+ * problem keeps the reason of the row of version 1 that has accepted it. A test that only sees a wrong answer
+ * is recorded only if no other test has that problem.
+ */
+function rowsToRecord(
+  rows: readonly BaselineRow[],
+  found: readonly Found[],
+  { baseline, reason }: { baseline: Baseline; reason: string },
+): [BaselineRow, Found[]][] {
+  const others = rows.filter((row) => row.cases === undefined || (row.requirement && !row.harm));
+  const open = found.filter(
+    ({ problem, result }) => !rowFor({ ...baseline, failures: others }, problem, listable(result)),
+  );
+
+  const ofProblems = [...grouped(open, ({ problem }) => keyOfProblem(problem)).values()].flatMap(
+    (same): [BaselineRow, Found[]][] => {
+      const { problem, result } = same[0]!;
+      const own = same.filter((each) => each.problem.kind !== 'wrong-answer');
+      const isRecorded =
+        rows.some((row) => records(row, problem)) ||
+        (problem.harm === 'undecided' && open.some((each) => isViolationOf(problem, each.problem)));
+      if (own.length === 0 && isRecorded) return [];
+
+      const former = rowFor(baseline, problem, listable(result));
+      const row = rowOfProblem(problem, former?.harm === 'any' ? former : { reason });
+      return [[row, own.length > 0 ? own : same.slice(0, 1)]];
+    },
+  );
+  const absent = rows.filter((row) => row.cases && !ofProblems.some(([each]) => isSameProblem(each, row)));
+  return [...ofProblems, ...absent.map((row): [BaselineRow, Found[]] => [row, []])];
+}
+
+const isViolationOf = ({ requirement }: Problem, other: Problem): boolean =>
+  other.requirement === requirement && other.harm !== 'undecided';
+
+/** Makes the row of a problem, with what the user has said in another row. */
+export function rowOfProblem(
+  problem: Problem,
+  { reason, issue, onPurpose, intermittent }: BaselineRow,
+): BaselineRow {
+  const { clause, harm, fault, api, error } = problem;
+  const id = idOfProblem(problem);
+  const fields = { clause, harm, fault, api, error, reason, issue, onPurpose, intermittent };
+  return {
+    ...(isOutcome(id) ? { outcome: id } : { requirement: id }),
+    ...Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)),
+    reason,
+  };
+}
+
+/**
+ * Returns the tests in which a problem comes and goes. A generated test counts only where it needs a row of
  * its own, and then once for its case. `earlier` is a baseline of the same subject.
  */
 function unsteadyTests(
-  id: string,
-  failures: readonly TestFailure[],
-  runs: Runs,
-  earlier?: Baseline,
+  row: BaselineRow,
+  found: readonly Found[],
+  { runs, baseline, earlier }: { runs: Runs; baseline: Baseline; earlier: Baseline | undefined },
 ): string[] {
   const holdsIn = (result: CaseResult): boolean =>
-    !stillFails({ id }, result) && !whyNotChecked({ id }, result);
-  const listed = earlier?.failures.flatMap((row) => (idOfRow(row) === id && row.cases) || []) ?? [];
+    changeOfRow(baseline, row, nameOf(result), [result], 1).state === 'fixed';
+  // A request of a setup also shows by not failing that it does not always fail.
+  const lacksIt = (result: CaseResult): boolean => (row.error ? !hasProblemOf(row, result) : holdsIn(result));
+  const sameRows = earlier?.failures.filter((each) => idOfRow(each) === idOfRow(row)) ?? [];
+  const listed = sameRows.flatMap(
+    (each) => ((isSameProblem(each, row) || each.harm === 'any') && each.cases) || [],
+  );
   const differs = (result: CaseResult): boolean =>
-    holdsIn(result) ||
-    (stillFails({ id }, result) && isUnsteady(result)) ||
-    (earlier !== undefined && !listed.includes(nameOf(result)) && wasTested(earlier, result));
+    lacksIt(result) ||
+    (hasProblemOf(row, result) && isUnsteady(result)) ||
+    (earlier !== undefined &&
+      !listed.includes(nameOf(result)) &&
+      (!!row.error || wasTested(earlier, result)));
 
-  const came = failures
-    .filter(({ test, isGenerated, harmsData }) => {
-      const needsOwnRow = !isGenerated || harmsData || isOutcome(id);
-      return needsOwnRow && runs.get(test)!.some(differs);
+  const came = found
+    .filter(({ problem: { kind }, result }) => {
+      const needsOwnRow = !result.isDrawn || kind === 'data' || isOutcome(kind) || !!row.error;
+      return needsOwnRow && runs.get(nameOf(result))!.some(differs);
     })
-    .map(({ test, isGenerated }) => (isGenerated ? idOf(test) : test));
+    .map(({ result }) => (result.isDrawn ? result.caseId : nameOf(result)));
   const went = listed.filter((test) => runs.get(test)?.some((each) => !each.isDrawn && holdsIn(each)));
   return [...new Set([...came, ...went])];
 }
 
 /**
- * Adds tests to the row of a requirement or outcome. If its failure comes and goes in several tests, the row
- * loses its tests, because it may hit any other one next.
+ * Adds tests to the row of a problem. If the problem comes and goes in several tests, or is the error of a
+ * request, the row loses its tests, because it may hit any other one next. A row that names no cause keeps
+ * them, since it would accept every undecided test.
  */
-function withTests(
+function withProblem(
   rows: readonly BaselineRow[],
-  id: string,
-  { tests, unsteady, reason }: Record<'tests' | 'unsteady', readonly string[]> & { readonly reason: string },
-): BaselineRow[] {
-  const own = rows.filter((row) => idOfRow(row) === id && row.cases);
+  wanted: BaselineRow,
+  found: readonly Found[],
+  unsteady: readonly string[],
+  update: Update,
+): readonly BaselineRow[] {
+  // Any of the tests that ran beside a crash may be blamed for it the next time.
+  const tests = found.flatMap(({ problem, result }) => [
+    nameOf(result),
+    ...((problem.kind === 'crash' && result.ending?.suspects) || []),
+  ]);
+  if (tests.length + unsteady.length === 0) return rows;
+
+  const own = rows.filter((row) => isSameProblem(row, wanted) && row.cases);
   const listed = own.flatMap(({ cases }) => cases!);
   const row = own.find(({ cases }) => cases!.some((test) => unsteady.includes(test))) ?? own[0];
-  const {
-    cases = [],
-    writers,
-    ...head
-  }: BaselineRow = row ?? {
-    ...(isOutcome(id) ? { outcome: id } : { requirement: id }),
-    reason,
-  };
+  const { cases = [], writers, ...head } = row ?? wanted;
 
   const isNew = (name: string): boolean => !listed.some((test) => test === name || idOf(test) === name);
-  const hasSeveral = unsteady.length > 1 || (head.intermittent === true && unsteady.some(isNew));
+  const hasSeveral = unsteady.length > 1 || (row?.intermittent === true && unsteady.some(isNew));
+  const hasCause = head.outcome !== 'undecided' || head.api !== undefined;
+  const mayHitAny = hasCause && head.harm !== 'any' && (hasSeveral || (!!head.error && unsteady.length > 0));
   const all = [...new Set([...cases, ...tests.filter((test) => !listed.includes(test))])].sort();
-  const after = {
+  const grown = {
     ...head,
     ...(unsteady.length > 0 && { intermittent: true }),
-    ...(!hasSeveral && { cases: all, ...(writers && { writers }) }),
+    ...(!mayHitAny && { cases: all, ...(writers && { writers }) }),
   };
+
+  const atRestart = found.filter(({ result }) => result.caseId === restartTest);
+  const former = own.find(({ cases }) => cases!.includes(restartTest));
+  const after =
+    atRestart[0] && grown.cases?.includes(restartTest)
+      ? withWriters(grown, atRestart, former, update)
+      : grown;
   return row ? rows.with(rows.indexOf(row), after) : [...rows, after];
 }
-
-const isOfRestart = (row: BaselineRow, id: string): boolean =>
-  idOfRow(row) === id && (row.cases?.includes(restartTest) ?? false);
 
 /** A bug that hits the records of more cases is not about their kind of data, and hits others next. */
 const mostWriters = 10;
@@ -161,12 +251,12 @@ const mostWriters = 10;
  */
 function withWriters(
   { writers: _writers, ...row }: BaselineRow,
-  failures: readonly TestFailure[],
+  found: readonly Found[],
   former: BaselineRow | undefined,
   { intermittent }: Update,
 ): BaselineRow {
   const seen = [
-    ...failures.map(({ writers = [] }) => writers),
+    ...found.map(({ result: { writers = [] } }) => [...new Set(writers.map(idOf))].sort()),
     ...(intermittent && former?.writers ? [former.writers] : []),
   ];
   const writers = [...new Set([...seen.flat(), ...(former?.writers ?? [])])].sort();
@@ -177,12 +267,30 @@ function withWriters(
     : row;
 }
 
+/**
+ * Notes how many parts each listed test has left out while it had its problem. If it leaves out more later,
+ * it may have left out the check.
+ */
+function withGaps({ gaps: former = {}, ...baseline }: Baseline, runs: Runs): Baseline {
+  const counts = baseline.failures.flatMap((row) =>
+    (row.cases ?? []).map((test) => {
+      const failed = runs.get(test)?.filter((result) => hasProblemOf(row, result)) ?? [];
+      const now = failed.map((result) => partsLeftOut(idOfRow(row), result).length);
+      return { test, count: now.length > 0 ? Math.min(...now) : (former[test] ?? 0) };
+    }),
+  );
+  const gaps = [...grouped(counts, ({ test }) => test)]
+    .map(([test, own]) => [test, Math.min(...own.map(({ count }) => count))] as const)
+    .filter(([, count]) => count > 0);
+  return gaps.length > 0 ? { ...baseline, gaps: Object.fromEntries(gaps) } : baseline;
+}
+
 /** Lists each failing test of the baseline as one line, so that two baselines can be compared. */
 export const linesOf = ({ failures }: Baseline): string[] =>
   failures.flatMap((row) =>
     (row.cases ?? ['all tests']).map((name) => {
       const writers =
         name === restartTest ? ` (the records of ${row.writers?.join(', ') ?? 'all tests'})` : '';
-      return `${idOfRow(row)}  ${name}${writers}${row.intermittent ? ' (intermittent)' : ''}`;
+      return `${rowName(row)}  ${name}${writers}${row.intermittent ? ' (intermittent)' : ''}`;
     }),
   );

@@ -1,34 +1,44 @@
 /** What the terminal says about a run with a baseline. */
 
 import { grouped } from '../../driver/grouped.ts';
+import type { Baseline } from '../../judging/baseline.ts';
+import { failsRun, idOfProblem, type Problem } from '../../judging/problem.ts';
+import type { Header } from '../../judging/report.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { type Change, failuresIn, nameOf } from '../../judging/verdict/comparison.ts';
+import { type Change, changeOfRow, nameOf } from '../../judging/verdict/comparison.ts';
+import { problemsOf } from '../../judging/verdict/problems/settle.ts';
 import { changesText, skippedTest, undecidedTest } from '../diff/changes-text.ts';
-import { type Baseline, rowFor } from './baseline.ts';
-import { changeOfRow, failsRun } from './marked-result.ts';
-import { isNoLongerTested } from './tested-cases.ts';
 
 /**
- * Returns the state of each failure that the baseline lists or the run has, and the tests that no longer run.
+ * Returns the state of each problem that the baseline lists or the run has, and the tests that no longer run.
+ * The results must have been settled with this baseline.
  */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): Change[] {
-  const own = results.filter(({ knownFault }) => !knownFault);
-  const runs = grouped(own, nameOf);
+  const runs = grouped(results, nameOf);
   const absent = baseline.failures
-    .flatMap((row) => (row.cases ?? []).map((test) => changeOfRow(row, test, runs.get(test) ?? [])))
+    .flatMap((row) => (row.cases ?? []).map((test) => changeOfRow(baseline, row, test, runs.get(test) ?? [])))
     .filter(({ state }) => state !== 'still failing');
-
-  const present = own.flatMap((result) =>
-    failuresIn(result).map((failure): Change => {
-      const { id, test } = failure;
-      if (rowFor(baseline, failure)) return { id, test, state: 'still failing' };
-      if (failsRun(failure) && result.verdict !== 'inconclusive') return { id, test, state: 'newly failing' };
-      return undecidedTest(id, result);
-    }),
-  );
-  return [...present, ...absent, ...own.filter(isNoLongerTested).map(skippedTest)];
+  const present = results.flatMap((result) => problemsOf(result).flatMap((each) => changeBy(each, result)));
+  return [...present, ...absent];
 }
 
-/** Describes a run against its baseline. */
-export const comparisonText = (baseline: Baseline, results: readonly CaseResult[], path: string): string =>
-  changesText(baselineChanges(baseline, results), path);
+/** Returns the state of a problem that the run has, unless another excuse than the baseline accepts it. */
+function changeBy(problem: Problem, result: CaseResult): Change[] {
+  const { kind, excuse } = problem;
+  const own = { id: idOfProblem(problem), test: nameOf(result) };
+  if (excuse) return excuse.by === 'baseline' ? [{ ...own, state: 'still failing' }] : [];
+  if (failsRun(problem)) return [{ ...own, state: 'newly failing' }];
+  if (kind === 'fixed') return [];
+  return [kind === 'no-longer-tested' ? skippedTest(result) : undecidedTest(own.id, result, problem.text)];
+}
+
+/** Describes a run against its baseline, if it has one. */
+export function comparisonText({
+  header: { baseline },
+  cases,
+}: {
+  readonly header: Pick<Header, 'baseline'>;
+  readonly cases: readonly CaseResult[];
+}): string | undefined {
+  return baseline && changesText(baselineChanges(baseline.content, cases), baseline.path);
+}

@@ -1,16 +1,19 @@
 /**
  * Converts the baseline of an earlier release of ktck when it is read, so that no other code needs to know
- * its form. That had a row for each diagnosis of a requirement, and kept the failed checks of each test.
+ * its form. The rows of version 1 did not say which problem of their requirement they stood for. At first it
+ * had a row for each diagnosis of a requirement, and kept the failed checks of each test.
  */
+
 import { grouped } from '../../driver/grouped.ts';
+import { type Baseline, type BaselineRow, idOfRow, isRowOfApi } from '../../judging/baseline.ts';
+import type { Outcome } from '../../judging/problem.ts';
 import { idOf } from '../../judging/result.ts';
-import type { Outcome } from '../../judging/verdict/comparison.ts';
 import { replacedCases } from '../../runner/replaced-cases.ts';
-import { type Baseline, type BaselineRow, idOfRow } from './baseline.ts';
 
 type StoredRow = BaselineRow & { readonly diagnosis?: string };
 
-export interface StoredBaseline extends Baseline {
+export interface StoredBaseline extends Omit<Baseline, 'schemaVersion'> {
+  readonly schemaVersion: 1 | 2;
   readonly failures: readonly StoredRow[];
 }
 
@@ -21,8 +24,15 @@ const formerOutcomes: readonly (readonly [RegExp, Outcome])[] = [
   [/^(inconclusive|untestable)\b/, 'undecided'],
 ];
 
+/** Returns a row of version 1 in today's form, in which it accepts the same problems. */
+export const upgradedRow = (row: BaselineRow): BaselineRow =>
+  isRowOfApi(row) ? row : { ...row, harm: row.harm ?? 'any' };
+
 /** Returns a baseline in today's form. Rows that differed only in their diagnosis become one. */
-export function upgradedBaseline({ schemaVersion, failures, tested, apiVersions }: StoredBaseline): Baseline {
+export function upgradedBaseline(stored: StoredBaseline): Baseline {
+  if (stored.schemaVersion === 2) return { ...stored, schemaVersion: 2 };
+  const { failures, tested, apiVersions } = stored;
+
   // The diagnoses `fail` and `untestable` have recorded that a test is skipped in some runs.
   const isOfSkip = ({ diagnosis, intermittent }: StoredRow): boolean =>
     intermittent === true && (diagnosis === 'fail' || diagnosis === 'untestable');
@@ -39,8 +49,8 @@ export function upgradedBaseline({ schemaVersion, failures, tested, apiVersions 
     cases: [...new Set(rows.flatMap(({ cases }) => cases!))].sort(),
   }));
   return {
-    schemaVersion,
-    failures: [...failures.filter(({ diagnosis }) => !diagnosis), ...joined],
+    schemaVersion: 2,
+    failures: [...failures.filter(({ diagnosis }) => !diagnosis), ...joined].map(upgradedRow),
     ...(tested && { tested: tested.filter((name) => !skipped.includes(name)) }),
     ...(apiVersions && { apiVersions }),
   };

@@ -1,17 +1,10 @@
 /** Formats a comparison with a baseline or an earlier report: its counts, and one line for each change. */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { isUndecided } from '../../driver/gaps.ts';
 import { grouped } from '../../driver/grouped.ts';
+import { isOutcome, outcomes } from '../../judging/problem.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import {
-  type Change,
-  isOutcome,
-  nameOf,
-  outcomes,
-  type State,
-  worstState,
-} from '../../judging/verdict/comparison.ts';
+import { type Change, nameOf, type State, worstState } from '../../judging/verdict/comparison.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { someOf } from '../phrases.ts';
 
@@ -19,9 +12,8 @@ const shownOrder: readonly State[] = ['fixed', 'still failing', 'newly failing',
 const shownIds = 10;
 const shownReasons = 10;
 
-/** The change for a test that has no verdict now, or has left a wrong answer undecided. */
-export function undecidedTest(id: string, result: CaseResult): Change {
-  const why = result.whyUnread ?? result.gaps?.find(isUndecided)?.text ?? result.reason ?? result.verdict;
+/** The change for a test that has no verdict now, or has only seen a wrong answer. */
+export function undecidedTest(id: string, result: CaseResult, why = result.reason ?? result.verdict): Change {
   return { id, test: nameOf(result), state: 'not tested', cause: 'not checked', why };
 }
 
@@ -86,7 +78,7 @@ export function changesText(changes: readonly Change[], path: string, listsFaili
 function reasonsOf(all: readonly Summed[]): string[] {
   const open = all.flatMap(({ id, state, changes }) =>
     changes.filter(({ cause }) =>
-      state === 'not tested' ? cause : cause === 'not checked' && isOutcome(id),
+      state === 'not tested' ? cause : cause === 'not checked' && !(id in requirements),
     ),
   );
   const texts = [...grouped(open, ({ why }) => why)].map(([why, own]) => {

@@ -21,7 +21,7 @@ const [pass, fail] = [true, false].map((holds) => result({ 'PRD-002': holds }));
 const loss = result({ 'PRD-002': false }, 'lost');
 const crash = ended({ kind: 'gone', how: 'crash', message: 'x' }, { checks: ['PRD-002'] });
 const skipped = ended({ kind: 'untestable', cause: 'capability', reason: 'x' }, { checks: ['PRD-002'] });
-const broken = { ...skipped, verdict: 'harness-fault', attribution: 'harness' };
+const broken = { ...skipped, verdict: 'harness-fault' };
 
 test.each([
   ['the same failure', [fail], [fail], ['PRD-002 still failing'], 0],

@@ -7,21 +7,23 @@
  */
 
 import { grouped } from '../../driver/grouped.ts';
+import { hasVerdict, isGone, isRandomScenario } from '../../judging/attempts.ts';
+import { type Baseline, emptyBaseline, listable, rowFor } from '../../judging/baseline.ts';
+import { failsRun, idOfProblem, isOutcome, type Problem } from '../../judging/problem.ts';
 import type { Report } from '../../judging/report.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import {
   type Change,
   changeOf,
-  failuresIn,
-  isRandomScenario,
   isUnsteady,
   nameOf,
   passesNeeded,
   whyNotChecked,
 } from '../../judging/verdict/comparison.ts';
 import { isSkipped } from '../../judging/verdict/first-tests.ts';
-import { type Baseline, emptyBaseline, rowFor, withoutKnownWaits } from '../baseline/baseline.ts';
-import { failsRun } from '../baseline/marked-result.ts';
+import { isListable } from '../../judging/verdict/problems/excuses.ts';
+import { isKnown, problemsOf, unacceptedWaits } from '../../judging/verdict/problems/settle.ts';
+import { rowOfProblem } from '../baseline/changed-baseline.ts';
 import { skippedTest, undecidedTest } from './changes-text.ts';
 
 /** The state of one failure in the later run. */
@@ -44,9 +46,8 @@ export function differencesOf(before: Report, now: Report): Differences {
     .flatMap((result) => formerFailures(result, runs.get(nameOf(result)) ?? []))
     .filter(({ state }) => state !== 'still failing');
 
-  const { leftOut } = now.summary;
-  const { openWaits = [] } = leftOut ? withoutKnownWaits(leftOut, baselineOf(before.cases)) : {};
-  const waits = openWaits.map(
+  const terms = { baseline: { content: baselineOf(before.cases) } };
+  const waits = unacceptedWaits(now.summary.leftOut?.openWaits, terms).map(
     ({ test, text }): Change => ({
       id: 'undecided',
       test,
@@ -61,57 +62,75 @@ export function differencesOf(before: Report, now: Report): Differences {
   };
 }
 
-/** Lists each failure of these results for its own test. */
+/** Returns the problems of a test that a row could list, also if the user has accepted them in its run. */
+const comparedProblems = (result: CaseResult): Problem[] =>
+  problemsOf(result).filter((problem) => isListable(problem) && (!problem.excuse || isKnown(problem)));
+
+/** Lists each problem of these results for its own test. */
 const baselineOf = (results: readonly CaseResult[]): Baseline => ({
   ...emptyBaseline,
-  failures: results
-    .flatMap(failuresIn)
-    .map(({ id, test }) => ({ requirement: id, reason: '', cases: [test] })),
+  failures: results.flatMap((result) =>
+    comparedProblems(result).map((problem) => ({
+      ...rowOfProblem(problem, { reason: '' }),
+      cases: [nameOf(result)],
+    })),
+  ),
 });
+
+/** Whether the test has shown anything about the subject. */
+const hasResult = (result: CaseResult): boolean => hasVerdict(result) || isGone(result);
 
 /** Says what has become of the failures of an earlier result, or that its test no longer has a result. */
 function formerFailures(before: CaseResult, runs: readonly CaseResult[]): Change[] {
   const test = nameOf(before);
-  const failures = failuresIn(before);
+  const problems = comparedProblems(before).filter(({ kind }) => kind !== 'wrong-answer');
   const mayBeChance = isUnsteady(before) || isRandomScenario(before);
-  const changes = failures
-    .filter(failsRun)
-    .map(({ id }) =>
-      changeOf({ id, test, before, passes: mayBeChance ? passesNeeded(id, before) : 1 }, runs),
-    );
-  if (failures.length > 0 || before.attribution !== 'subject') return changes;
+  const ids = new Set(
+    problems.filter((each) => failsRun(each) || each.kind === 'unconfirmed').map(idOfProblem),
+  );
+  const changes = [...ids].map((id) =>
+    changeOf({ id, test, before, passes: mayBeChance ? passesNeeded(id, before) : 1 }, runs),
+  );
+  if (problems.length > 0 || !hasResult(before)) return changes;
 
   const [now] = runs;
   if (now === undefined)
     return [{ id: 'skipped', test, state: 'not tested', cause: 'not run', why: 'the test did not run' }];
-  const hasResult = now.attribution === 'subject' || (!isSkipped(now) && failuresIn(now).length > 0);
-  return hasResult ? [] : [skippedTest(now)];
+  const hasProblem = !isSkipped(now) && comparedProblems(now).length > 0;
+  return hasResult(now) || hasProblem ? [] : [skippedTest(now)];
 }
 
 /**
- * Returns the state of each failure of the later results. One is newly failing only if the earlier run has
- * checked it and found it right. `earlier` may have several results of a test, and then the first counts.
+ * Returns the state of each problem of the later results. One is newly failing only if the earlier run has
+ * checked it and not found it. `earlier` may have several results of a test, and then the first counts.
  */
 export function presentFailures(earlier: readonly CaseResult[], later: readonly CaseResult[]): Difference[] {
   const baseline = baselineOf(earlier);
   const runs = grouped(earlier, nameOf);
   return later.flatMap((result) =>
-    failuresIn(result).map((failure): Difference => {
-      const { id, test, harmsData, isGenerated } = failure;
-      if (rowFor(baseline, failure)) return { id, test, state: 'still failing' };
-      if (!failsRun(failure) || (result.verdict === 'inconclusive' && !harmsData))
-        return undecidedTest(id, result);
+    comparedProblems(result).map((problem): Difference => {
+      const [id, test] = [idOfProblem(problem), nameOf(result)];
+      if (rowFor(baseline, problem, listable(result))) return { id, test, state: 'still failing' };
+      if (!failsRun(problem)) return undecidedTest(id, result, problem.text);
 
       const [before] = runs.get(test) ?? [];
-      const own = { id, test, ...((harmsData || id === 'crash') && { isGrave: true as const }) };
-      // Other steps may not have come near a requirement that the result of a generated test does not name.
-      const isNamed = !isGenerated || id === 'crash' || before?.reqs.includes(id);
-      if (before && isNamed && !whyNotChecked({ id, before: result }, before))
-        return { ...own, state: 'newly failing' };
+      const own = { id, test, ...(problem.kind !== 'violation' && { isGrave: true as const }) };
+      if (before && hadChecked(id, before, result)) return { ...own, state: 'newly failing' };
       const why = 'it fails now, but the earlier run did not check it';
       return { ...own, state: 'not tested', cause: 'not checked', why };
     }),
   );
+}
+
+/**
+ * Whether the earlier result shows that the test did not have this problem then. A requirement that it does
+ * not name is only checked by a fixed test that has found nothing wrong: any other may not have come near it.
+ */
+function hadChecked(id: string, before: CaseResult, now: CaseResult): boolean {
+  const isClean = !before.isDrawn && before.verdict !== 'fail' && before.gaps === undefined;
+  if (!isOutcome(id) && !before.reqs.includes(id) && !isClean) return false;
+  // The same requirement may have been violated in another way.
+  return !whyNotChecked({ id, before: now, isOwn: ({ verdict }) => verdict !== 'fail' }, before);
 }
 
 /**

@@ -6,10 +6,10 @@
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { Challenge, Report, Summary } from '../../judging/report.ts';
+import type { Challenge, Header, Report, Summary } from '../../judging/report.ts';
 import type { CaseResult, Verdict } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
-import { isKnownFailure } from '../../judging/verdict/exit-code.ts';
+import { openProblemsOf } from '../../judging/verdict/problems/settle.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
@@ -17,6 +17,8 @@ import { accountLines } from '../account-text.ts';
 import { otherAttemptLines } from '../attempts-text.ts';
 import { evidenceLines, faultTitle, signatureLines } from '../known-faults.ts';
 import { leftOutText } from '../not-run.ts';
+import { fixedRowOf, listedRowOf, rowText } from '../result-fields.ts';
+import { outcomeOf } from '../verdict-words.ts';
 
 /** `failed` and `error` count as failures; an `error` did not come from a violated requirement. */
 export type Outcome = 'passed' | 'failed' | 'error' | 'skipped';
@@ -37,22 +39,19 @@ export interface Entry {
   readonly details: readonly string[];
 }
 
-const outcomes: Readonly<Record<Verdict, Outcome>> = {
-  pass: 'passed',
-  warn: 'passed',
-  fail: 'failed',
-  crash: 'error',
-  timeout: 'error',
-  inconclusive: 'error',
-  'harness-fault': 'error',
-  'kit-fault': 'error',
-  inapplicable: 'skipped',
-  untestable: 'skipped',
-};
+/** Returns the outcome of a test. Any problem that counts and violates no requirement is an error. */
+function outcomeIn(result: CaseResult): Outcome {
+  const kinds = openProblemsOf(result).map(({ kind }) => kind);
+  if (kinds.includes('crash')) return 'error';
+  if (kinds.includes('data') || kinds.includes('violation')) return 'failed';
+  // The tests of its requirement report a wrong answer, or else the entry of the whole run does.
+  if (kinds.some((kind) => kind !== 'wrong-answer')) return 'error';
+  return outcomeOf(result) === 'passed' ? 'passed' : 'skipped';
+}
 
 /** The entries of a report, in the order in which the cases ended. */
 export function entriesOf({ cases, summary, header }: Report): Entry[] {
-  const entries = cases.map((result) => entryOf(result, header.invocation.argv, summary.challenges));
+  const entries = cases.map((result) => entryOf(result, header, summary.challenges));
   const isRed = entries.some(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const undecided = summary.notRun !== undefined || (summary.exitCode !== 0 && !isRed);
   return [...entries, ...leftOut(summary), ...(undecided ? [wholeRun(summary)] : [])];
@@ -95,8 +94,8 @@ export function byMechanism(entries: readonly Entry[]): ReadonlyMap<string, read
 }
 
 /** Converts a result into the entry that all formats for CI show. */
-function entryOf(result: CaseResult, argv: readonly string[], challenges: readonly Challenge[] = []): Entry {
-  const { caseId, axes, verdict, durationMs, reqs, checks, reason, repro, expectation } = result;
+function entryOf(result: CaseResult, header: Header, challenges: readonly Challenge[] = []): Entry {
+  const { caseId, axes, verdict, durationMs, reqs, checks, reason, repro } = result;
   const broken = checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');
   const messages = [...new Set(broken.map(({ req, message }) => `${req}: ${message}`))];
   const message = verdict === 'fail' || verdict === 'warn' ? messages[0] : (reason ?? messages[0]);
@@ -108,13 +107,12 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
     .map(challengeText);
   const evidence = result.knownFault ? evidenceLines(result.knownFault) : signatureLines(result);
   const calm = verdict === 'pass' || verdict === 'inapplicable' || verdict === 'untestable';
-  const isKnown = isKnownFailure(result);
-  const prefix = prefixOf(result);
-  const outcome = expectation === 'stale' ? 'error' : outcomes[verdict];
+  const isKnown = outcomeOf(result) === 'failed as expected';
+  const prefix = prefixOf(result, header);
   return {
     name: caseName(caseId, axes),
     mechanism: mechanismOf(caseId),
-    outcome: isKnown ? 'skipped' : outcome,
+    outcome: outcomeIn(result),
     verdict,
     isKnown,
     durationMs,
@@ -133,20 +131,19 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
           ...otherAttemptLines(result),
           ...disputes,
           ...evidence,
-          `Rerun: ${repeatCommand(repro.command, argv)}`,
+          `Rerun: ${repeatCommand(repro.command, header.invocation.argv)}`,
         ],
   };
 }
 
 /** Names a known bug, or what the comparison with the baseline says. */
-function prefixOf({ expectation, baselineRow, knownFault }: CaseResult): string {
-  if (knownFault) return `known bug (${faultTitle(knownFault)}): `;
-  if (expectation === 'new') return 'new failure: ';
-  if (baselineRow === undefined) return '';
-  if (expectation === 'expected') return `known failure (${baselineRow}): `;
-  return expectation === 'stale'
-    ? `a known failure went away (${baselineRow}): `
-    : `changed cause (before: ${baselineRow}): `;
+function prefixOf(result: CaseResult, { baseline }: Header): string {
+  const outcome = outcomeOf(result);
+  const [fixed, listed] = [fixedRowOf(result), listedRowOf(result)];
+  if (outcome === 'failed') return baseline ? 'new failure: ' : '';
+  if (result.knownFault) return `known bug (${faultTitle(result.knownFault)}): `;
+  if (fixed) return `a known failure went away (${rowText(fixed)}): `;
+  return listed && outcome === 'failed as expected' ? `known failure (${rowText(listed)}): ` : '';
 }
 
 /** Says why the exit code is not 0 where no single case does. */

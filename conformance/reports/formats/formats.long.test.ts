@@ -3,6 +3,7 @@
  * Method  a report with every verdict and with texts that each format could misread, rendered by ktck and
  *         parsed by libxml2, ctrf, tap-parser, prove and marked.
  */
+
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,6 +16,7 @@ import { describe, expect, test } from 'vitest';
 import type { Report } from '../../judging/report.ts';
 import { type CaseResult, type Verdict, verdicts } from '../../judging/result.ts';
 import { summarise } from '../../runner/summary.ts';
+import { withBaseline } from '../../runner/testing/made-results.ts';
 import { formats } from './formats.ts';
 
 const texts = [
@@ -39,7 +41,6 @@ function resultOf(verdict: Verdict, text: string, number: number): CaseResult {
     surface: 'wire',
     axes: { version: 9 },
     verdict,
-    expectation: 'unexpected',
     attempt: 1,
     startedAt: 0,
     durationMs: 1234,
@@ -47,7 +48,6 @@ function resultOf(verdict: Verdict, text: string, number: number): CaseResult {
     vacuity: { need: {}, got: {} },
     evidence: [],
     repro: { command: `ktck run x --select 'produce/${verdict}-${number}'`, env: {} },
-    attribution: 'subject',
     ...(isChecked ? {} : { reason: text }),
   };
 }
@@ -178,7 +178,11 @@ describe.skipIf(spawnSync('prove', ['--version']).status !== 0)('prove', () => {
 
   test('passes a run with only known failures', () => {
     const known = [...texts, ': a', 'a : : b', 'a:b: c', 'ends with \\', '\0'.repeat(70_000)].map(
-      (text, i): CaseResult => ({ ...resultOf('fail', text, i), expectation: 'expected', baselineRow: text }),
+      (text, i): CaseResult =>
+        withBaseline(
+          { schemaVersion: 2, failures: [{ requirement: 'PRD-002', harm: 'any', reason: text }] },
+          resultOf('fail', text, i),
+        ),
     );
     expect(proved(reportOf([...known, resultOf('pass', '', 1)]))).toMatchObject({ status: 0 });
   });
@@ -243,7 +247,13 @@ test('every format says what a run with a time limit left out, and none calls it
 });
 
 test('--strict counts a skipped test that has also seen a wrong answer', () => {
-  const skipped = { ...resultOf('inconclusive', 'no disk', 1), ownVerdict: 'untestable' } as const;
+  const skipped = withBaseline(
+    { schemaVersion: 2, failures: [{ requirement: 'META-017', reason: 'known' }] },
+    {
+      ...resultOf('untestable', 'no disk', 1),
+      gaps: [{ cause: 'undecided', text: 'a wrong host', requirements: ['META-017'] }],
+    },
+  );
   const { summary } = reportOf([resultOf('pass', '', 2), skipped], { strict: true });
   expect(summary.exitReason).toContain('skipped a MUST (--strict)');
 });

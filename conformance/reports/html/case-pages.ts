@@ -7,6 +7,7 @@ import type { Challenge, Report, Summary } from '../../judging/report.ts';
 import type { Attempt, CaseResult, CheckResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { featureOfResult } from '../../judging/verdict/first-tests.ts';
+import { problemsOf } from '../../judging/verdict/problems/settle.ts';
 import { caseIndex } from '../../runner/case-index.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
@@ -14,6 +15,7 @@ import { frequencyText } from '../attempts-text.ts';
 import { findingsOfReport } from '../derived-facts.ts';
 import { faultsIn } from '../known-faults.ts';
 import { counted } from '../phrases.ts';
+import { problemLine } from '../problem-text.ts';
 import { verdictWords } from '../verdict-words.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
@@ -203,7 +205,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
     h('summary', {}, [badge(run.verdict), ' ', axesText(run), frequency ? ` (${frequency})` : '']),
     ...(run.reason ? [h('p', {}, run.reason)] : []),
     ...leftOutOf(run).map((part) => h('p', {}, `Skipped ${part}.`)),
-    ...(run.baselineRow ? [h('p', {}, `Baseline (${run.expectation}): ${run.baselineRow}`)] : []),
+    ...problemsOf(run).map((problem) => h('p', {}, problemLine(problem))),
     ...(run.knownFault ? [knownFaultView(run.knownFault)] : []),
     ...accountViews(run.evidence, frames, open),
     ...(broken.length > 0 ? [comparison(broken)] : []),

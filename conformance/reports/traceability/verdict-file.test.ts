@@ -17,6 +17,7 @@ const result = (caseId: string, req: string, check: object): CaseResult =>
     reqs: [req],
     axes: {},
     level: 'MUST',
+    evidence: [],
     verdict: 'fail',
     checks: [{ checkId: `${caseId}#${req}-1`, req, verdict: 'fail', diag: 'equals', ...check }],
   }) as unknown as CaseResult;

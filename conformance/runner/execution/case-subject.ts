@@ -6,9 +6,12 @@
  * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit
  *         cannot disturb the next one.
  */
+
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import { type BoundaryFault, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
+import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
+import { lastFaultIn } from '../../judging/acknowledged/state/faults.ts';
 
 const disturbances: readonly string[] = [
   'node.stop',
@@ -25,6 +28,8 @@ export class CaseSubject {
   readonly subject: Subject;
   /** While it is set, each operation ends the case, so that the cluster stays as it is. */
   isHalted = false;
+  /** The kind of the last fault that the case has asked for. */
+  lastFault: string | undefined;
   #isOpen = true;
   /**
    * Nodes that the runner has not started, that it stopped or paused, or is stopping or starting at this
@@ -57,6 +62,7 @@ export class CaseSubject {
       const isControl = operation === 'node.stop' || operation === 'node.start';
       if (isControl || operation === 'node.pause') this.#down.add(node!);
       this.#hasDisturbed ||= disturbances.includes(operation);
+      this.lastFault = lastFaultIn([{ operation, args } as ControlCall]) ?? this.lastFault;
       this.#hasCut ||= disturbances.includes(operation) && !isControl && operation !== 'node.pause';
 
       const beganMs = performance.now();

@@ -15,7 +15,6 @@ import type { CaseResult } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
 import { type SharedEnd, type Suspected, sharedEndOf } from '../../judging/verdict/crashes.ts';
-import { withOpenAnswer } from '../../judging/verdict/open-answers.ts';
 import { joinedRestart } from '../../judging/verdict/restart-result.ts';
 import { withGaps } from '../../judging/verdict/result-gaps.ts';
 import {
@@ -299,7 +298,7 @@ export class RunRecord {
   /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
   #finalize(own: CaseResult): void {
     const testsOfCase = this.testsOfCase.get(own.caseId);
-    const result = { ...withOpenAnswer(own, this.#options.claims), ...(testsOfCase && { testsOfCase }) };
+    const result = { ...own, ...(testsOfCase && { testsOfCase }) };
     const name = nameOf(result);
     this.#attempts.delete(name);
     this.#complete.delete(name);

@@ -7,9 +7,11 @@ import type { Expect } from '../../driver/checks/expect.ts';
 import { makeExpect, type Observation } from '../../driver/checks/expectations.ts';
 import type { Ending } from '../../driver/endings.ts';
 import type { Awaited } from '../../driver/waits.ts';
+import type { Baseline } from '../../judging/baseline.ts';
 import type { Claims } from '../../judging/claims.ts';
 import type { CaseResult, Exchange } from '../../judging/result.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
+import { settled } from '../../judging/verdict/problems/settle.ts';
 import { caseResult } from '../case-result.ts';
 
 const claims: Claims = { profiles: ['protocol', 'apache'], release: newestRelease };
@@ -49,3 +51,7 @@ export function checked(
 /** Returns the judged result of a case that makes no check, and has this ending. */
 export const ended = (ending: Ending, more: Circumstances = {}): CaseResult =>
   checked(() => undefined, { checks: ['META-002'], ending, ...more });
+
+/** Returns the result with its problems under this baseline. */
+export const withBaseline = (content: Baseline, result: CaseResult): CaseResult =>
+  settled(result, { baseline: { content } });

@@ -10,7 +10,6 @@ import {
 } from '../../../conformance/driver/subject/ranges.ts';
 import type { Claims } from '../../../conformance/judging/claims.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
-import { ownResult } from '../../../conformance/judging/verdict/open-answers.ts';
 import { designs } from '../../../conformance/mutants/messages/designs.ts';
 import type { Limitation } from '../../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../../conformance/mutants/messages/limited-subject.ts';
@@ -91,5 +90,5 @@ export async function runLimited(
   const cases = [selected].flat();
   const probe = limitations.some(({ unserved, frame }) => unserved ?? frame) ? new VersionProbe() : undefined;
   const options = { claims, allowCrash: false, seed: 1, failFast: 'id' in selected, probe, openReference };
-  return (await simRun(subject, cases, {}, options).finally(() => subject.stop())).results.map(ownResult);
+  return (await simRun(subject, cases, {}, options).finally(() => subject.stop())).results;
 }

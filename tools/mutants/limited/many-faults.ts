@@ -9,13 +9,15 @@
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
 import { isAboutData } from '../../../conformance/driver/checks/consequences.ts';
+import { emptyBaseline } from '../../../conformance/judging/baseline.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
+import { settled } from '../../../conformance/judging/verdict/problems/settle.ts';
 import { smallFaults } from '../../../conformance/mutants/messages/faults.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
-import { marked } from '../../../conformance/reports/baseline/marked-result.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
+import { outcomeOf as outcomeOfTest } from '../../../conformance/reports/verdict-words.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
 import { briefly, type LimitedBroker, runLimited } from './limited-run.ts';
 import { seriousMutants } from './serious-mutants.ts';
@@ -91,10 +93,7 @@ export function outcomeOf(without: readonly CaseResult[], withMutant: readonly C
     !known.some((each) => each.title === title && each.consequence === consequence);
   const place = entries.findIndex(isOfMutant) + 1;
   const result = entries[place - 1]?.sample?.result;
-  const baseline = changed(
-    { schemaVersion: 1, failures: [] },
-    { results: without, exists: () => true, reason: 'small' },
-  );
+  const baseline = changed(emptyBaseline, { results: without, exists: () => true, reason: 'small' });
   const missOf = (): string | undefined => {
     if (!result) return 'it has no entry';
     if (place > firstEntries)
@@ -102,8 +101,8 @@ export function outcomeOf(without: readonly CaseResult[], withMutant: readonly C
         .slice(0, place - 1)
         .map(({ requirement, title }) => requirement ?? title)
         .join(', ')}`;
-    const kind = marked(baseline, result).expectation;
-    return kind === 'new' ? undefined : `the baseline calls ${result.caseId} ${kind}`;
+    const outcome = outcomeOfTest(settled(result, { baseline: { content: baseline } }));
+    return outcome === 'failed' ? undefined : `with the baseline ${result.caseId} has ${outcome}`;
   };
   const falseLosses = known
     .filter(isLoss)

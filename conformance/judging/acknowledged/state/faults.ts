@@ -138,6 +138,12 @@ export function performedFaults(calls: readonly ControlCall[]): PerformedFault[]
   return latestFirst.reverse();
 }
 
+/** Returns the kind of the last fault among the calls, as the runner has asked for it. */
+export function lastFaultIn(calls: readonly ControlCall[]): string | undefined {
+  const last = calls.findLast(isFault);
+  return last && kindOf(last);
+}
+
 /** The first fault that the adapter could not perform. */
 export const failedFault = (calls: readonly ControlCall[]): ControlCall | undefined =>
   calls.find((call) => isFault(call) && call.error !== undefined);

@@ -1,16 +1,19 @@
-/** The exit code of a run with its reason. docs/verdicts.md is generated from the table in this file. */
+/**
+ * Derives the exit code of a run: it is that of the worst problem which no excuse has accepted.
+ *
+ * Shape   pure functions. The tests have their problems already, and this file adds those of the whole run.
+ */
 
 import { isOwnCase } from '../../../case.ts';
-import { hasFailed } from '../../attempts.ts';
-import { type CaseResult, caseName, restartTest } from '../../result.ts';
-import { dataRule, harmsData } from '../data-rule.ts';
-import { isKnownFailure } from '../exit-code.ts';
+import { type Problem, type ProblemKind, problemKinds } from '../../problem.ts';
+import { type CaseResult, restartTest } from '../../result.ts';
+import { nameOf } from '../comparison.ts';
 import { isSkipped } from '../first-tests.ts';
-import { preventsPass } from '../gap-rules.ts';
-import { hasOpenAnswer, ownResult } from '../open-answers.ts';
+import { openProblemsOf, unacceptedWaits } from '../problems/settle.ts';
+import { droppedVersions } from '../problems/tested-cases.ts';
 import type { FeatureResult } from './features.ts';
 import type { RunFacts } from './run-facts.ts';
-import { gapsOfRun } from './run-gaps.ts';
+import { missingEvidenceOf } from './run-gaps.ts';
 
 export interface Demands {
   /** A skipped MUST leaves the run undecided. */
@@ -24,163 +27,100 @@ export interface Exit {
   readonly exitReason?: string;
 }
 
-interface Judged extends RunFacts, Required<Demands> {
-  readonly features: readonly FeatureResult[];
+/** A problem that counts. One of the whole run has no result, and its text is a whole sentence. */
+interface OpenProblem extends Problem {
+  readonly result?: CaseResult;
 }
-
-interface ExitRule {
-  readonly code: number;
-  /** The condition, for people. */
-  readonly when: string;
-  /** Returns the reason if the rule applies to the run. */
-  reasonIn(run: Judged): string | false | undefined;
-}
-
-/** Names the first of these tests and counts the others, followed by what they have done. */
-function sentenceOn([first, ...more]: readonly CaseResult[], what: string): string | undefined {
-  return first && `${caseName(first.caseId, first.axes)}${more[0] ? ` and ${more.length} more` : ''} ${what}`;
-}
-
-/** Makes the reason of a rule that applies if there is such a test, other than a known failure. */
-const tests =
-  (what: string, isOne: (result: CaseResult, run: Judged) => unknown): ExitRule['reasonIn'] =>
-  (run) => {
-    const found = run.cases.filter((each) => !isKnownFailure(each) && isOne(each, run));
-    const why = found[0] && isSkipped(found[0]) && found[0].reason ? `: ${found[0].reason}` : '';
-    return sentenceOn(found, `${what}${why}`);
-  };
-
-/** Names the tests that have seen lost or changed data, and a known bug that the user could accept. */
-function harmedData({ header, cases }: Judged): string | undefined {
-  const found = cases.filter(
-    (each) =>
-      !isKnownFailure(each) &&
-      each.checks.some(
-        (check) =>
-          harmsData(check) && !each.explanations?.some(({ requirement }) => requirement === check.req),
-      ),
-  );
-  const { basis, release } = header?.subject.derivedFrom ?? {};
-  const bug = basis === 'apis' && found[0]?.shownFaults?.[0];
-  const advice = bug
-    ? `, as in the known bug ${bug.id} of Apache Kafka ${release}; to accept it, pass --derived-from ${release}`
-    : '';
-  return sentenceOn(found, `found lost or changed data${advice}`);
-}
-
-/**
- * Names the tests whose data was not read back, unless the baseline lists just that, or the test has met a
- * known bug of a release that the user has named.
- */
-function unreadData({ header, cases }: Judged): string | undefined {
-  const isGuessed = header?.subject.derivedFrom?.basis === 'apis';
-  const isAccepted = ({ knownFault, explanations = [] }: CaseResult): boolean =>
-    (knownFault !== undefined && !isGuessed) || explanations.some(({ outcome }) => outcome === 'unread');
-  const found = cases.filter((each) => each.whyUnread && !isAccepted(each));
-  return sentenceOn(found, `could not read its data back: ${found[0]?.whyUnread}`);
-}
-
-function unmetClaim({ features }: Judged): string | undefined {
-  const unmet = features.find(({ isUnmetClaim }) => isUnmetClaim);
-  return unmet && `the feature ${unmet.feature?.id} is claimed, but ${unmet.reason}`;
-}
-
-function missingEvidence(run: Judged): string | undefined {
-  const [first, ...more] = gapsOfRun(run).filter(preventsPass);
-  return first && `${first.text}${more[0] ? ` (and ${more.length} more)` : ''}`;
-}
-
-/** The first rule that applies decides. Without one the run passes. */
-export const exitRules: readonly ExitRule[] = [
-  {
-    code: 130,
-    when: 'The run was interrupted. The report contains the tests that had finished.',
-    reasonIn: ({ footer }) => footer?.stoppedEarly === 'interrupted' && 'the run was interrupted',
-  },
-  { ...dataRule.harmed, reasonIn: harmedData },
-  {
-    code: 70,
-    when: 'ktck has a bug.',
-    reasonIn: tests(
-      'hit a bug in ktck',
-      ({ verdict, caseId }) => verdict === 'kit-fault' && !isOwnCase(caseId),
-    ),
-  },
-  {
-    code: 70,
-    when: 'One of your own cases threw an error.',
-    reasonIn: tests('hit an error in your own case (--cases)', ({ verdict }) => verdict === 'kit-fault'),
-  },
-  {
-    code: 1,
-    when: 'A test failed, and neither your `--baseline` file nor a known bug of Apache Kafka explains that.',
-    reasonIn: tests('failed', hasFailed),
-  },
-  {
-    code: 1,
-    when: 'The broker lacks a feature that you have listed in `claims.features`.',
-    reasonIn: unmetClaim,
-  },
-  {
-    code: 2,
-    when: 'The adapter that controls the broker failed.',
-    reasonIn: tests('ended with an error of the adapter', ({ verdict }) => verdict === 'harness-fault'),
-  },
-  { ...dataRule.unread, reasonIn: unreadData },
-  {
-    code: 2,
-    when: 'A test was `inconclusive`.',
-    reasonIn: tests(
-      'remained inconclusive',
-      (each) => each.verdict === 'inconclusive' && !hasOpenAnswer(each),
-    ),
-  },
-  {
-    code: 2,
-    when: 'A [gap](#gaps) is a wrong answer that was not decided, or concerns evidence that the run requires.',
-    reasonIn: missingEvidence,
-  },
-  {
-    code: 2,
-    when: 'You passed `--strict`, and a test of a MUST requirement was `untestable`.',
-    reasonIn: tests(
-      'skipped a MUST (--strict)',
-      (each, { strict }) => strict && ownResult(each).verdict === 'untestable' && each.level === 'MUST',
-    ),
-  },
-  {
-    code: 3,
-    when: 'A failure that your baseline lists no longer occurs, so the file needs an update.',
-    reasonIn: ({ cases }) =>
-      sentenceOn(
-        cases.filter(({ expectation }) => expectation === 'stale'),
-        'no longer failed as the baseline expects',
-      ),
-  },
-  {
-    code: 2,
-    when: 'The run stopped early, for example because the broker was gone or the disk was full.',
-    reasonIn: ({ footer }) => footer?.stoppedEarly && `the run was stopped early: ${footer.stoppedEarly}`,
-  },
-  {
-    ...dataRule.untested,
-    reasonIn: ({ needsResult, cases }) =>
-      needsResult &&
-      cases.every((each) => isSkipped(each) || each.caseId === restartTest) &&
-      'no selected case applies',
-  },
-];
 
 /** Returns the exit code of a run, and the reason for any code other than 0. */
 export function exitOf(run: RunFacts, features: readonly FeatureResult[], demands: Demands): Exit {
-  const { strict = false, needsResult = run.header?.invocation?.shard === undefined } = demands;
-  const judged: Judged = { ...run, features, strict, needsResult };
+  const open: OpenProblem[] = [
+    ...run.cases.flatMap((result) => openProblemsOf(result).map((problem) => ({ ...problem, result }))),
+    ...problemsOfRun(run, features, demands),
+  ];
 
-  for (const { code, reasonIn } of exitRules) {
-    const exitReason = reasonIn(judged);
-    if (exitReason) return { exitCode: code, exitReason };
+  const kinds = Object.keys(problemKinds) as ProblemKind[];
+  const worst = kinds.find((kind) => open.some((problem) => problem.kind === kind));
+  if (worst === undefined) return { exitCode: 0 };
+  const ofKind = open.filter(({ kind }) => kind === worst);
+  return { exitCode: problemKinds[worst].code, exitReason: reasonOf(ofKind, run) };
+}
+
+/** Lists the problems that no single test has, and those that only a flag of the run makes one. */
+function problemsOfRun(run: RunFacts, features: readonly FeatureResult[], demands: Demands): OpenProblem[] {
+  const { header, cases, summary: { leftOut } = {}, footer: { stoppedEarly } = {} } = run;
+  const { strict = false, needsResult = header?.invocation?.shard === undefined } = demands;
+  const advertised = header?.subject.identity?.apiVersions;
+  const dropped = header?.baseline && advertised ? droppedVersions(header.baseline.content, advertised) : [];
+  const hasTested = cases.some((each) => !isSkipped(each) && each.caseId !== restartTest);
+
+  const texts: Partial<Record<ProblemKind, readonly string[]>> = {
+    interrupted: stoppedEarly === 'interrupted' ? ['the run was interrupted'] : [],
+    'unmet-claim': features
+      .filter(({ isUnmetClaim }) => isUnmetClaim)
+      .map(({ feature, reason }) => `the feature ${feature?.id} is claimed, but ${reason}`),
+    overdue: unacceptedWaits(leftOut?.openWaits, header).map(
+      ({ test, text }) => `${leftOut!.reason} ended while something was overdue: ${test} ${text}`,
+    ),
+    'missing-evidence': missingEvidenceOf(run),
+    'no-longer-tested': dropped.map(
+      (name) => `the broker no longer offers ${name}, as it did in the baseline`,
+    ),
+    stopped: stoppedEarly ? [`the run was stopped early: ${stoppedEarly}`] : [],
+    untested: needsResult && !hasTested ? ['no selected case applies'] : [],
+  };
+  const skipped = strict
+    ? cases.filter(({ verdict, level }) => verdict === 'untestable' && level === 'MUST')
+    : [];
+  return [
+    ...Object.entries(texts).flatMap(([kind, all]) =>
+      all.map((text) => ({ kind: kind as ProblemKind, text })),
+    ),
+    ...skipped.map((result) => ({ kind: 'skipped', result }) as const),
+  ];
+}
+
+/** Words problems of one kind: it names the first, and counts the others. */
+function reasonOf(problems: readonly OpenProblem[], run: RunFacts): string {
+  const first = problems[0]!;
+  const others = new Set(problems.map(({ result, text }) => result ?? text)).size - 1;
+  if (first.result === undefined) return `${first.text}${others > 0 ? ` (and ${others} more)` : ''}`;
+  return `${nameOf(first.result)}${others > 0 ? ` and ${others} more` : ''} ${predicateOf(first, first.result, run)}`;
+}
+
+/** Says what a test with this problem has done, as the rest of a sentence that begins with its name. */
+function predicateOf({ kind, text }: Problem, result: CaseResult, run: RunFacts): string {
+  switch (kind) {
+    case 'data':
+      return `found lost or changed data${adviceOnKnownBug(result, run)}`;
+    case 'kit-error':
+      return isOwnCase(result.caseId) ? 'hit an error in your own case (--cases)' : 'hit a bug in ktck';
+    case 'violation':
+    case 'crash':
+      return 'failed';
+    case 'adapter-error':
+      return 'ended with an error of the adapter';
+    case 'unread':
+      return `could not read its data back: ${text}`;
+    case 'wrong-answer':
+      return `has left open ${text}`;
+    case 'missing-evidence':
+    case 'no-longer-tested':
+      return `has no verdict: ${text}`;
+    case 'skipped':
+      return `skipped a MUST (--strict)${result.reason ? `: ${result.reason}` : ''}`;
+    case 'fixed':
+      return 'no longer failed as the baseline expects';
+    default:
+      return isSkipped(result) ? `has no verdict: ${text}` : 'remained inconclusive';
   }
-  return { exitCode: 0 };
+}
+
+/** Names a known bug that the user could accept, if ktck has only recognised the release. */
+function adviceOnKnownBug({ shownFaults: [bug] = [] }: CaseResult, { header }: RunFacts): string {
+  const { basis, release } = header?.subject.derivedFrom ?? {};
+  if (basis !== 'apis' || bug === undefined) return '';
+  return `, as in the known bug ${bug.id} of Apache Kafka ${release}; to accept it, pass --derived-from ${release}`;
 }
 
 type Answer = 'passed' | 'failed' | 'undecided';

@@ -13,9 +13,9 @@ import type { RequirementState, Summary } from '../../report.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { coreFaults } from '../core-faults.ts';
 import { casesOfFeature, decidingCases } from '../deciding-cases.ts';
-import { isKnownFailure } from '../exit-code.ts';
 import { featureOfResult, firstResultsOf, isSkipped } from '../first-tests.ts';
 import { gapRules } from '../gap-rules.ts';
+import { failsAsExpected } from '../problems/settle.ts';
 import { type NpmStartOutcome, npmStartText } from './npm-start.ts';
 import type { PlayedFault } from './played-faults.ts';
 import { type Advertised, cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
@@ -77,7 +77,7 @@ export function featureResults(run: Run): FeatureResult[] {
   const { header, cases, outcomes } = run;
   const selected = new Map(cases.map((result) => [result.caseId, featureOfResult(result)]));
   const byFeature = grouped(run.requirements, ({ id }) => featureOf(id)?.id ?? '');
-  const newlyFailed = cases.filter((result) => !isKnownFailure(result)).flatMap(failedChecks);
+  const newlyFailed = cases.filter((result) => !failsAsExpected(result)).flatMap(failedChecks);
 
   const all = [...features, undefined].map((feature): FeatureResult => {
     const own = byFeature.get(feature?.id ?? '') ?? [];
@@ -102,7 +102,7 @@ export function featureResults(run: Run): FeatureResult[] {
         : (absence ?? progressOf(feature, ran, { ...run, requirements: own }))),
       met: having('covered-pass').length,
       failed,
-      known: known.length + crashes.filter(isKnownFailure).length,
+      known: known.length + crashes.filter(failsAsExpected).length,
       crashes: crashes.length,
       warned: having('covered-warn').length,
       untested: own.filter(({ id, state }) => !state.startsWith('covered') && isDemanded(id, run)).length,

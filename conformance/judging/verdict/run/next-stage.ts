@@ -5,11 +5,12 @@
  *         version. A stage without APIs also counts if its first tests cannot run, unless the broker has gone
  *         on to a later stage.
  */
+
 import { type Feature, features } from '../../../../spec/features/index.ts';
 import { nextStageText, type Stage, stages } from '../../../../spec/features/stages.ts';
 import { hasFailed } from '../../attempts.ts';
-import { isKnownFailure } from '../exit-code.ts';
 import { featureOfResult, firstResultsOf, isFirstTest, isSkipped } from '../first-tests.ts';
+import { failsAsExpected } from '../problems/settle.ts';
 import { advertisedBy, lackingVersions } from './features.ts';
 import type { Advertised, RunFacts } from './run-facts.ts';
 
@@ -72,7 +73,7 @@ function isSettled(feature: Feature, { cases }: RunFacts): boolean {
   return (
     results.length > 0 &&
     results.every(
-      (each) => ['pass', 'warn'].includes(each.verdict) || isSkipped(each) || isKnownFailure(each),
+      (each) => ['pass', 'warn'].includes(each.verdict) || isSkipped(each) || failsAsExpected(each),
     )
   );
 }
@@ -94,7 +95,7 @@ const isBegun = ({ apis = {} }: Feature, advertised: Advertised): boolean =>
 /** Returns the ids of the cases of these features that have a new failure, with first tests first. */
 function failedCases(own: readonly Feature[], { cases }: RunFacts): string[] {
   const ids = cases
-    .filter((each) => hasFailed(each) && !isKnownFailure(each) && own.includes(featureOfResult(each)!))
+    .filter((each) => hasFailed(each) && !failsAsExpected(each) && own.includes(featureOfResult(each)!))
     .map(({ caseId }) => caseId);
   return [...new Set([...ids.filter(isFirstTest), ...ids])];
 }

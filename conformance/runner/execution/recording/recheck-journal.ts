@@ -35,8 +35,7 @@ export function recheckJournal(
   const checks = recorded.checks.filter(stays);
   const added = found.filter(({ req }) => !checks.some((each) => isOfChecker(each) && each.req === req));
 
-  const { baselineRow: _row, explanations: _explanations, ...rest } = recorded;
-  const result = rest.knownFault ? rest : withVerdict(rest, rest.verdict, {});
+  const result = recorded.knownFault ? recorded : withVerdict(recorded, recorded.verdict, {});
   const has = (verdict: string): boolean => checks.some((check) => check.verdict === verdict);
   if (result.verdict !== 'fail' || has('fail')) return withDataChecks({ ...result, checks }, added, {});
 

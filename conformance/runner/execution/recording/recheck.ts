@@ -14,7 +14,6 @@ import type { Header } from '../../../judging/report.ts';
 import { type CaseResult, type CheckResult, type Evidence, restartTest } from '../../../judging/result.ts';
 import { withVerdict } from '../../../judging/verdict/changed-verdict.ts';
 import { isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
-import { ownResult, withOpenAnswer } from '../../../judging/verdict/open-answers.ts';
 import { isVoid, resultOf } from '../../../judging/verdict/result-of.ts';
 import { caseResult } from '../../case-result.ts';
 import type { AxisValues } from '../../plan.ts';
@@ -41,8 +40,7 @@ const limitMs = 5_000;
  * Judges each attempt of the case that has a record, stores its evidence anew, and decides between them
  * again. If the attempt that the result shows cannot be judged, it returns the reason instead.
  */
-export const recheck: typeof recheckAttempt = async (stored, ...rest) => {
-  const recorded = { ...stored, result: ownResult(stored.result) };
+export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   const shown = await recheckAttempt(recorded, ...rest);
   if (typeof shown === 'string') return shown;
 
@@ -66,7 +64,7 @@ export const recheck: typeof recheckAttempt = async (stored, ...rest) => {
   const { readBack, faults, whyUnread } = recorded.result;
   const result = resultOf(attempts.sort((a, b) => a.attempt - b.attempt).map((own) => ({ own })));
   return {
-    ...withOpenAnswer(result, stored.header.subject.claims),
+    ...result,
     ...(readBack && { readBack }),
     ...(faults && { faults }),
     ...(whyUnread && { whyUnread }),
@@ -234,11 +232,10 @@ const hasRun = ({ verdict, checks }: CaseResult): boolean =>
 
 /**
  * Returns what remains of a result that cannot be judged again. A pass becomes untestable, and loses its
- * checks. Any other result keeps what it has seen, but not what a baseline has said about it.
+ * checks. Any other result keeps what it has seen.
  */
 export function notRechecked(result: CaseResult, reason: string): CaseResult {
-  const { baselineRow: _row, explanations: _explanations, ...rest } = result;
-  if (result.verdict !== 'pass' || result.gaps?.some(isUndecided)) return rest;
+  if (result.verdict !== 'pass' || result.gaps?.some(isUndecided)) return result;
   const text = `it cannot be judged from the stored evidence: ${reason}`;
-  return withVerdict(rest, 'untestable', { checks: [], reason: text });
+  return withVerdict(result, 'untestable', { checks: [], reason: text });
 }
