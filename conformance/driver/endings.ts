@@ -108,6 +108,8 @@ export type Ending =
       readonly awaited?: string;
       /** See stall-rule.ts. */
       readonly isStall?: true;
+      /** As for an inconclusive ending. */
+      readonly refusedTopic?: string;
       /** Of an example: the number of checks that the case had made until then. */
       readonly checksBefore?: number;
     } & Pick<Meaning, 'consequence' | 'after'>)

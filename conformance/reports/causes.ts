@@ -10,6 +10,8 @@ import type { Cause } from '../driver/endings.ts';
 import { isCutShort } from '../judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult, Exchange } from '../judging/result.ts';
 
+const ownTopics = 'create empty topics yourself and name each with --topic';
+
 type Texts = readonly [title: string, remedy: string];
 
 /**
@@ -70,9 +72,11 @@ function textsOf(
     case 'fetch-error':
     case 'not-acknowledged':
     case 'no-leader':
-      return error === undefined
-        ? undefined
-        : [`${api} is answered with ${error}`, `Serve this request instead of returning ${error}`];
+      if (error === undefined) return undefined;
+      return [
+        `${api} is answered with ${error}`,
+        `Serve this request instead of returning ${error}${api === 'CreateTopics' ? `, or ${ownTopics}` : ''}`,
+      ];
     default:
       return undefined;
   }
@@ -123,8 +127,7 @@ const hintsOfEndings: Readonly<Record<string, string>> = {
   'leader-moved': 'Find out why leaders move although no fault was injected.',
   stalled: 'Find out why nodes stall although no fault was injected.',
   'not-repeated': 'Look for a race: run the case several times with --jobs 1.',
-  'no-topic':
-    'Make CreateTopics accept the topic, or create empty topics yourself and name each with --topic.',
+  'no-topic': `Make CreateTopics accept the topic, or ${ownTopics}.`,
 };
 
 /** What to do about a case that ended without a failed check. */

@@ -39,7 +39,7 @@ const run = (select: string, topic: string[] = []) =>
 test('the first finding says that no topic can be created', async () => {
   const outcome = await run('offsets/*');
   expect(endingText(outcome, screen)).toMatch(
-    /\n 1\) inconclusive: CreateTopics is answered.*could not be created: UNKNOWN_SERVER_ERROR.*--topic/s,
+    /\n 1\) PIPE-011 CreateTopics is answered.*could not be created: UNKNOWN_SERVER_ERROR.*--topic/s,
   );
   expect(outcome.summary.leftovers).toEqual([]);
 });

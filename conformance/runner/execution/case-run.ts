@@ -26,6 +26,7 @@ import { stallRuleOf } from './case-stalls.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { CutOff } from './cut-off.ts';
 import { Examples } from './examples.ts';
+import { withFailedSetup } from './failed-setup.ts';
 
 /** The input of one execution. */
 export interface Execution {
@@ -132,7 +133,18 @@ export class CaseRun {
         this.#observations.length = count;
         this.positions.length = count;
       },
+      withFailedSetup: (ending) => this.withFailedSetup(ending),
     });
+  }
+
+  /** Returns the failure of the setup that has just caused an ending, or else that ending. */
+  withFailedSetup(ending: Ending): Ending {
+    const { caseSubject, transcript } = this;
+    return withFailedSetup(
+      ending,
+      transcript.recent(),
+      caseSubject.hasStoppedNode() || caseSubject.mayBeCutOff(),
+    );
   }
 
   /** All that the case has observed so far. */
@@ -156,12 +168,13 @@ export class CaseRun {
    * The circumstances of a check that is made now: the last exchanges, and whether a fault or a retriable
    * error has preceded it.
    */
-  get #moment(): Pick<Trace, 'after' | 'isAfterFault' | 'unsettledError'> {
+  get #moment(): Pick<Trace, 'after' | 'isAfterFault' | 'lastFault' | 'unsettledError'> {
     // A model allows for retriable errors itself.
     const unsettledError = this.execution.definition.isDrawn
       ? undefined
       : this.transcript.responses.unsettled?.error;
-    return { after: this.transcript.recent(), isAfterFault: this.caseSubject.hasDisturbed, unsettledError };
+    const { hasDisturbed: isAfterFault, lastFault } = this.caseSubject;
+    return { after: this.transcript.recent(), isAfterFault, lastFault, unsettledError };
   }
 
   #makeContext(): CaseContext {

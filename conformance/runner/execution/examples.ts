@@ -31,6 +31,8 @@ interface Surroundings extends Pick<CaseContext, 'enforces' | 'noteGap' | 'recen
   readonly observations: readonly Observation[];
   /** Keeps only the first observations. */
   truncate(count: number): void;
+  /** Returns the failure of the setup that has caused an ending, or else that ending. */
+  withFailedSetup(ending: Ending): Ending;
 }
 
 const worstFirst: readonly Ending['kind'][] = [
@@ -150,8 +152,10 @@ export class Examples {
   /** Records and returns the ending of an example. It throws the error again if that ends the whole case. */
   #recordEnding(error: unknown): Ending {
     const { client, observations, recentExchanges, noteGap } = this.#case;
-    const ending = endingOf(error);
-    if (!ending || !endsOnlyExample(ending) || client.preconditions.again) throw error;
+    const thrown = endingOf(error);
+    if (!thrown || !endsOnlyExample(thrown) || client.preconditions.again) throw error;
+
+    const ending = this.#case.withFailedSetup(thrown);
     if (ending === cutShort)
       noteGap('time', 'further steps that took long after an example had timed out', 'all');
     const moment = { after: recentExchanges(), checksBefore: observations.length };

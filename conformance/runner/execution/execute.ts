@@ -126,8 +126,9 @@ async function runAndTrace(run: CaseRun): Promise<Trace> {
   );
   const seen = { ...run.trace, ...outcome, earlierEndings };
 
-  const lasting = lastingError(run, run.examples.endingAfterLastExchange(outcome.ending));
-  if (lasting) return { ...seen, ending: lasting };
+  const last = run.examples.endingAfterLastExchange(outcome.ending);
+  const failure = lastingError(run, last) ?? (last && run.withFailedSetup(last));
+  if (failure !== last) return { ...seen, ending: failure! };
   if (outcome.fault || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
   if (seen.observations.every(({ passed }) => passed))
     return waits.unchecked ? { ...seen, ending: waits.unchecked } : seen;

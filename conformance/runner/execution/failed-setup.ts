@@ -1,0 +1,29 @@
+/**
+ * Turns a refused request of a case's setup into a failure of that request. It violates PIPE-011, and so is
+ * never charged to the requirements that the case is about, and no retry clears it.
+ */
+
+import type { RecentExchanges } from '../../driver/client/transcript.ts';
+import type { Ending } from '../../driver/endings.ts';
+import { wholeErrorOf } from '../../judging/diagnosis/exchanges.ts';
+import { mayBeDelay } from '../../judging/verdict/rule.ts';
+
+/** With these a correct broker states a limit or a policy of its own. The test then stays undecided. */
+const ofLimits =
+  /_TOO_LARGE$|_AUTHORIZATION_FAILED$|_DISABLED$|^INVALID_(CONFIG|TIMESTAMP|\w+_TIMEOUT)$|^UNSUPPORTED_(?!VERSION)|^POLICY_VIOLATION$/;
+
+/**
+ * Returns the failure that replaces an inconclusive ending, if the last request has got an error that neither
+ * a delay nor a limit explains. While a fault lasts, only a requirement can promise a service.
+ */
+export function withFailedSetup(ending: Ending, [last]: RecentExchanges, hasFault: boolean): Ending {
+  if (ending.kind !== 'inconclusive' || hasFault || last === undefined) return ending;
+  if (ending.cause !== 'refused' && ending.cause !== 'no-topic') return ending;
+
+  const error = wholeErrorOf(last);
+  if (error === undefined || mayBeDelay(error) || ofLimits.test(error)) return ending;
+
+  const { reason: message, refusedTopic } = ending;
+  const failure = { kind: 'unexpected', diagnosis: 'error-answer', consequence: 'error' } as const;
+  return { ...failure, message, after: [last], ...(refusedTopic !== undefined && { refusedTopic }) };
+}
