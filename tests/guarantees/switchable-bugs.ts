@@ -4,7 +4,7 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
-import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
+import { nameOfCall, withLatency, withStall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
@@ -22,6 +22,12 @@ export interface SwitchableBug {
   readonly cutsUnknownApiVersions?: true;
   /** A bug that begins when the runner has stopped the broker so many times. */
   readonly afterStops?: { readonly count: number; readonly bug: Bug };
+  /** A node that was stopped in this way starts with an empty disk. */
+  readonly losesDiskAfter?: 'kill' | 'clean';
+  /** Each request reaches the broker so much later. */
+  readonly latencyMs?: number;
+  /** The broker is paused before the request with this number. */
+  readonly stall?: { readonly request: number; readonly ms: number };
   /** The broker ends before it answers the ApiVersions request of the Java client. */
   readonly endsAtHandshake?: true;
   /** A request of this API ends or freezes the broker. */
@@ -92,9 +98,18 @@ function withCutRefusal<Answer extends object>(answer: Answer): Answer {
 const isHandshakeOfJava = (operation: string, { bytes = '' }: { readonly bytes?: string }): boolean =>
   nameOfCall(operation, { bytes }) === 'ApiVersions' && Buffer.from(bytes, 'base64').readInt16BE(6) >= 4;
 
+/** Adds the delay of a bug to the broker, if it has one. */
+function withDelay(
+  broker: Subject,
+  { latencyMs, stall }: Pick<SwitchableBug, 'latencyMs' | 'stall'>,
+): Subject {
+  if (stall) return withStall(broker, stall.request, 1, stall.ms).subject;
+  return latencyMs ? withLatency(broker, latencyMs) : broker;
+}
+
 /** Opens the simulated reference with these bugs. */
 export async function brokerWith(bugs: readonly Omit<SwitchableBug, 'name' | 'cases'>[]): Promise<Subject> {
-  const inner = await openSimulated(allProfiles);
+  const inner = bugs.reduce(withDelay, await openSimulated(allProfiles));
   const due: ('crash' | 'hang')[] = [];
   const triggers = bugs
     .flatMap(({ ends }) => ends ?? [])
@@ -116,6 +131,9 @@ export async function brokerWith(bugs: readonly Omit<SwitchableBug, 'name' | 'ca
     if (how === 'crash') await inner.call('node.stop', { node: 1, how: 'kill' });
     if (how === 'hang') await inner.call('node.pause', { node: 1 });
     const answer = await inner.call(name, args);
+    const stop = name === 'node.stop' ? (args as { node: number; how: string }) : undefined;
+    if (stop && bugs.some(({ losesDiskAfter }) => losesDiskAfter === stop.how))
+      await inner.call('node.wipe', { node: stop.node });
     return bugs.some((bug) => bug.cutsUnknownApiVersions) ? withCutRefusal(answer) : answer;
   };
   return withLimitations({ ...inner, call }, [
