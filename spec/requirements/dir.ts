@@ -72,8 +72,8 @@ export const dir = area('DIR', {
   'DIR-008': must({
     title: 'A partition in two log directories prevents startup',
     text: `When two log directories contain the same partition, the broker MUST refuse to start and name the
-      partition.`,
-    why: 'A crash during a move can leave both copies, and serving the wrong one would lose records.',
+      partition, unless it has recorded that one of the two replaces the other at the end of a move.`,
+    why: 'A restored or copied disk can bring an older copy, and serving the wrong one would lose records.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

@@ -19,13 +19,14 @@ import type { Counts, Share } from './share.ts';
 
 const usage = `Cuts the power, or lets the disk fail, at every call that a node's logs make.
 
-  npm run crash-points                        a million points: all short histories and 4,000 random long ones (a quarter of an hour)
+  npm run crash-points                        a million points: two moves, all short histories and 4,000 random long ones (a quarter of an hour)
   npm run crash-points -- --histories 40      fewer long ones
   npm run crash-points -- --seed 7            the seed of the long histories
   npm run crash-points -- --length 3          every history of up to three steps, instead of four
   npm run crash-points -- --fault-length 2    disk faults in every history of up to two steps, instead of three
   npm run crash-points -- --workers 4         threads, instead of two
   npm run crash-points -- --tiered 20         only so many histories of a broker with tiered storage, each with the next seed
+  npm run crash-points -- --moves 20          only so many moves between log directories, each with the next seed; it also kills the node
   npm run crash-points -- --write             also prints the number of points in each kind of step, as Markdown
 `;
 
@@ -110,6 +111,12 @@ async function tieredCampaign(firstSeed: number, histories: number): Promise<voi
     process.stdout.write(`Seed ${seed}: ${tryTieredHistory(seed)} points, no violation\n`);
 }
 
+async function moveCampaign(firstSeed: number, histories: number): Promise<void> {
+  const { tryMove } = await import('./move-points.ts');
+  for (let seed = firstSeed; seed < firstSeed + histories; seed++)
+    process.stdout.write(`Move with seed ${seed}: ${tryMove(seed)} points, no violation\n`);
+}
+
 async function main(): Promise<void> {
   const text = { type: 'string' } as const;
   const options = {
@@ -119,6 +126,7 @@ async function main(): Promise<void> {
     'fault-length': text,
     workers: text,
     tiered: text,
+    moves: text,
   } as const;
   const { values } = flagsOf(usage, { options: { ...options, write: { type: 'boolean' } } });
   const number = (flag: keyof typeof options, unlessTold: string, least = 0): number =>
@@ -127,6 +135,9 @@ async function main(): Promise<void> {
     await tieredCampaign(number('seed', '1'), number('tiered', '', 1));
     return;
   }
+  await moveCampaign(number('seed', '1'), number('moves', '2', 1));
+  if (values.moves !== undefined) return;
+
   const asked: Campaign = {
     histories: number('histories', '4000'),
     seed: number('seed', '1'),

@@ -32,8 +32,8 @@ export interface DirectoryContents {
   /** Replicas on their way into this directory. */
   readonly futures: readonly PartitionLog[];
   /** Replicas that were moving here before a crash. Their copies are doubtful, and begin anew. */
-  readonly interrupted: readonly Replica[];
-  /** Paths of `…-delete` directories that were left, and of copies that a crash makes doubtful. */
+  readonly interrupted: readonly Required<Replica>[];
+  /** Paths of `…-delete` directories that were left. */
   readonly doomed: readonly string[];
   /** A checkpoint names a partition that is not here any more. */
   readonly staleCheckpoints: boolean;
@@ -67,7 +67,7 @@ export function loadDirectory(options: DirectoryOptions): DirectoryContents | { 
   const beforehand = readBeforehand(logDir);
   const logs: PartitionLog[] = [];
   const futures: PartitionLog[] = [];
-  const interrupted: Replica[] = [];
+  const interrupted: Required<Replica>[] = [];
   const doomed: string[] = [];
   for (const { name, directory } of logDir.disk.list(logDir.path)) {
     if (!directory) continue; // RCV-030
@@ -79,10 +79,7 @@ export function loadDirectory(options: DirectoryOptions): DirectoryContents | { 
       // OURS: Kafka cuts the copy back to where both agree; after a crash we rather copy again.
       if (beforehand.clean)
         futures.push(...openReplica(options, beforehand, { ...future, directoryName: name }));
-      else {
-        doomed.push(withdraw(logDir, name)); // DIR-016
-        interrupted.push(future);
-      }
+      else interrupted.push({ ...future, directoryName: name }); // DIR-016
       continue;
     }
     const found = directoryKind(name);
@@ -96,8 +93,8 @@ export function loadDirectory(options: DirectoryOptions): DirectoryContents | { 
   return { logs, futures, interrupted, doomed, staleCheckpoints: isStale(beforehand, logs) };
 }
 
-/** The copy loses its name at once and its files later, like every log that goes. */
-function withdraw(logDir: LogDirectory, name: string): string {
+/** Renames a doubtful copy for deletion, and returns its new path. */
+export function withdraw(logDir: LogDirectory, name: string): string {
   const path = logDir.at(name.replace(/-future$/, '-delete'));
   logDir.disk.rename(logDir.at(name), path);
   return path;

@@ -34,12 +34,13 @@ import { PartitionLog } from '../log/partition-log.ts';
 import { replaceFile } from '../log/text-file.ts';
 import { planBackgroundWork } from './background-work.ts';
 import { type ClaimedDirectory, claimDirectories, type Refused } from './claimed-directories.ts';
-import { loadDirectory, type Replica } from './load-directory.ts';
+import { loadDirectory, type Replica, withdraw } from './load-directory.ts';
 import type { DirectoryState, LogManagerOptions, LogWatcher, NewLog } from './manager-types.ts';
 import { ignoresLetterCase } from './meta-properties.ts';
 import { Placement } from './placement.ts';
 import { ReplicaMoves } from './replica-moves.ts';
 import { Schedule } from './schedule.ts';
+import { isSuccessor, removeSuccessorMark } from './successor-mark.ts';
 
 export type { Refused } from './claimed-directories.ts';
 
@@ -80,6 +81,8 @@ export class LogManager {
       ports: options.ports,
       config: () => this.#config,
       current: (topic, partition) => this.get(topic, partition),
+      announce: (replica, logDir) =>
+        this.#directoryOf(logDir).checkpoints.write([...this.#logsOf(logDir), replica]),
       replace: (replica, now) => this.#replace(replica, now),
       discard: (copy, now) => this.#retire(copy, now),
       warn: (sentence) => this.warn(sentence),
@@ -103,7 +106,8 @@ export class LogManager {
 
   /**
    * Opens every log. Call it once, when the configuration of topics is known. Of two logs of one partition,
-   * one that `isObsolete` becomes a stray: it could not be deleted while its directory was offline.
+   * one that `isObsolete` becomes a stray: it could not be deleted while its directory was offline. One that a
+   * move has replaced is deleted.
    */
   load(
     configOf: (topic: string) => LogConfig,
@@ -114,7 +118,9 @@ export class LogManager {
     const brokerConfig = this.#config;
     const { producerIdExpirationMs } = brokerConfig;
     const deleteAt = later(now.monotonicMs, brokerConfig.number('log.segment.delete.delay.ms'));
-    const interrupted: [Replica, LogDirectory][] = [];
+    const removeLater = (logDir: LogDirectory, path: string): void =>
+      logDir.removals.add(logDir, deleteAt, () => logDir.disk.removeTree(path));
+    const interrupted: [Required<Replica>, LogDirectory][] = [];
     for (const { directory: logDir, checkpoints } of this.#claimed) {
       const found = logDir.guard(() =>
         loadDirectory({ ports, logDir, configOf, producerIdExpirationMs, now }),
@@ -127,14 +133,16 @@ export class LogManager {
       }
       for (const copy of found.futures) this.#moves.resume(copy);
       for (const replica of found.interrupted) interrupted.push([replica, logDir]);
-      for (const path of found.doomed)
-        logDir.removals.add(logDir, deleteAt, () => logDir.disk.removeTree(path));
+      for (const path of found.doomed) removeLater(logDir, path);
       if (found.staleCheckpoints) logDir.guard(() => checkpoints.write(this.#logsOf(logDir)));
     }
-    for (const [{ topic, partition }, logDir] of interrupted) {
+    for (const [{ topic, partition, directoryName }, logDir] of interrupted) {
       const current = this.get(topic, partition);
       if (current !== undefined) this.#moves.begin(current, logDir, now); // DIR-023
+      // Only now, because a start that is killed without any copy would forget the move.
+      logDir.guard(() => removeLater(logDir, withdraw(logDir, directoryName)));
     }
+    for (const log of this.#logs.values()) this.#unmark(log);
     this.#loaded = true;
     planBackgroundWork(this.#schedule, brokerConfig, now.monotonicMs, {
       claimed: this.#claimed,
@@ -394,10 +402,16 @@ export class LogManager {
   #keepLoaded(log: PartitionLog, isObsolete: (log: PartitionLog) => boolean, now: Now): Refused | undefined {
     const other = this.get(log.topic, log.partition);
     const stray = other && [other, log].find(isObsolete);
-    if (stray !== undefined) this.#retire(stray, now, true);
+    const leaving = stray ?? (other && replacedOf(other, log)); // DIR-023
+    if (leaving !== undefined) this.#retire(leaving, now, leaving === stray);
     else if (other !== undefined) return twice(other, log); // DIR-008
-    if (stray !== log) this.#keep(log);
+    if (leaving !== log) this.#keep(log);
     return undefined;
+  }
+
+  /** Removes the mark of a moved replica, unless the old replica may still be in an offline directory. */
+  #unmark(log: PartitionLog): void {
+    if (this.#claimed.length > 1 && this.offlineCount === 0) log.logDir.guard(() => removeSuccessorMark(log));
   }
 
   /**
@@ -462,6 +476,7 @@ export class LogManager {
     this.#directoryOf(logDir).checkpoints.write(this.#logsOf(logDir));
     if (old === undefined) return;
     this.#retire(old, now); // DIR-014
+    this.#unmark(replica);
     for (const watcher of this.#watchers) watcher.moved(old, replica);
   }
 
@@ -484,6 +499,13 @@ export class LogManager {
     const bytes = this.#options.ports.random.bytes('deleted-log', 16);
     return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
   }
+}
+
+/** Of two logs of one partition, returns the one that a move has replaced by the other, if any. */
+function replacedOf(one: PartitionLog, other: PartitionLog): PartitionLog | undefined {
+  const unmarked = [one, other].filter((log) => log.logDir.guard(() => isSuccessor(log)) === false);
+  const isDecided = unmarked.length === 1 && !one.offline && !other.offline && one.topicId === other.topicId;
+  return isDecided ? unmarked[0] : undefined;
 }
 
 function twice(one: PartitionLog, other: PartitionLog): Refused {

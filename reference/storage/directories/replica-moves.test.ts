@@ -129,10 +129,34 @@ describe('moving', () => {
     next.moveTo('orders', 0, 'b', at());
     disk.kill();
     const third = start(disk);
-    expect(names(disk, 'b')).toEqual(['orders-0-delete', 'orders-0-future']);
+    expect(names(disk, 'b').sort()).toEqual(['orders-0-delete', 'orders-0-future']);
     moveAll(third);
     expect(third.get('orders', 0)!.logDir.path).toBe('b');
     expect(valuesOf(third.get('orders', 0)!)).toEqual(before);
+  });
+
+  test('DIR-023: the old replica gives way even if its directory was offline meanwhile', () => {
+    const disk = newDisk();
+    const manager = start(disk);
+    filled(manager);
+    manager.moveTo('orders', 0, 'b', at());
+    disk.onChange = () => {
+      if (!disk.exists('b/orders-0')) return;
+      disk.onChange = undefined;
+      disk.inject({ code: 'EIO', under: 'a' });
+    };
+    moveAll(manager);
+    expect(manager.offlineDirectories()).toEqual(['a']);
+
+    disk.kill();
+    const moved = start(disk).get('orders', 0)!;
+    put(moved, batchOf([record('only in b')]), 2);
+    const expected = valuesOf(moved);
+    disk.kill();
+    disk.clearFaults();
+    expect(names(disk, 'a')).toEqual(['orders-0']);
+    expect(valuesOf(start(disk).get('orders', 0)!)).toEqual(expected);
+    expect([names(disk, 'a'), names(disk, 'b')]).toEqual([['orders-0-delete'], ['orders-0']]);
   });
 
   test('moves batches that are larger than segment.bytes is now', () => {

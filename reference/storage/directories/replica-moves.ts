@@ -26,7 +26,9 @@ import type { LogDirectory } from '../log/log-directory.ts';
 import { isLogError, type LogError } from '../log/log-results.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import { readText, replaceFile } from '../log/text-file.ts';
+import type { Checkpointed } from './checkpoints.ts';
 import { futureDirectory } from './future-name.ts';
+import { markAsSuccessor, removeSuccessorMark } from './successor-mark.ts';
 
 /** At most as much is copied in one turn, so that clients are served between two. */
 const SLICE_BYTES = 1 << 20;
@@ -36,6 +38,8 @@ export interface MovesHost {
   readonly ports: LogPorts;
   readonly config: () => BrokerConfig;
   current(topic: string, partition: number): PartitionLog | undefined;
+  /** Adds a replica that is about to arrive to the checkpoints of its new directory. */
+  announce(replica: Checkpointed, logDir: LogDirectory): void;
   /** `replica` is the log in force from now on; the one it replaces is deleted. */
   replace(replica: PartitionLog, now: Now): void;
   /** Takes a copy that is of no more use from the disk. */
@@ -91,8 +95,9 @@ export class ReplicaMoves {
     if (running?.logDir === logDir) return errorCodes.NONE;
     if (running !== undefined) this.cancel(topic, partition, now); // It was to move elsewhere.
     if (current.logDir === logDir) return errorCodes.NONE; // DIR-015
-    const directoryName = futureDirectory(topic, partition, this.#host.uniqueHex());
+    const directoryName = logDir.guard(() => this.#freeName(current, logDir));
     if (directoryName === undefined) return errorCodes.INVALID_TOPIC_EXCEPTION;
+    if (typeof directoryName !== 'string') return directoryName.error;
     const copy = this.#open(current, logDir, directoryName, now);
     if (isLogError(copy)) return copy.error;
     this.resume(copy);
@@ -147,9 +152,10 @@ export class ReplicaMoves {
     if (typeof first !== 'number') return first;
     if (copy.logEndOffset < first || copy.logEndOffset > source.logEndOffset) {
       // What comes next is not there any more, or was never there: nothing of the copy is of use.
-      const { logDir } = copy;
-      this.cancel(copy.topic, copy.partition, now);
-      this.begin(source, logDir, now);
+      // The new copy comes first, because only a copy reminds the next start of the move.
+      this.#futures.delete(partitionKey(copy.topic, copy.partition));
+      this.begin(source, copy.logDir, now);
+      this.#host.discard(copy, now);
       return undefined;
     }
     const maxBytes = Math.min(SLICE_BYTES, this.#host.config().number('replica.fetch.max.bytes'));
@@ -169,7 +175,8 @@ export class ReplicaMoves {
 
   /**
    * The copy takes the name of the partition before the old replica loses it: at every moment one of them is
-   * whole. A crash between the two leaves both, and the next start says so (DIR-008).
+   * whole. A crash between the two leaves both, and the next start keeps the one with the mark. So the copy
+   * has all its state on the disk before it is renamed.
    * @requirement DIR-007
    */
   #promote(source: PartitionLog, copy: PartitionLog, now: Now): PartitionLog | LogError {
@@ -180,11 +187,23 @@ export class ReplicaMoves {
     if (unwritten !== undefined) return unwritten;
     const epochs = source.logDir.guard(() => readText(disk, `${source.directory}/${LEADER_EPOCHS}`) ?? '');
     if (typeof epochs !== 'string') return epochs;
+    // Only one of the two may have the mark. The old replica can still have that of an earlier move.
+    const stillMarked = source.logDir.guard(() => removeSuccessorMark(source));
+    if (stillMarked !== undefined) return stillMarked;
+
     const refused = copy.close();
     if (refused !== undefined) return refused;
     if (epochs !== '') replaceFile(disk, copy.directory, LEADER_EPOCHS, epochs);
+    const { highWatermark, logStartOffset, config } = source;
+    const { recoveryPoint, segments } = copy;
+    this.#host.announce(
+      { topic, partition, recoveryPoint, highWatermark, logStartOffset, config, segments },
+      logDir,
+    );
+    markAsSuccessor(copy); // DIR-023
     disk.rename(copy.directory, logDir.at(partitionKey(topic, partition))); // DIR-014
     disk.syncDirectory(logDir.path);
+
     const replica = PartitionLog.open({
       ...this.#replicaOf(source, logDir, now),
       recoveryPoint: source.logEndOffset,
@@ -200,6 +219,14 @@ export class ReplicaMoves {
       replica.assignEpochStartOffset(latestEpoch);
     this.#host.replace(replica, now);
     return replica;
+  }
+
+  /** Draws the name of a new copy. An earlier copy may still be there, and a seeded start draws its name again. */
+  #freeName({ topic, partition }: PartitionLog, logDir: LogDirectory): string | undefined {
+    for (;;) {
+      const name = futureDirectory(topic, partition, this.#host.uniqueHex());
+      if (name === undefined || !logDir.disk.exists(logDir.at(name))) return name;
+    }
   }
 
   #open(
