@@ -95,10 +95,25 @@ test.each([
     Buffer.concat([Buffer.from(COMBINED), Buffer.from(AUTHORIZER, 'utf16le')]),
     7,
   ],
+  ['a mark and a blank', Buffer.from(`\ufeff ${AUTHORIZER}${COMBINED}`), 1],
+  [
+    'a mark before a comment that ends in a backslash',
+    Buffer.from(`\ufeff# C:\\\n${AUTHORIZER}${COMBINED}`),
+    1,
+  ],
+  ['a mark after a marked comment', Buffer.from(`\ufeff# one\n\ufeff${AUTHORIZER}${COMBINED}`), 2],
   ['a no-break space', Buffer.from(`${COMBINED}\u00a0${AUTHORIZER}`), 7],
 ])('refuses a file in which %s hides the authorizer', (_, bytes, line) => {
   expect(() => read(bytes)).toThrow(`a name that is not ASCII on line ${line},`);
 });
+
+test.each(['# Zürich\n', '#\r\n', '! a=b\r', '  # indented\n', '\n', '\r\n'])(
+  'reads a file with a byte-order mark before the line %j',
+  (line) => {
+    expect(read(Buffer.from(`\ufeff${line}${COMBINED}`))).toEqual(read(COMBINED));
+    expect(read(Buffer.from(`${COMBINED}\ufeff${line}`))).toEqual(read(COMBINED));
+  },
+);
 
 test('reads comments in any encoding', () => {
   expect(read(Buffer.from(`# Zürich – 東京\n${COMBINED}`))).toEqual(read(COMBINED));

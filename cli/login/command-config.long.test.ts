@@ -88,6 +88,11 @@ it('names the settings without effect, but no line that may be a secret', async 
   expect(notes).toEqual([expect.stringMatching(/: client.dns.lookup, 1 other line.$/)]);
 });
 
+it('reads a file that begins with a byte-order mark and a comment', async () => {
+  const { firstMessage, notes } = await read(`\ufeff# For the tests\r\n${usual}`);
+  expect([await firstMessage(), notes]).toEqual([await (await read(usual)).firstMessage(), []]);
+});
+
 it('names the options of the login module without effect', async () => {
   const { notes } = await read(usual.replace('required', 'required tokenAuth=true'));
   expect(notes).toEqual([expect.stringMatching(/: tokenAuth in sasl.jaas.config.$/)]);

@@ -51,12 +51,20 @@ export interface JavaSettings {
 }
 
 /**
+ * The byte-order mark of UTF-8 before a comment or an empty line. Kafka takes that line for an unknown setting,
+ * which is harmless unless a backslash joins it to another line.
+ */
+const HARMLESS_MARK = /(?<!\\(?:\r\n|\r|\n))^\xef\xbb\xbf(?=[ \t\f]*(?:[#!].*)?(?<!\\)$)/gm;
+
+/**
  * Reads the settings of a broker or a Java client as Latin-1. OURS: a name that is not printable ASCII is
  * refused. Kafka ignores that setting, so a byte-order mark before `authorizer.class.name` opens the broker.
  */
 export function javaSettings(path: string, bytes: Buffer = readSettingsBytes(path)): JavaSettings {
-  const text = bytes.toString('latin1');
-  const values = propertiesIn(path, text);
+  const asKafkaReads = bytes.toString('latin1');
+  propertiesIn(path, asKafkaReads); // A wrong escape stops Kafka in a comment after a mark, too.
+  const text = asKafkaReads.replace(HARMLESS_MARK, '');
+  const values = parseProperties(text);
 
   const unreadable = values.keys().find((name) => /[^ -~]/.test(name));
   if (unreadable !== undefined) {
