@@ -53,7 +53,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every parameter (about an hour)
   npm run test:external -- --brief               everything, the first value of each parameter
-  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, which the commit or KTCK_SAMPLE chooses;
+  npm run test:external -- --quick               a sample on Apache Kafka ${newestRelease}, which the commit's day or KTCK_SAMPLE chooses;
                                                  with KTCK_ALL_CASES=1 every case that stops no broker
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --turn 3              only the scripts of one of ${turns} turns, as the nightly workflow runs them

@@ -28,10 +28,10 @@ const help = `Runs tests with vitest, which gets all other arguments (npx vitest
 The long tests run the ordinary cases with all their versions on the reference, and test commands, guides and the
 packed package. They take samples of the cases situations/*, random histories, campaigns and large tables, and of the cases in
 ZooKeeper mode, on sockets and on several brokers. They try 15 mutants, new and changed ones first.
-The commit chooses the samples, and each run prints the command that repeats it. The tests against false passes and
-false excuses take no samples.
+The day of the last commit chooses the samples, and each run prints the command that repeats it. The tests against false
+passes and false excuses take no samples.
 
-  KTCK_SAMPLE=2       takes these samples instead of those of the commit; without git the default is 1
+  KTCK_SAMPLE=2       takes these samples instead of those of that day; without git the default is 1
   KTCK_SEED=2         changes what happens in the simulations and properties (by default 1), and takes these samples
   KTCK_ALL_CASES=1    runs everything instead of samples, and also the few tests that take about a minute or more
 

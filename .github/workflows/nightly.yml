@@ -1,4 +1,4 @@
-# The slowest tests take a sample, which the commit chooses. Here all rows run, each night with a new seed.
+# The slowest tests take a sample, which the commit's day chooses. Here all rows run, each night with a new seed.
 name: All rows
 on:
   schedule:

@@ -13,14 +13,19 @@ function setVariables(variables) {
   for (const name of ['KTCK_SAMPLE', 'KTCK_SEED', 'KTCK_ALL_CASES']) vi.stubEnv(name, variables[name]);
 }
 
-test('a clone has the seed of its commit, and an archive or a machine without git has 1', () => {
+test('a clone has the seed of the day of its commit, and an archive or a machine without git has 1', () => {
   const git = (...args) => execFileSync('git', args, { cwd: folder, encoding: 'utf8' });
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.org', '-c', 'commit.gpgsign=false'];
   git('init', '--quiet');
-  git(...author, 'commit', '--quiet', '--allow-empty', '--message=first');
+  const seedAfterCommitAt = (time) => {
+    vi.stubEnv('GIT_COMMITTER_DATE', time);
+    git(...author, 'commit', '--quiet', '--allow-empty', '--message=empty');
+    return seedOfCommit(folder);
+  };
   mkdirSync(join(folder, 'archive'));
 
-  expect(seedOfCommit(folder)).toBe(Number(`0x${git('rev-parse', 'HEAD').slice(0, 7)}`));
+  const times = ['2024-10-04T00:00:00Z', '2024-10-04T23:59:59Z', '2024-10-05T00:00:00Z'];
+  expect(times.map(seedAfterCommitAt)).toEqual([20_000, 20_000, 20_001]);
   expect(seedOfCommit(join(folder, 'archive'))).toBe(1);
   vi.stubEnv('PATH', '');
   expect(seedOfCommit(folder)).toBe(1);

@@ -6,19 +6,25 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
+const secondsOfDay = 24 * 60 * 60;
+
 /**
- * Returns the first seven digits of the commit of a clone as a number, and 1 without git or outside a clone.
+ * Returns the day of the last commit of a clone, counted from 1970 in UTC, and 1 without git or outside a
+ * clone. All commits of a day thus take the same samples, and the next day takes the next ones.
  * In a source archive git would name the commit of a project around it.
  */
 export function seedOfCommit(root: string): number {
   if (!existsSync(join(root, '.git'))) return 1;
-  const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' });
-  return status === 0 ? Number.parseInt(stdout.slice(0, 7), 16) : 1;
+  const { status, stdout } = spawnSync('git', ['log', '-1', '--no-show-signature', '--format=%ct'], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  return status === 0 ? Math.floor(Number(stdout) / secondsOfDay) : 1;
 }
 
 let ownSeed: number | undefined;
 
-/** Returns `KTCK_SAMPLE`, or else `KTCK_SEED`, or else the seed of the commit. */
+/** Returns `KTCK_SAMPLE`, or else `KTCK_SEED`, or else the day of the commit. */
 export function sampleSeed(): number {
   const name = ['KTCK_SAMPLE', 'KTCK_SEED'].find((each) => process.env[each]);
   if (name === undefined) {

@@ -1,0 +1,3 @@
+import { testCoreMechanisms } from './core-mechanisms.ts';
+
+await testCoreMechanisms('others');
