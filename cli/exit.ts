@@ -5,6 +5,7 @@
  *         went away · 64 usage · 65 bad data · 69 subject unavailable · 70 bug in ktck · 130 interrupted.
  */
 import { inspect } from 'node:util';
+import { getHeapStatistics } from 'node:v8';
 import { withoutSecrets } from '../conformance/driver/security/secrets.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 
@@ -106,10 +107,23 @@ export function exitAfterUncaught(error: unknown): never {
   process.exit(exitCode);
 }
 
-/** Refuses a Node.js that is too old. npm only warns about the `engines` of a package. */
+/** Below this heap limit Node.js may abort before ktck notices that its memory is full. */
+const leastHeapMebibytes = 256;
+
+/**
+ * Refuses a Node.js that is too old, or whose heap is too small. npm only warns about the `engines` of a
+ * package.
+ */
 export function requireSupportedNode(version: string): void {
   if (Number.parseInt(version, 10) < 26)
     throw new CommandError(exitCodes.unavailable, `ktck needs Node.js 26 or newer, and this is ${version}.`);
+
+  const heapMebibytes = Math.round(getHeapStatistics().heap_size_limit / 2 ** 20);
+  if (heapMebibytes < leastHeapMebibytes)
+    throw new CommandError(
+      exitCodes.unavailable,
+      `ktck needs a heap of ${leastHeapMebibytes} MiB, and Node.js has ${heapMebibytes} MiB. Raise --max-old-space-size in NODE_OPTIONS.`,
+    );
 }
 
 /**

@@ -79,7 +79,8 @@ test('batches that together decompress to more than the limit are no violation',
   ]);
 }, 60_000);
 
-test('a test that collects endless responses ends before the memory does', () => {
+/** Runs a case that keeps 200 responses with the batch of this source text, in a process with this flag. */
+function resultOfCollecting(batchSpec, heapFlag) {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-memory-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const program = join(folder, 'collects.mjs');
@@ -90,7 +91,7 @@ test('a test that collects endless responses ends before the memory does', () =>
     import { buildBatch } from ${url('../../conformance/wire/batch.ts')};
     import { faultyBroker } from ${url('../support/faulty-broker.ts')};
     import { simRun } from ${url('../support/sim-run.ts')};
-    const records = buildBatch({ codec: 'gzip', records: [{ value: new Uint8Array(8e6) }] });
+    const records = buildBatch(${batchSpec});
     const subject = await faultyBroker([{ api: 'Fetch', response: (row) => 'records' in row && { records } }]);
     const collects = defineCase({ id: 'fetch/x', why: 'It reads.', checks: ['FET-001'], async run({ client, topicName }) {
       await client.createTopic(topicName());
@@ -101,12 +102,30 @@ test('a test that collects endless responses ends before the memory does', () =>
     console.log(verdict, reason);
     process.exit();`,
   );
+  return spawnSync(process.execPath, [heapFlag, program], { encoding: 'utf8' });
+}
 
-  const { stdout, stderr } = spawnSync(process.execPath, ['--max-heap-size=512', program], {
-    encoding: 'utf8',
-  });
+test.each([
+  ["{ codec: 'gzip', records: [{ value: new Uint8Array(8e6) }] }", '--max-heap-size=512'],
+  ['{ records: Array(249_000).fill({ value: null }) }', '--max-old-space-size=160'],
+  ["{ codec: 'zstd', records: Array(20_000).fill({ value: null }) }", '--max-old-space-size=160'],
+])('a test that collects responses with %s ends before the memory of %s does', (batchSpec, heapFlag) => {
+  const { stdout, stderr } = resultOfCollecting(batchSpec, heapFlag);
   expect(stdout, stderr).toMatch(/^inconclusive .*have filled \d+ MiB of memory, which is the limit of ktck/);
-}, 120_000);
+});
+
+test('a heap that is too small for that is refused at the start', () => {
+  const command = [
+    '--max-old-space-size=100',
+    join(import.meta.dirname, '../../cli/ktck.ts'),
+    'run',
+    'builtin:sim',
+  ];
+  expect(spawnSync(process.execPath, command, { encoding: 'utf8' })).toMatchObject({
+    status: 69,
+    stderr: expect.stringMatching(/^ktck needs a heap of 256 MiB.*--max-old-space-size/),
+  });
+});
 
 const headers = Array(300_000).fill({ key: '', value: null });
 const fetched = (records, codec) => {

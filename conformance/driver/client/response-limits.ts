@@ -4,13 +4,13 @@
  * Units   bytes.
  * Errors  a response beyond a limit makes the case inconclusive. It was not read, so it violates nothing.
  */
-import { getHeapStatistics } from 'node:v8';
 import { codecNames, decompressPartly } from '../../wire/compression.ts';
 import { Reader } from '../../wire/reader.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { TooManyElements, WireError } from '../../wire/wire-error.ts';
 import { beyondLimit } from '../endings.ts';
+import { hasMemoryFor, usableHeapBytes } from '../heap.ts';
 import { usualFrameBytes } from '../subject/operations.ts';
 import { rowsOf } from './destinations.ts';
 
@@ -26,9 +26,12 @@ const highestRatio = 32 * 1024;
  * a few bytes on the wire, and several hundred in memory.
  */
 const mostElements = 250_000;
+/** The memory for one record, which the case, the checks of the response and the journal each decode. */
+const bytesOfElement = 2 * 1024;
 
 /** A smaller response is read whatever memory is left, so that one faulty API does not end all tests. */
 const smallBytes = 16 * 1024;
+const fewElements = 1_000;
 
 /** The first batch of a response may exceed the limits of the request, and any case may have written it. */
 let largestProduceBytes = 0;
@@ -61,11 +64,10 @@ export function raisedLimitOf({
  * quarters of the heap that Node.js allows it. A test may collect any number of responses.
  */
 function requireMemoryFor(sizeBytes: number): void {
-  if (sizeBytes <= smallBytes) return;
-  const heap = getHeapStatistics();
-  const limitBytes = heap.heap_size_limit * 0.75;
-  if (heap.used_heap_size + heap.external_memory > limitBytes)
-    exceeds(`the responses have filled ${Math.round(limitBytes / mebibyte)} MiB of memory`);
+  if (sizeBytes > smallBytes && !hasMemoryFor(sizeBytes))
+    beyondLimit(
+      `the responses would have filled ${Math.round(usableHeapBytes / mebibyte)} MiB of memory, which is the limit of ktck. To raise it, raise --max-old-space-size in NODE_OPTIONS`,
+    );
 }
 
 /**
@@ -87,13 +89,17 @@ export function requireWithinLimits(api: string, version: number, frame: Uint8Ar
       leftBytes -= inner?.bytes.length ?? 0;
       if (inner?.isTooLarge || leftBytes <= 0)
         exceeds(`the fetched batches decompress to more than ${mostDecompressedBytes / mebibyte} MiB`);
-      requireMemoryFor(mostDecompressedBytes - leftBytes);
 
       if (magic === 2) leftElements -= 1 + elementsIn(inner?.bytes ?? payload, leftElements);
       else leftElements -= 1 + (inner ? batchesIn(inner.bytes).take(leftElements).toArray().length : 0);
       if (leftElements < 0)
         exceeds(`a response has more than ${mostElements.toLocaleString('en')} batches, records and headers`);
     }
+
+  const elements = mostElements - leftElements;
+  requireMemoryFor(
+    mostDecompressedBytes - leftBytes + (elements > fewElements ? elements * bytesOfElement : 0),
+  );
 }
 
 const exceeds = (what: string): never => beyondLimit(`${what}, which is the limit of ktck`);
