@@ -1,8 +1,10 @@
 /** Tests how `ktck history check` reads a file. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
+import { limits } from '../conformance/driver/limits.ts';
 import { historyCommand } from './commands/history.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-history-'));
@@ -29,6 +31,33 @@ test('an empty line between operations is skipped, and counts in line numbers', 
     process.exitCode = 0;
   });
   expect(text).toMatch(/^line 3 .*\n2 operations/ms);
+});
+
+test('a history with more records than the limit is undecided', async () => {
+  vi.spyOn(limits.historyEntries, 'most', 'get').mockReturnValue(5_000);
+  const records = Array.from({ length: 12_000 }, (_, at) => [at, `v${at}`]);
+  const text = await check(poll.replace('[[0,"a"]]', JSON.stringify(records)) + poll);
+  expect(process.exitCode).toBe(2);
+  process.exitCode = 0;
+  expect(text).toMatch(/^Undecided: at line 2 .* the limit of ktck. Not checked: the later lines/m);
+});
+
+test('a history that fills the memory is undecided', () => {
+  const path = join(folder, 'long.ndjson');
+  const pollOf = (from) => Array.from({ length: 1_000 }, (_, at) => [from + at, `v${from + at}`]);
+  const polls = Array.from({ length: 1_500 }, (_, at) => JSON.stringify(pollOf(1_000 * at)));
+  writeFileSync(path, polls.map((records) => poll.replace('[[0,"a"]]', records)).join(''));
+
+  const command = [
+    '--max-old-space-size=160',
+    join(import.meta.dirname, 'ktck.ts'),
+    'history',
+    'check',
+    path,
+  ];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
+  expect(stdout, stderr).toMatch(/^Undecided: .* fills \d+ MiB of memory.*--max-old-space-size/m);
+  expect(status).toBe(2);
 });
 
 test('refuses an offset that would be rounded', async () =>

@@ -84,7 +84,7 @@ describe('ktck check', () => {
     [1, 'The tail is torn', [torn, '--strict']],
     [1, 'loses the offsets 66 to 68, which are below the high watermark', [flipped]],
     [2, 'Undecided: 9 partitions', [emptied]],
-    [0, 'its records are beyond the limits of ktck', [large]],
+    [2, 'Not checked: the records of a batch.', [large]],
     [1, 'The file ends inside an entry of 8 bytes', [damaged]],
     [0, 'Sound: 1 partition, 0 notes.', [join(clean, 'txn-0')]],
     [64, 'Allowed choices', [clean, '--format', 'xml']],

@@ -38,8 +38,8 @@ A finding has one of three levels:
 
 A finding that follows from another one is counted with that one; --format json lists all of them.
 
-Exit codes: 0 valid (notes only), 1 errors or warnings, 2 undecided: after a kill a log ends below its high watermark,
-64 wrong usage, 65 unreadable, or no Kafka files found.
+Exit codes: 0 valid (notes only), 1 errors or warnings, 2 undecided: a check could not finish, or after a kill a log
+ends below its high watermark, 64 wrong usage, 65 unreadable, or no Kafka files found.
 
 Examples:
   ktck check /var/lib/kafka/data
@@ -85,7 +85,9 @@ export function checkCommand(): Command {
         ? ['error', 'warning', 'note']
         : ['error', 'warning'];
       process.exitCode = exitCodeOfData({
-        harmed: inspection.findings.some(({ severity }) => counting.includes(severity)),
+        harmed: inspection.findings.some(
+          ({ severity, unchecked }) => !unchecked && counting.includes(severity),
+        ),
         unread: inspection.findings.some(({ isUndecided }) => isUndecided),
       });
     });

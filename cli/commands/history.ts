@@ -36,7 +36,8 @@ Examples:
 Exit codes:
   0    no anomaly was found
   1    an anomaly was found
-  2    undecided: an acknowledged record or commit was neither read nor shown to be lost, or no record was read
+  2    undecided: an acknowledged record or commit was neither read nor shown to be lost, no record was read,
+       or the history is beyond a limit
   64   wrong usage
   65   unreadable input
   70   a bug in ktck`;
@@ -61,7 +62,7 @@ async function checkAction(path: string, { json }: { json?: boolean }): Promise<
   process.stdout.write(json ? canonicalPretty({ schemaVersion: 1, ...verdict }) : textOf(verdict));
   process.exitCode = exitCodeOfData({
     harmed: verdict.anomalies.length > 0,
-    unread: verdict.unread.length + verdict.unreadCommits.length > 0,
+    unread: verdict.unread.length + verdict.unreadCommits.length > 0 || verdict.limit !== undefined,
     untested: verdict.records.read === 0,
   });
 }
@@ -79,6 +80,8 @@ async function checkFile(path: string): Promise<HistoryVerdict> {
     for await (const line of textLines(path === '-' ? process.stdin : createReadStream(path), name)) {
       withSeparators++;
       if (line.trim() === '') continue;
+      const cutShort = checker.endIfFull(withSeparators);
+      if (cutShort) return cutShort;
       if (beginsArray.test(line))
         throw refuse(
           `has a JSON array on line ${withSeparators}: write one object on each line, as jq -c '.[]' does`,
@@ -142,7 +145,7 @@ const withSeparators = (value: number): string => value.toLocaleString('en-US');
 
 /** Formats the verdict on a history with its anomalies. */
 function textOf(verdict: HistoryVerdict): string {
-  const { operations, records, anomalies: found, counts, unread, unreadCommits } = verdict;
+  const { operations, records, anomalies: found, counts, unread, unreadCommits, limit } = verdict;
   const { sent, acknowledged, read } = records;
   const lines = found.map(({ kind, line, message }) => `line ${line}  ${kind}: ${harmless(message)}`);
   for (const [kind, count] of Object.entries(counts) as [AnomalyKind, number][]) {
@@ -159,7 +162,8 @@ function textOf(verdict: HistoryVerdict): string {
   lines.push(
     `${withSeparators(operations)} operations: ${withSeparators(sent)} records sent, ${withSeparators(acknowledged)} acknowledged, ${withSeparators(read)} read`,
   );
-  if (found.length === 0) lines.push(conclusionOf(verdict));
+  if (limit) lines.push(`${found.length === 0 ? 'Undecided: at' : 'At'} line ${limit.line} ${limit.text}.`);
+  else if (found.length === 0) lines.push(conclusionOf(verdict));
   return `${lines.join('\n')}\n`;
 }
 

@@ -12,14 +12,18 @@ import { addFlaws, type Compared, type Findings, type Severity } from './finding
 import { spanOf } from './java-text.ts';
 import { metadataTopic, offsetCheckpoints, partitionKey } from './names.ts';
 import type { Checkpointed, Stop } from './partition.ts';
-import { type DirectoryTree, joinPath, readSmall } from './source.ts';
+import { type DirectoryTree, joinPath } from './source.ts';
 import { readCheckpoint } from './text-files.ts';
+import { readWhole } from './whole-file.ts';
 
 type CheckpointKind = keyof typeof offsetCheckpoints;
 /** The files. */
 export const checkpointKinds = Object.keys(offsetCheckpoints) as CheckpointKind[];
 /** The offsets of a partition in each file. */
-export type Checkpoints = Readonly<Record<CheckpointKind, ReadonlyMap<string, Checkpointed>>>;
+export type Checkpoints = Readonly<Record<CheckpointKind, ReadonlyMap<string, Checkpointed>>> & {
+  /** The files that exist, but could not be read. */
+  readonly unread: ReadonlySet<CheckpointKind>;
+};
 
 /** Reads the four files. */
 export function readCheckpoints(
@@ -28,12 +32,16 @@ export function readCheckpoints(
   path: string,
   has: (name: string) => boolean,
 ): Checkpoints {
+  const unread = new Set<CheckpointKind>();
   const read = (kind: CheckpointKind): ReadonlyMap<string, Checkpointed> => {
     const file = joinPath(path, offsetCheckpoints[kind]);
     const bytes = has(offsetCheckpoints[kind])
-      ? guarded({ findings }, () => readSmall(tree, file))
+      ? guarded({ findings }, () => readWhole({ tree, findings }, 'CKP-001', file, 'checkpointBytes'))
       : undefined;
-    if (bytes === undefined) return new Map();
+    if (bytes === undefined) {
+      if (has(offsetCheckpoints[kind])) unread.add(kind);
+      return new Map();
+    }
     const { rows, flaws } = readCheckpoint(bytes, 3);
     addFlaws(findings, file, flaws);
     if (flaws.length > 0) findings.addCause(file, file);
@@ -50,7 +58,13 @@ export function readCheckpoints(
     }
     return found;
   };
-  return Object.fromEntries(checkpointKinds.map((kind) => [kind, read(kind)])) as Checkpoints;
+  return {
+    recoveryPoint: read('recoveryPoint'),
+    highWatermark: read('highWatermark'),
+    logStart: read('logStart'),
+    cleaner: read('cleaner'),
+    unread,
+  };
 }
 
 /** The log directory of the checkpoints. */
@@ -74,7 +88,7 @@ export function judgeCheckpoints(findings: Findings, directory: CheckpointedDire
     const key = name.slice(0, name.lastIndexOf(' '));
     if (log === undefined || key.startsWith(`${metadataTopic} `)) continue;
     for (const kind of ['recoveryPoint', 'highWatermark'] as const) {
-      if (checkpoints[kind].has(key)) continue;
+      if (checkpoints[kind].has(key) || checkpoints.unread.has(kind)) continue;
       const file = joinPath(directory.path, offsetCheckpoints[kind]);
       const partition = key.replace(' ', '-');
       const cause = findings.causeIn(file) ?? findings.causeIn(joinPath(directory.path, partition));

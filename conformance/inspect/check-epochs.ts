@@ -89,10 +89,15 @@ export class EpochFollower implements LogVisitor {
       });
   }
 
-  /** The entry of an epoch. The search starts at the previous entry, because epochs only increase. */
+  /** Finds the entry of an epoch by binary search, and sets the index `#at`. */
   #entryOf(epoch: number): EpochEntry | undefined {
-    if (epoch < this.#seen) this.#at = 0;
-    while ((this.#entries[this.#at]?.epoch ?? epoch) < epoch) this.#at += 1;
+    let [low, high] = [0, this.#entries.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#entries[middle]!.epoch < epoch) low = middle + 1;
+      else high = middle;
+    }
+    this.#at = low;
     const found = this.#entries[this.#at];
     return found?.epoch === epoch ? found : undefined;
   }

@@ -9,8 +9,9 @@ import { capital, type Findings, type Severity, type Span } from './finding.ts';
 import { javaInteger, type Property, readProperties, shown, spanOf } from './java-text.ts';
 import { rootFiles } from './names.ts';
 import { ruleOf } from './rules.ts';
-import { type DirectoryTree, joinPath, readSmall } from './source.ts';
+import { type DirectoryTree, joinPath } from './source.ts';
 import { isReservedDirectoryId, isUuidText } from './text-files.ts';
+import { readWhole } from './whole-file.ts';
 
 /** The ids in `meta.properties`. */
 export interface Identity {
@@ -37,7 +38,8 @@ export function checkIdentity(
     findings.add(ruleOf.identity, 'note', file, message);
     return undefined;
   }
-  const bytes = readSmall(tree, file, 1 << 20) ?? new Uint8Array(0);
+  const bytes = readWhole({ tree, findings }, ruleOf.identity, file, 'smallFileBytes');
+  if (bytes === undefined) return undefined;
   const { properties, flaws } = readProperties(bytes);
   const wrong = (message: string, place: Span | undefined, severity: Severity = 'error'): void =>
     findings.add(ruleOf.identity, severity, file, message, spanOf(place ?? { start: 0, end: bytes.length }));

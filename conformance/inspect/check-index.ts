@@ -8,6 +8,7 @@
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { limits } from '../driver/limits.ts';
 import { lastOffset } from '../wire/batch.ts';
 import {
   type OffsetEntry,
@@ -23,9 +24,6 @@ import { addWeighed, type Partition } from './partition-view.ts';
 import type { WalkedBatch } from './segment-walk.ts';
 import type { ByteSource } from './source.ts';
 import { Window } from './source.ts';
-
-/** The number of wrong entries after which the rest of an index is skipped. */
-const mostWrong = 1_000;
 
 /** One index file, read by a cursor. */
 abstract class IndexFollower<Entry> implements LogVisitor {
@@ -59,6 +57,8 @@ abstract class IndexFollower<Entry> implements LogVisitor {
   segment(segment: Segment): void {
     this.end = segment.end;
     const { sizeBytes } = this.window;
+    if (sizeBytes > limits.fileBytes.most)
+      this.partition.findings.addLimit(this.#requirement, this.file, 'fileBytes');
     const mustBeTrimmed = segment.end !== undefined || this.partition.stop === 'clean';
     if (sizeBytes % this.#entryBytes !== 0) {
       const start = sizeBytes - (sizeBytes % this.#entryBytes);
@@ -95,9 +95,9 @@ abstract class IndexFollower<Entry> implements LogVisitor {
     const span = { start: start + part[0], end: start + part[1] };
     this.wrong(this.#requirement, `Entry ${this.at}: ${message}`, span);
     this.#wrongEntries += 1;
-    if (this.#wrongEntries < mostWrong || this.at >= this.used - 1) return;
+    if (this.#wrongEntries <= limits.wrongIndexEntries.most || this.at >= this.used - 1) return;
     const rest = { start: start + this.#entryBytes, end: this.used * this.#entryBytes };
-    this.wrong(this.#requirement, `The entries from ${this.at + 1} on are not checked`, rest);
+    this.partition.findings.addLimit(this.#requirement, this.file, 'wrongIndexEntries', rest);
     this.at = this.used;
   }
 

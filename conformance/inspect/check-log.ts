@@ -7,6 +7,7 @@
  * Source  chapters 04 and 12 of the specification.
  */
 
+import { limits } from '../driver/limits.ts';
 import { lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Span } from './finding.ts';
@@ -14,7 +15,7 @@ import type { LogVisitor, Segment } from './log-visitor.ts';
 import { type CleanerTraces, isMended, mayLackOffsets } from './ordinary-states.ts';
 import type { Partition } from './partition-view.ts';
 import { checkRecords } from './records.ts';
-import { type Damage, longestSegmentBytes, type WalkedBatch, walkBatches } from './segment-walk.ts';
+import { type Damage, type WalkedBatch, walkBatches } from './segment-walk.ts';
 import { Window, withFile } from './source.ts';
 
 /** The result of reading the log. */
@@ -24,6 +25,8 @@ export interface LogSummary {
   /** Whether offsets are missing between batches, by compaction or by loss. */
   readonly hasGaps: boolean;
   readonly isDamaged: boolean;
+  /** Whether the records of a batch were beyond a limit, so that the visitors have not seen them. */
+  readonly hasUnreadRecords: boolean;
 }
 
 const int32 = 0x7fff_ffffn;
@@ -52,6 +55,7 @@ class LogWalk {
   #isFirst = true;
   #hasGaps = false;
   #isDamaged = false;
+  #hasUnreadRecords = false;
   readonly #traces: CleanerTraces = { hasHoles: false, hasKeyless: false };
   /** Gaps are reported at the end, when it is known whether the log was compacted. */
   readonly #gaps: Gap[] = [];
@@ -65,7 +69,13 @@ class LogWalk {
     this.#tellGaps();
     const last = segments.at(-1)?.base ?? 0n;
     const end = this.#next > last ? this.#next : last;
-    return { start: segments[0]?.base, end, hasGaps: this.#hasGaps, isDamaged: this.#isDamaged };
+    return {
+      start: segments[0]?.base,
+      end,
+      hasGaps: this.#hasGaps,
+      isDamaged: this.#isDamaged,
+      hasUnreadRecords: this.#hasUnreadRecords,
+    };
   }
 
   segment(segment: Segment): void {
@@ -77,7 +87,7 @@ class LogWalk {
         actual: segment.base,
       });
     }
-    if (segment.sizeBytes > longestSegmentBytes)
+    if (segment.sizeBytes > Number(int32))
       findings.add(
         'LOG-006',
         'error',
@@ -85,6 +95,7 @@ class LogWalk {
         'The file is longer than the positions in an index allow',
         whole,
       );
+    if (segment.sizeBytes > limits.fileBytes.most) findings.addLimit('LOG-002', segment.file, 'fileBytes');
     for (const visitor of this.#visitors) visitor.segment?.(segment);
     let isFirstHere = true;
     withFile(tree, segment.file, (source) => {
@@ -119,6 +130,7 @@ class LogWalk {
       start: damage.position,
       end: damage.end,
     });
+    if (damage.limit) findings.addLimit('LOG-002', segment.file, damage.limit);
   }
 
   /** Names the offsets below the stored high watermark that are lost if the log is truncated here, if any. */
@@ -153,6 +165,7 @@ class LogWalk {
     if (batch.crcValid) {
       this.#traces.hasHoles ||= batch.recordsCount <= batch.lastOffsetDelta;
       this.#traces.hasKeyless ||= batch.records.some(({ key }) => key === null);
+      this.#hasUnreadRecords ||= walked.isHuge;
       checkRecords(this.#partition, walked, segment);
       for (const visitor of this.#visitors) visitor.batch?.(walked, segment);
     }

@@ -5,6 +5,7 @@
  * Source  kafka@1eb7644:raft/…/snapshot/RecordsSnapshotWriter.java, FileRawSnapshotReader.java,
  *         FileQuorumStateStore.java, metadata/…/bootstrap/BootstrapDirectory.java; KIP-630, KIP-595, KIP-853.
  */
+import { limits } from '../driver/limits.ts';
 import { controlTypeOf, lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Findings } from './finding.ts';
@@ -12,8 +13,9 @@ import { metadataTopic } from './names.ts';
 import type { Partition } from './partition-view.ts';
 import { checkRecords } from './records.ts';
 import { type WalkedBatch, walkBatches } from './segment-walk.ts';
-import { type DirectoryTree, readSmall, Window, withFile } from './source.ts';
+import { type DirectoryTree, Window, withFile } from './source.ts';
 import { isUuidText, readJsonObject, spanOfKey } from './text-files.ts';
+import { readWhole } from './whole-file.ts';
 
 /**
  * Checks a snapshot: batches from offset 0 on, with a header and a footer record, and the leader epoch of the
@@ -24,17 +26,19 @@ export function checkSnapshotFile(
   findings: Findings,
   file: string,
   epoch: number,
-  onBatch: (batch: Pick<WalkedBatch, 'batch'>) => void = () => undefined,
+  onBatch: (batch: WalkedBatch) => void = () => undefined,
 ): void {
   let next = 0n;
   let [first, last]: (string | undefined)[] = [];
   const partition = { findings, topic: metadataTopic } as Partition;
   withFile(tree, file, (source) => {
     const whole = { start: 0, end: source.sizeBytes };
+    if (source.sizeBytes > limits.fileBytes.most) return findings.addLimit('BAT-013', file, 'fileBytes');
     for (const step of walkBatches(new Window(source))) {
       const span = { start: step.position, end: step.end };
       if (step.kind === 'damage') {
         findings.add('BAT-013', 'error', file, `There is no batch here: ${step.why}`, span);
+        if (step.limit) findings.addLimit('BAT-013', file, step.limit);
         continue;
       }
       const { batch } = step;
@@ -94,13 +98,14 @@ export function checkQuorumState(
   file: string,
   highestEpoch: number,
 ): void {
-  const bytes = readSmall(partition.tree, path, 1 << 20);
-  const state = bytes && readJsonObject(bytes);
+  const bytes = readWhole(partition, 'CKP-010', path, 'smallFileBytes');
+  if (bytes === undefined) return;
+  const state = readJsonObject(bytes);
   const { findings } = partition;
-  if (bytes === undefined || state === undefined) {
+  if (state === undefined) {
     findings.add('CKP-010', 'error', file, 'The file is not a JSON object', {
       start: 0,
-      end: bytes?.length ?? 0,
+      end: bytes.length,
     });
     return;
   }

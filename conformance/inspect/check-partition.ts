@@ -23,8 +23,9 @@ import { fileName, metadataTopic, partitionFiles, remoteMetadataTopic, stemOf } 
 import type { Partition } from './partition-view.ts';
 import { ProducerTable } from './producers.ts';
 import { RemoteMetadata } from './remote-metadata.ts';
-import { type ByteSource, joinPath, readSmall, Unreadable } from './source.ts';
+import { type ByteSource, joinPath, Unreadable } from './source.ts';
 import { isReservedTopicId, readPartitionMetadata } from './text-files.ts';
+import { readWhole } from './whole-file.ts';
 
 /** The result that the checks of the log directory need. */
 export interface PartitionResult {
@@ -74,7 +75,7 @@ function checkMetadataLog(partition: Partition, files: readonly Listed[]): Parti
   const view = { ...partition, ...(newestSnapshot !== undefined && { newestSnapshot }) };
   const states = new SnapshotStates(partition.findings, found);
   const log = guarded(partition, () => checkSegments(view, files, [image, states]));
-  image.isDamaged = log?.isDamaged === true;
+  image.isDamaged ||= log?.isDamaged === true;
   const topicId = metadataFile(partition, files, false);
   const state = files.find(({ is }) => is.kind === 'quorum-state')?.entry.name;
   if (state !== undefined) {
@@ -110,10 +111,15 @@ export function guarded<Result>(
     return act();
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
-    const message = error.isGone
-      ? 'The file was removed during the check: the directory is in use'
-      : error.message;
-    partition.findings.add('RCV-005', error.isGone ? 'note' : 'error', error.path, message);
+    if (!error.isGone) partition.findings.add('RCV-005', 'error', error.path, error.message);
+    else {
+      const message = 'The file was removed during the check: stop the broker, or check a copy';
+      const unchecked = 'the rest of a partition that is in use';
+      partition.findings.add('RCV-005', 'note', error.path, message, undefined, {
+        isUndecided: true,
+        unchecked,
+      });
+    }
     return undefined;
   }
 }
@@ -227,7 +233,7 @@ function visitors(
 function epochs(partition: Partition, files: readonly Listed[]): LogVisitor[] {
   if (!files.some(({ is }) => is.kind === 'epochs')) return [missingEpochs(partition)];
   const file = fileIn(partition, partitionFiles.epochs);
-  const bytes = readSmall(partition.tree, file);
+  const bytes = readWhole(partition, 'CKP-006', file, 'checkpointBytes');
   return bytes === undefined ? [] : [new EpochFollower(partition, file, bytes)];
 }
 
@@ -308,7 +314,7 @@ function metadataFile(
       );
     return undefined;
   }
-  const bytes = guarded(partition, () => readSmall(partition.tree, file, 1 << 20));
+  const bytes = guarded(partition, () => readWhole(partition, 'LOG-003', file, 'smallFileBytes'));
   if (bytes === undefined) return undefined;
   if (bytes.length === 0) {
     findings.add('RCV-032', 'error', file, 'The file is empty: Apache Kafka refuses to start');

@@ -10,7 +10,7 @@ import { EpochFollower } from './check-epochs.ts';
 import { OffsetIndexFollower, TimeIndexFollower } from './check-index.ts';
 import { type LogSummary, walkLog } from './check-log.ts';
 import { guarded } from './check-partition.ts';
-import { readSnapshot } from './check-snapshots.ts';
+import { readSnapshotFile } from './check-snapshots.ts';
 import { TransactionFollower } from './check-transactions.ts';
 import type { LogVisitor } from './log-visitor.ts';
 import { type ObjectKind, objectKinds, stemOf } from './names.ts';
@@ -18,7 +18,8 @@ import type { Partition } from './partition.ts';
 import type { ProducerTable } from './producers.ts';
 import type { RemoteFolder, StoredSegment } from './remote-directory.ts';
 import type { RecordedSegment } from './remote-metadata.ts';
-import { type ByteSource, joinPath, readSmall } from './source.ts';
+import { type ByteSource, joinPath } from './source.ts';
+import { readWhole } from './whole-file.ts';
 
 /** A copy that should be whole, with its record if the metadata is available. */
 export interface RemoteSegment extends StoredSegment {
@@ -91,10 +92,10 @@ function checkSize({ findings, path }: Partition, { recorded, sizes }: RemoteSeg
   });
 }
 
-function checkSnapshot({ tree, findings, path }: Partition): void {
+function checkSnapshot(view: Partition): void {
+  const { findings, path } = view;
   const file = `${path}.snapshot`;
-  const bytes = readSmall(tree, file);
-  const flaw = bytes && readSnapshot(bytes).flaw;
+  const flaw = readSnapshotFile(view, file)?.flaw;
   if (flaw)
     findings.add(
       'TIR-050',
@@ -141,7 +142,7 @@ function walkObjects(view: Partition, segment: RemoteSegment, producers: Produce
  */
 function epochVisitors(view: Partition): LogVisitor[] {
   const file = `${view.path}.leader_epoch_checkpoint`;
-  const bytes = readSmall(view.tree, file);
+  const bytes = readWhole(view, 'CKP-006', file, 'checkpointBytes');
   if (bytes === undefined) return [];
   const follower = new EpochFollower(view, file, bytes);
   return [{ batch: (walked) => follower.batch(walked) }];

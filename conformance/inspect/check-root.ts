@@ -25,9 +25,10 @@ import {
 } from './names.ts';
 import { isControllersOwn, isTiered, stopOf } from './ordinary-states.ts';
 import type { Partition, Stop } from './partition-view.ts';
-import { type DirectoryTree, joinPath, readSmall, type TreeEntry } from './source.ts';
+import { type DirectoryTree, joinPath, type TreeEntry } from './source.ts';
 import { readJsonObject } from './text-files.ts';
 import type { Tiers } from './tiers.ts';
+import { readWhole } from './whole-file.ts';
 
 const rootNames = new Set<string>([...Object.values(offsetCheckpoints), ...Object.values(rootFiles)]);
 
@@ -177,14 +178,15 @@ function viewOf(
 
 /** Checks the marker of a clean stop. Its existence counts; its content is only the broker epoch. */
 function checkMarker(tree: DirectoryTree, findings: Findings, file: string): void {
-  const bytes = readSmall(tree, file, 1 << 20);
-  if (bytes !== undefined && bytes.length === 0) return; // Releases before 3.7 write an empty file.
-  const marker = bytes && readJsonObject(bytes);
+  const bytes = readWhole({ tree, findings }, 'RCV-007', file, 'smallFileBytes');
+  if (bytes === undefined) return;
+  if (bytes.length === 0) return; // Releases before 3.7 write an empty file.
+  const marker = readJsonObject(bytes);
   const isSound =
     marker !== undefined && Number.isInteger(marker.version) && Number.isInteger(marker.brokerEpoch);
   if (!isSound)
     findings.add('RCV-007', 'note', file, 'The file has no broker epoch; it still counts as a marker', {
       start: 0,
-      end: bytes?.length ?? 0,
+      end: bytes.length,
     });
 }

@@ -56,11 +56,12 @@ export class SnapshotStates implements LogVisitor {
     }
   }
 
-  batch({ batch }: WalkedBatch): void {
+  batch({ batch, isHuge }: WalkedBatch): void {
     if (batch.baseOffset < this.#next) return; // In the snapshot with which the log begins.
     // Records are missing: nothing can be compared.
     if (batch.baseOffset > this.#next) this.#ahead.length = 0;
     this.#compare(batch.baseOffset);
+    if (isHuge) this.#ahead.length = 0;
     if (this.#state !== undefined) applyBatch(this.#state, batch);
     this.#next = lastOffset(batch) + 1n;
     this.#epoch = batch.partitionLeaderEpoch;

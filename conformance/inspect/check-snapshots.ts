@@ -6,6 +6,7 @@
  * Units   a snapshot has the state before its offset: a header of 10 bytes, and entries of 46 bytes.
  * Source  kafka@1eb7644:storage/…/internals/log/ProducerStateManager.java#readSnapshot.
  */
+import { limits } from '../driver/limits.ts';
 import { crc32c } from '../wire/crc32c.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
 import { type ProducerField, wrongProducerFields } from './ordinary-states.ts';
@@ -61,6 +62,13 @@ export function readSnapshot(bytes: Uint8Array): Snapshot {
       flaw: { message: `${bytes.length - end} bytes follow the last entry`, start: end, end: bytes.length },
     };
   return { version, crc, entries };
+}
+
+/** Reads a snapshot file. For one beyond the limit it adds a finding, and returns `undefined`. */
+export function readSnapshotFile({ tree, findings }: Partition, file: string): Snapshot | undefined {
+  const bytes = readSmall(tree, file, snapshotHeadBytes + limits.snapshotEntries.most * snapshotEntryBytes);
+  if (bytes === undefined) findings.addLimit('RCV-014', file, 'snapshotEntries');
+  return bytes && readSnapshot(bytes);
 }
 
 function entryAt(view: DataView, at: number): SnapshotEntry {
@@ -129,11 +137,11 @@ export class SnapshotFollower implements LogVisitor {
   }
 
   #judge({ offset, file, name }: { offset: bigint; file: string; name: string }): void {
-    const bytes = readSmall(this.#partition.tree, name);
+    const snapshot = readSnapshotFile(this.#partition, name);
+    if (snapshot === undefined) return;
     const place = { file, ...(this.#end !== undefined && { segmentEnd: this.#end }) };
-    const snapshot = bytes && readSnapshot(bytes);
-    if (snapshot === undefined || snapshot.flaw) {
-      const flaw = snapshot?.flaw ?? { message: 'it is too large', start: 0, end: 0 };
+    const { flaw } = snapshot;
+    if (flaw) {
       const message = `A broker discards the snapshot: ${flaw.message}`;
       addWeighed(this.#partition, 'RCV-014', place, message, { start: flaw.start, end: flaw.end });
       return;

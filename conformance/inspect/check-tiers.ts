@@ -15,9 +15,10 @@ import { mayHaveStaleStart } from './ordinary-states.ts';
 import type { Partition } from './partition.ts';
 import { type RemoteDirectory, type RemoteFolder, storedSegments } from './remote-directory.ts';
 import { type EpochStart, type RecordedPartition, type TieredName, tieredKey } from './remote-metadata.ts';
-import { joinPath, readSmall } from './source.ts';
+import { joinPath } from './source.ts';
 import { readCheckpoint } from './text-files.ts';
 import type { TieredLog, Tiers } from './tiers.ts';
+import { readWhole } from './whole-file.ts';
 
 /** What was checked of the remote tier. */
 export interface RemoteSummary {
@@ -93,12 +94,14 @@ function checkBoundary(
   const wanted = { base: log.logStart.offset, end: log.localStart };
   const epochs = checkedEpochs(inspected, log, wanted.base);
   const ranges = recorded ? heldFor(finished, epochs, log.localStart) : found?.ranges;
+  const isStartDeleted =
+    recorded &&
+    all.some(
+      ({ state, base, end }) => state?.startsWith('DELETE') && base <= wanted.base && wanted.base < end,
+    );
   for (const gap of ranges ? uncovered(wanted, ranges) : []) {
-    const isDeleted =
-      recorded &&
-      all.some(({ state, base, end }) => state?.startsWith('DELETE') && base <= gap.base && gap.base < end);
     const missing = `${rangeText(gap)} are in neither tier`;
-    if (gap.base === wanted.base && mayHaveStaleStart(log, isDeleted))
+    if (gap.base === wanted.base && mayHaveStaleStart(log, isStartDeleted))
       findings.add(
         'TIR-008',
         'note',
@@ -120,7 +123,9 @@ function checkedEpochs({ tree, findings }: Inspected, log: TieredLog, logStart: 
   const isThere = guarded({ findings }, () => tree.list(log.path))?.some(
     ({ name }) => name === partitionFiles.epochs,
   );
-  const bytes = isThere ? guarded({ findings }, () => readSmall(tree, file)) : undefined;
+  const bytes = isThere
+    ? guarded({ findings }, () => readWhole({ tree, findings }, 'CKP-006', file, 'checkpointBytes'))
+    : undefined;
   const rows = bytes ? readCheckpoint(bytes, 2).rows : [];
   const epochs = rows.map(({ words }) => ({ epoch: Number(words[0]), startOffset: BigInt(words[1] ?? 0) }));
   const [first] = epochs;

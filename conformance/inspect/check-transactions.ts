@@ -8,6 +8,7 @@
  *         ProducerStateManager.java#lastStableOffset; KAFKA-5415 for what a cleaner keeps.
  */
 
+import { limits } from '../driver/limits.ts';
 import { controlTypeOf } from '../wire/batch.ts';
 import { type AbortedEntry, abortedEntry, abortedEntryBytes } from './index-entries.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
@@ -17,21 +18,20 @@ import { ruleOf } from './rules.ts';
 import type { WalkedBatch } from './segment-walk.ts';
 import { withFile } from './source.ts';
 
-const mostEntries = 1_000_000;
-
-interface Placed extends AbortedEntry {
-  readonly at: number;
-  isMatched: boolean;
-}
-
 /** Passes each batch to the producer table, and compares aborted transactions with the index. */
 export class TransactionFollower implements LogVisitor {
   readonly #partition: Partition;
   readonly #producers: ProducerTable;
   /** Bases of segments that have the file. */
   readonly #indexed: ReadonlySet<bigint>;
-  #entries: Placed[] = [];
-  #byMarker = new Map<bigint, Placed>();
+  /** The entries of the current segment, as they are in the file. */
+  #entries: Uint8Array = new Uint8Array(0);
+  /** For each entry, 1 once its marker was found. */
+  #isMatched = new Uint8Array(0);
+  /** The numbers of the entries, by the offsets of their markers. */
+  readonly #byMarker = new Map<bigint, number>();
+  /** Whether the file has further entries, beyond the limit. */
+  #isCut = false;
   #file = '';
   #end: bigint | undefined;
   /** Whether the log is complete from its first offset on, without compaction. */
@@ -47,27 +47,40 @@ export class TransactionFollower implements LogVisitor {
   segment(segment: Segment): void {
     this.#file = segment.file.replace(/log$/, 'txnindex');
     this.#end = segment.end;
-    this.#entries = [];
+    this.#isMatched = new Uint8Array(0);
+    this.#byMarker.clear();
+    this.#isCut = false;
     if (segment.base > (this.#next ?? 0n)) this.#isComplete = false;
     this.#next ??= segment.base;
     if (this.#indexed.has(segment.base)) this.#read(segment);
-    this.#byMarker = new Map(this.#entries.map((entry) => [entry.lastOffset, entry]));
   }
 
   #read(segment: Segment): void {
-    withFile(this.#partition.tree, this.#file, (source) => {
-      const whole = Math.min(Math.floor(source.sizeBytes / abortedEntryBytes), mostEntries);
-      const bytes = source.read(0, whole * abortedEntryBytes);
-      for (let at = 0; (at + 1) * abortedEntryBytes <= bytes.length; at += 1) {
-        const entry = abortedEntry(bytes.subarray(at * abortedEntryBytes, (at + 1) * abortedEntryBytes));
-        this.#entries.push({ ...entry, at, isMatched: false });
-        this.#sanity(entry, at, segment);
+    const { tree, findings } = this.#partition;
+    withFile(tree, this.#file, (source) => {
+      const count = Math.floor(source.sizeBytes / abortedEntryBytes);
+      const { most } = limits.abortedTransactions;
+      this.#isCut = count > most;
+      if (this.#isCut) findings.addLimit(ruleOf.transactionIndex, this.#file, 'abortedTransactions');
+      this.#entries = source.read(0, Math.min(count, most) * abortedEntryBytes);
+      this.#isMatched = new Uint8Array(Math.floor(this.#entries.length / abortedEntryBytes));
+
+      let before: AbortedEntry | undefined;
+      for (const at of this.#isMatched.keys()) {
+        const entry = this.#entryAt(at);
+        this.#byMarker.set(entry.lastOffset, at);
+        this.#sanity(entry, at, before, segment);
+        before = entry;
       }
       if (source.sizeBytes % abortedEntryBytes !== 0) {
-        const span = { start: whole * abortedEntryBytes, end: source.sizeBytes };
+        const span = { start: count * abortedEntryBytes, end: source.sizeBytes };
         this.#wrong('The file ends inside an entry of 34 bytes', span);
       }
     });
+  }
+
+  #entryAt(at: number): AbortedEntry {
+    return abortedEntry(this.#entries.subarray(at * abortedEntryBytes, (at + 1) * abortedEntryBytes));
   }
 
   #wrong(message: string, span: { start: number; end: number } | undefined, compared = {}): void {
@@ -80,7 +93,7 @@ export class TransactionFollower implements LogVisitor {
     this.#wrong(`Entry ${at}: ${message}`, { start: start + part[0], end: start + part[1] }, compared);
   }
 
-  #sanity(entry: AbortedEntry, at: number, segment: Segment): void {
+  #sanity(entry: AbortedEntry, at: number, before: AbortedEntry | undefined, segment: Segment): void {
     if (entry.version !== 0)
       this.#wrongEntry(at, 'its version is unknown', [0, 2], { expected: 0, actual: entry.version });
     if (entry.producerId < 0n) this.#wrongEntry(at, 'its producer id is negative', [2, 10]);
@@ -96,29 +109,34 @@ export class TransactionFollower implements LogVisitor {
         expected: `${entry.lastOffset + 1n} or less`,
         actual: entry.lastStableOffset,
       });
-    const before = this.#entries[at - 1];
     if (before && entry.lastOffset <= before.lastOffset)
       this.#wrongEntry(at, 'its last offset is not greater than that of the previous entry', [18, 26]);
   }
 
-  batch({ batch }: WalkedBatch): void {
+  batch({ batch, position, end }: WalkedBatch, segment: Segment): void {
     if (this.#next !== undefined && batch.baseOffset > this.#next) this.#isComplete = false;
     if (batch.recordsCount <= batch.lastOffsetDelta) this.#isComplete = false;
     this.#next = batch.baseOffset + BigInt(batch.lastOffsetDelta) + 1n;
+
+    const wasFull = this.#producers.isFull;
     const ended = this.#producers.add(batch);
+    if (this.#producers.isFull && !wasFull)
+      this.#partition.findings.addLimit('IDM-007', segment.file, 'producers', { start: position, end });
+
     if (!batch.control || batch.producerId < 0n || batch.records[0] === undefined) return;
-    const entry = this.#byMarker.get(batch.baseOffset);
-    if (entry !== undefined && controlTypeOf(batch.records[0]) === 'ABORT')
-      this.#match(entry, batch.producerId, ended);
-    else if (ended?.isAborted && !this.#producers.isFull)
+    const at = this.#byMarker.get(batch.baseOffset);
+    if (at !== undefined && controlTypeOf(batch.records[0]) === 'ABORT')
+      this.#match(at, batch.producerId, ended);
+    else if (ended?.isAborted && !this.#isCut)
       this.#wrong(
         `The transaction of producer ${ended.producerId} from ${ended.firstOffset} on, aborted at ${ended.lastOffset}, has no entry`,
         undefined,
       );
   }
 
-  #match(entry: Placed, producerId: bigint, ended: EndedTransaction | undefined): void {
-    entry.isMatched = true;
+  #match(at: number, producerId: bigint, ended: EndedTransaction | undefined): void {
+    const entry = this.#entryAt(at);
+    this.#isMatched[at] = 1;
     const compare = (
       what: string,
       part: readonly [number, number],
@@ -126,7 +144,7 @@ export class TransactionFollower implements LogVisitor {
       actual: bigint,
     ): void => {
       if (expected !== actual)
-        this.#wrongEntry(entry.at, `its ${what} does not match the log`, part, { expected, actual });
+        this.#wrongEntry(at, `its ${what} does not match the log`, part, { expected, actual });
     };
     compare('producer id', [2, 10], producerId, entry.producerId);
     if (ended === undefined || this.#producers.isFull) return;
@@ -138,11 +156,10 @@ export class TransactionFollower implements LogVisitor {
   }
 
   segmentEnd(): void {
-    for (const entry of this.#entries.filter(({ isMatched }) => !isMatched))
-      this.#wrongEntry(
-        entry.at,
-        `there is no ABORT marker at its last offset, ${entry.lastOffset}`,
-        [18, 26],
-      );
+    for (const at of this.#isMatched.keys()) {
+      if (this.#isMatched[at] === 1) continue;
+      const { lastOffset } = this.#entryAt(at);
+      this.#wrongEntry(at, `there is no ABORT marker at its last offset, ${lastOffset}`, [18, 26]);
+    }
   }
 }

@@ -38,8 +38,9 @@ export class ClusterImage implements LogVisitor {
   /** `id partition node` of removed replicas, and `id` of deleted topics. */
   readonly #withdrawn = new Set<string>();
 
-  batch({ batch }: Pick<WalkedBatch, 'batch'>): void {
+  batch({ batch, isHuge }: WalkedBatch): void {
     this.isThere = true;
+    this.isDamaged ||= isHuge;
     this.highestEpoch = Math.max(this.highestEpoch, batch.partitionLeaderEpoch);
     const [first] = batch.records;
     if (batch.control) {

@@ -8,6 +8,7 @@
  * Units   byte ranges are [start, end) in the file; without them the whole file is meant.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { type LimitName, reached } from '../driver/limits.ts';
 
 export type Severity = 'error' | 'warning' | 'note';
 
@@ -24,8 +25,10 @@ export interface Finding {
   readonly actual?: string;
   /** The file whose error causes this finding. */
   readonly follows?: string;
-  /** Of a note: the state is normal in rare cases, and otherwise means that records are lost. */
+  /** Of a note: a check could not finish, or the state is normal in rare cases and otherwise a loss. */
   readonly isUndecided?: true;
+  /** Of a check that could not finish: what it has left out. */
+  readonly unchecked?: string;
 }
 
 /** A range of bytes in a file. */
@@ -41,7 +44,7 @@ export interface Flaw {
 }
 
 /** The expected and the actual value as text. */
-export interface Compared extends Pick<Finding, 'follows' | 'isUndecided'> {
+export interface Compared extends Pick<Finding, 'follows' | 'isUndecided' | 'unchecked'> {
   readonly expected?: string | number | bigint;
   readonly actual?: string | number | bigint;
 }
@@ -51,12 +54,13 @@ const altogether = 20_000;
 
 /**
  * Collects findings. The number for each file is limited, so that one damaged file does not hide the others.
+ * The first finding of each kind is always kept, so no result depends on that limit.
  */
 export class Findings {
   readonly #list: Finding[] = [];
   readonly #counts = new Map<string, number>();
   readonly #causes = new Map<string, string>();
-  readonly #kinds = new Set<Severity | 'undecided'>();
+  readonly #kinds = new Set<string>();
   #leftOut = 0;
 
   /** Marks later errors in this scope as caused by an error in `file`. The first cause is kept. */
@@ -78,15 +82,14 @@ export class Findings {
   ): void {
     const count = (this.#counts.get(file) ?? 0) + 1;
     this.#counts.set(file, count);
-    // No number of notes may hide the finding that decides the exit code.
-    const kind = compared.isUndecided ? 'undecided' : severity;
-    const isFirst = !compared.follows && !this.#kinds.has(kind);
+    const { expected, actual, follows, isUndecided, unchecked } = compared;
+    const kind = `${requirement} ${severity} ${follows === undefined} ${isUndecided} ${unchecked}`;
+    const isFirst = !this.#kinds.has(kind);
     if (isFirst) this.#kinds.add(kind);
     if (!isFirst && (count > perFile || this.#list.length >= altogether)) {
       this.#leftOut += 1;
       return;
     }
-    const { expected, actual, follows, isUndecided } = compared;
     this.#list.push({
       requirement,
       severity,
@@ -97,7 +100,14 @@ export class Findings {
       ...(actual !== undefined && { actual: String(actual) }),
       ...(follows !== undefined && { follows }),
       ...(isUndecided && { isUndecided }),
+      ...(unchecked !== undefined && { unchecked }),
     });
+  }
+
+  /** Adds the note that a limit has ended a check, which leaves the result undecided. */
+  addLimit(requirement: RequirementId, file: string, limit: LimitName, span?: Span): void {
+    const { text, unchecked } = reached(limit);
+    this.add(requirement, 'note', file, capital(text), span, { isUndecided: true, unchecked });
   }
 
   /** Whether there is a finding about the file. */

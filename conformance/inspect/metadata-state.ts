@@ -76,6 +76,7 @@ export class MetadataState {
   readonly #tables = new Map<string, Table>();
   /** By topic id. */
   readonly #topics = new Map<string, Topic>();
+  readonly #topicIdsByName = new Map<string, string>();
   /** Records since a BeginTransactionRecord. */
   #held: Named[] | undefined;
 
@@ -146,9 +147,12 @@ export class MetadataState {
   #changeTopic({ message, value }: Named): void {
     const id = String(value.topicId);
     const topic = this.#topics.get(id);
-    if (message === 'TopicRecord') this.#topics.set(id, { name: String(value.name), partitions: new Map() });
-    else if (message === 'RemoveTopicRecord') {
+    if (message === 'TopicRecord') {
+      this.#topics.set(id, { name: String(value.name), partitions: new Map() });
+      this.#topicIdsByName.set(String(value.name), id);
+    } else if (message === 'RemoveTopicRecord') {
       this.#topics.delete(id);
+      if (topic && this.#topicIdsByName.get(topic.name) === id) this.#topicIdsByName.delete(topic.name);
       this.#tables.delete(`configs/TOPIC:${segment(topic?.name ?? '')}`);
     } else if (message === 'PartitionRecord')
       topic?.partitions.set(String(value.partitionId), without(value, ['partitionId', 'topicId']));
@@ -159,8 +163,8 @@ export class MetadataState {
   }
 
   #clearEligible(topicName: string): void {
-    for (const { name, partitions } of this.#topics.values()) {
-      if (topicName !== '' && topicName !== name) continue;
+    const named = this.#topics.get(this.#topicIdsByName.get(topicName) ?? '');
+    for (const { partitions } of topicName === '' ? this.#topics.values() : named ? [named] : []) {
       for (const [number, partition] of partitions) {
         const { eligibleLeaderReplicas, lastKnownElr } = partition;
         if (isNothing(eligibleLeaderReplicas) && isNothing(lastKnownElr)) continue;

@@ -6,8 +6,10 @@
  * Source  kafka@1eb7644:storage/…/internals/log/ProducerAppendInfo.java#append, ProducerStateEntry.java;
  *         KIP-98, KIP-890.
  */
+import { limits } from '../driver/limits.ts';
 import { controlTypeOf, lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
+import { OpenTransactions } from './open-transactions.ts';
 import { coordinatorEpochOf } from './stored-records.ts';
 
 /** The state of one producer, as in a snapshot entry. */
@@ -45,8 +47,6 @@ export interface EndedTransaction {
   readonly isAborted: boolean;
 }
 
-const mostProducers = 100_000;
-
 const sequenceAfter = (base: number, delta: number): number =>
   base > 0x7fff_ffff - delta ? delta - (0x7fff_ffff - base) - 1 : base + delta;
 
@@ -69,6 +69,7 @@ export class ProducerTable {
   readonly states = new Map<bigint, TrackedProducer>();
   /** Whether there are more producers than the table keeps; then they are no longer checked. */
   isFull = false;
+  readonly #open = new OpenTransactions();
 
   /** Adds one batch; returns the transaction that it ended, if any. */
   add(batch: ParsedBatch): EndedTransaction | undefined {
@@ -84,15 +85,17 @@ export class ProducerTable {
     state.endsWithMarker = false;
     state.wasIdleBeforeMarker = false;
     state.hasLostRecords = batch.recordsCount <= batch.lastOffsetDelta;
-    if (batch.transactional && state.firstOffsetOfTransaction < 0n)
+    if (batch.transactional && batch.baseOffset >= 0n && state.firstOffsetOfTransaction < 0n) {
       state.firstOffsetOfTransaction = batch.baseOffset;
+      this.#open.begin(batch.producerId, batch.baseOffset);
+    }
     return undefined;
   }
 
   #stateOf(batch: ParsedBatch): TrackedProducer | undefined {
     const known = this.states.get(batch.producerId);
     if (known !== undefined) return known;
-    if (this.states.size >= mostProducers) {
+    if (this.states.size >= limits.producers.most) {
       this.isFull = true;
       return undefined;
     }
@@ -114,7 +117,8 @@ export class ProducerTable {
     state.timestamp = record.timestamp;
     state.firstOffsetOfTransaction = -1n;
     if (firstOffset < 0n) return undefined;
-    const lastStableOffset = this.#firstOpen() ?? batch.baseOffset + 1n;
+    this.#open.end(batch.producerId);
+    const lastStableOffset = this.#open.firstOffset ?? batch.baseOffset + 1n;
     const isAborted = type === 'ABORT';
     return {
       producerId: batch.producerId,
@@ -123,14 +127,6 @@ export class ProducerTable {
       lastStableOffset,
       isAborted,
     };
-  }
-
-  #firstOpen(): bigint | undefined {
-    let first: bigint | undefined;
-    for (const { firstOffsetOfTransaction: offset } of this.states.values()) {
-      if (offset >= 0n && (first === undefined || offset < first)) first = offset;
-    }
-    return first;
   }
 }
 

@@ -15,17 +15,11 @@ import { readStored } from './stored-records.ts';
 
 /** Checks one batch with a valid checksum. */
 export function checkRecords({ findings, topic }: Partition, walked: WalkedBatch, { file }: Segment): void {
-  const { batch, isHuge } = walked;
+  const { batch, limit } = walked;
   const span = { start: walked.position, end: walked.end };
   const at = `the batch at offset ${batch.baseOffset}`;
-  if (isHuge) {
-    findings.add(
-      'BAT-006',
-      'note',
-      file,
-      `Only header and checksum of ${at} were checked: its records are beyond the limits of ktck`,
-      span,
-    );
+  if (limit !== undefined) {
+    findings.addLimit('BAT-006', file, limit, span);
     return;
   }
   if (batch.error !== undefined) {

@@ -93,7 +93,8 @@ export function verdictLine({ findings, leftOut, partitions, logDirectories, rem
   const unchecked = remote?.uncheckedPartitions
     ? ` The remote objects of ${plural(remote.uncheckedPartitions, 'partition')} were not checked: name their directory with --remote.`
     : '';
-  const rest = `${hidden}${unchecked}`;
+  const unfinished = [...new Set(findings.flatMap((finding) => finding.unchecked ?? []))];
+  const rest = `${hidden}${unchecked}${unfinished.length > 0 ? ` Not checked: ${unfinished.join('; ')}.` : ''}`;
   const segments = remote && unchecked === '' ? `, ${plural(remote.segments, 'remote segment')}` : '';
   const looked = `${plural(partitions, 'partition')}${where}${segments}`;
   const answer = findings.some(({ isUndecided }) => isUndecided) ? 'Undecided' : 'Sound';

@@ -117,11 +117,7 @@ export function withFile<Result>(
 }
 
 /** The content of a small file, or `undefined` if it exceeds the limit. */
-export function readSmall(
-  tree: DirectoryTree,
-  path: string,
-  limitBytes = 64 * 1024 * 1024,
-): Uint8Array | undefined {
+export function readSmall(tree: DirectoryTree, path: string, limitBytes: number): Uint8Array | undefined {
   return withFile(tree, path, (source) =>
     source.sizeBytes > limitBytes ? undefined : source.read(0, source.sizeBytes).slice(),
   );
@@ -137,8 +133,13 @@ export function lastNonZero(bytes: Uint8Array): number {
   return at;
 }
 
-/** The position of the first byte that is not zero, or −1. */
-export function firstNonZeroIn(bytes: Uint8Array): number {
-  for (let at = 0; at < bytes.length; at += 1) if (bytes[at] !== 0) return at;
-  return -1;
+const zeros = new Uint8Array(windowBytes);
+
+/** Whether all bytes are zero. */
+export function isAllZeros(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at += zeros.length) {
+    const piece = bytes.subarray(at, at + zeros.length);
+    if (Buffer.compare(piece, zeros.subarray(0, piece.length)) !== 0) return false;
+  }
+  return true;
 }

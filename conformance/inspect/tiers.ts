@@ -36,7 +36,7 @@ export class Tiers {
   add(view: Partition, { log, topicId, remoteMetadata }: PartitionResult, isTiered: boolean): void {
     const { topic, partition, path, stop, state, logStart, cleaner, image } = view;
     if (state !== 'live' || log?.start === undefined) return;
-    if (remoteMetadata && !log.isDamaged && log.start === 0n) {
+    if (remoteMetadata && !log.isDamaged && !log.hasUnreadRecords && log.start === 0n) {
       this.metadata.set(partition, remoteMetadata);
       this.#metadataPartitions = replicasOf(image, remoteMetadataTopic)?.size ?? 0;
     }

@@ -15,7 +15,7 @@ import { crc32c } from './crc32c.ts';
 import { parseLegacyBatch } from './legacy.ts';
 import type { ParsedBatch, ParsedRecord } from './parsed.ts';
 import { Reader } from './reader.ts';
-import { WireError } from './wire-error.ts';
+import { TooManyElements, WireError } from './wire-error.ts';
 
 export { type BatchSpec, buildBatch, type RecordSpec, specOf } from './build-batch.ts';
 export type { ParsedBatch, ParsedRecord } from './parsed.ts';
@@ -121,7 +121,8 @@ function parseBatch(whole: Uint8Array, position: number, withRecords: boolean): 
   if (header.recordsCount === 0 || !withRecords) return Object.assign(header, { codec, records: [] });
   const payload = decompressPartly(codec, whole.subarray(headerBytes));
   if (payload.isTooLarge) return { ...broken(payload.error!), isTooLarge: true };
-  const { records, error } = parseRecords(payload.bytes, header, payload.error);
+  const { records, error, isTooLarge } = parseRecords(payload.bytes, header, payload.error);
+  if (isTooLarge) return { ...broken(error!), isTooLarge };
   return Object.assign(header, { codec, records }, error !== undefined && { error });
 }
 
@@ -134,7 +135,7 @@ function parseRecords(
   payload: Uint8Array,
   header: Omit<ParsedBatch, 'records' | 'codec'>,
   cut: string | undefined,
-): { records: ParsedRecord[]; error?: string } {
+): { records: ParsedRecord[]; error?: string; isTooLarge?: true } {
   const records: ParsedRecord[] = [];
   const reader = new Reader(payload);
   try {
@@ -152,6 +153,7 @@ function parseRecords(
       records.push(record);
     }
   } catch (error) {
+    if (error instanceof TooManyElements) return { records, error: error.message, isTooLarge: true };
     if (!(error instanceof WireError)) throw error;
     return { records, error: cut ?? error.message };
   }
@@ -195,6 +197,7 @@ function parseHeaders(reader: Reader): ParsedRecord['headers'] {
   if (count < 0) reader.fail(`the header count is ${count}`);
   if (count > reader.remaining)
     reader.fail(`${count} headers are announced, ${reader.remaining} bytes are left`);
+  reader.makes(count);
   const headers: { key: string; value: Uint8Array | null }[] = [];
   for (let index = 0; index < count; index += 1) {
     const keyLength = reader.varint();

@@ -9,6 +9,7 @@ import type { Observation } from '../../driver/checks/expectations.ts';
 import { entryOf } from '../../driver/map-entries.ts';
 import type { AcknowledgedData, Finding } from './acknowledged-data.ts';
 import type { CaseData } from './case-data.ts';
+import { reachedLimitIn } from './reached-limit.ts';
 import type { ControlCall } from './state/cluster-watch.ts';
 import type { Violation } from './state/events.ts';
 import { lastFaultIn } from './state/faults.ts';
@@ -22,6 +23,8 @@ export interface DataVerdict {
    * kind of data that has survived a fault.
    */
   readonly observations: readonly Observation[];
+  /** Describes the limit of the journal that has ended a check. The data then counts as unread. */
+  readonly reachedLimit?: string;
 }
 
 const dataRules = {
@@ -95,14 +98,17 @@ export function dataVerdict({
     failed.push({ ...observationOfUnreadable(unreadable, journal.calls.length > 0), lastFault });
   }
 
-  const hasSurvived = whyUnread === undefined && Boolean(readBack?.faults.length);
+  const reachedLimit = reachedLimitIn(acknowledged, journal, failed.length > 0);
+  const isRead = whyUnread === undefined && reachedLimit === undefined;
+  const hasSurvived = isRead && Boolean(readBack?.faults.length);
   const held = (hasSurvived ? rulesThatApplyTo(acknowledged) : [])
     .filter(({ requirement }) => !failed.some((each) => each.requirement === requirement))
     .map((rule) => ({ ...rule, passed: true, diagnosis: 'equals' }));
-  const otherwise = whyUnread === undefined ? 'kept' : 'unread';
+  const otherwise = isRead ? 'kept' : 'unread';
   return {
     outcome: failed.length > 0 ? 'violated' : otherwise,
     observations: [...failed, ...held, ...answers.filter(({ passed }) => passed)],
+    ...(reachedLimit !== undefined && { reachedLimit }),
   };
 }
 

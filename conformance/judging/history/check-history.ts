@@ -8,6 +8,8 @@
  * Shape   time and memory grow with the length of the history. Of each kind the first anomalies are kept, and
  *         all are counted.
  */
+import { hasMemoryFor } from '../../driver/heap.ts';
+import { limits, type ReachedLimit, reached } from '../../driver/limits.ts';
 import type { Anomaly, AnomalyKind, Unread, UnreadCommit } from './anomalies.ts';
 import { Groups } from './groups.ts';
 import { type Operation, type Poll, placeOf } from './operations.ts';
@@ -25,9 +27,15 @@ export interface HistoryVerdict {
   readonly unreadCommits: readonly UnreadCommit[];
   /** Each partition was read to its end after all faults, from a known offset. */
   readonly hasFinalRead: boolean;
+  /** The limit that has ended the check, with the first line that was left out. The history is undecided. */
+  readonly limit?: ReachedLimit & { readonly line: number };
 }
 
 const keptOfEachKind = 10;
+/** The limits are looked at whenever that many further operations and records were taken. */
+const entriesBetweenLooks = 10_000;
+/** `end` needs up to this much memory for each operation. */
+const bytesAtEnd = 100;
 
 export class HistoryChecker {
   readonly #anomalies: Anomaly[] = [];
@@ -45,6 +53,8 @@ export class HistoryChecker {
   readonly #committedPolls: [poll: Poll, line: number][] = [];
   readonly #records = { sent: 0, acknowledged: 0, read: 0 };
   #operations = 0;
+  #entriesAtLook = 0;
+  #largestPartition = 0;
 
   /** `line` is given for a file, which can have empty lines. */
   take(operation: Operation, line: number = this.#operations + 1): void {
@@ -77,6 +87,31 @@ export class HistoryChecker {
       case 'committed':
         this.#groups.committed(operation, line);
     }
+    if (operation.op === 'send' || operation.op === 'poll')
+      this.#largestPartition = Math.max(this.#largestPartition, this.#partition(placeOf(operation)).size);
+  }
+
+  /**
+   * Returns the verdict so far if the checker can take no further operation, such as that of `line`. It has
+   * only the anomalies that no later operation can explain.
+   */
+  endIfFull(line: number): HistoryVerdict | undefined {
+    const entries = this.#operations + this.#records.sent + this.#records.read;
+    if (entries - this.#entriesAtLook < entriesBetweenLooks) return undefined;
+    this.#entriesAtLook = entries;
+
+    const isTooLong = Math.max(this.#operations, this.#largestPartition) > limits.historyEntries.most;
+    if (!isTooLong && hasMemoryFor(this.#operations * bytesAtEnd)) return undefined;
+    return {
+      operations: this.#operations,
+      records: this.#records,
+      anomalies: this.#anomalies,
+      counts: this.#counts,
+      unread: [],
+      unreadCommits: [],
+      hasFinalRead: false,
+      limit: { ...reached(isTooLong ? 'historyEntries' : 'historyMemory'), line },
+    };
   }
 
   end(): HistoryVerdict {

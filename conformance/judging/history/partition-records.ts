@@ -75,6 +75,11 @@ export class PartitionRecords {
     if (covered?.to === Number.POSITIVE_INFINITY) this.#finalLine = line;
   }
 
+  /** The number of different values or offsets, whichever is higher. */
+  get size(): number {
+    return Math.max(this.#byValue.size, this.#byOffset.size);
+  }
+
   transactionOf(value: string): string | undefined {
     return this.#byValue.get(value)?.send?.transaction;
   }

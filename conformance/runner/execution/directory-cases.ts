@@ -118,7 +118,10 @@ function judgementOf(
     return { verdict: 'inapplicable', checks: [], reason };
   }
 
-  const open = inspection.findings.find((each) => each.isUndecided && each.requirement === requirement);
+  // The checks of a directory depend on each other, so one that could not finish leaves all of them open.
+  const open = inspection.findings.find(
+    (each) => each.unchecked !== undefined || (each.isUndecided && each.requirement === requirement),
+  );
   if (findings.length === 0 && open)
     return { verdict: 'inconclusive', checks: [], reason: `${open.file}: ${open.message}` };
 

@@ -5,6 +5,7 @@
  * Units   milliseconds of the subject's clock; on a real one those of `performance.now()`.
  */
 
+import { limits } from '../../../driver/limits.ts';
 import { Permits } from '../../../driver/permits.ts';
 import type { BoundaryKind } from '../../../driver/subject/boundary-faults.ts';
 import type {
@@ -67,7 +68,6 @@ const controls: ReadonlySet<OperationName> = new Set([
   'fault.begin',
   'fault.end',
 ] as const);
-const mostCalls = 20_000;
 const tickMs = 0.0001;
 
 export class ClusterWatch {
@@ -94,7 +94,7 @@ export class ClusterWatch {
     this.subject = { ...subject, call };
   }
 
-  /** The faults and repairs since the cluster started, oldest first; at most the last `mostCalls`. */
+  /** The faults and repairs since the cluster started, oldest first; beyond their limit only the last ones. */
   get calls(): readonly ControlCall[] {
     return this.#calls;
   }
@@ -125,7 +125,7 @@ export class ClusterWatch {
   readonly #performAndRecord: Subject['call'] = async (operation, args) => {
     const { bytes: _, ...kept } = args as ControlCall['args'] & { readonly bytes?: string };
     const call: ControlCall = { operation, args: kept, atMs: this.nowMs() };
-    if (this.#calls.push(call) > mostCalls) this.#calls.shift();
+    if (this.#calls.push(call) > limits.faults.most) this.#calls.shift();
 
     const performing = this.#inner.call(operation, args);
     this.#underWay.add(performing);

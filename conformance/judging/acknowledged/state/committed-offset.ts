@@ -3,6 +3,7 @@
  *
  * Shape   a commit without a response, or with an error, may take effect at any later time.
  */
+import { limits } from '../../../driver/limits.ts';
 import type { Contradiction, TimelineEvent } from './events.ts';
 import { RoleProof } from './role-proof.ts';
 import type { Reading, Request } from './scope.ts';
@@ -22,7 +23,8 @@ interface Commit {
 const effectOf = ({ acknowledged, transaction }: Commit): TimelineEvent | undefined =>
   transaction ? (transaction.end?.isCommit ? transaction.end.event : undefined) : acknowledged;
 
-const mostCommits = 200;
+/** Older ones were replaced long ago, so an answer with their offset is wrong without them too. */
+const keptAcknowledged = 200;
 
 export class CommittedOffset {
   readonly topic: string;
@@ -37,6 +39,8 @@ export class CommittedOffset {
   readonly proof = new RoleProof();
   /** A transaction has committed it. Such a commit takes effect some time after its acknowledgement. */
   isTransactional = false;
+  /** More commits were not acknowledged than it can remember. */
+  isFull = false;
   #commits: Commit[] = [];
   #isComplete = true;
 
@@ -78,15 +82,22 @@ export class CommittedOffset {
   }
 
   /**
-   * Records a commit that is being sent. Beyond `mostCommits` it drops the oldest acknowledged one; if there
-   * is none, the offset is no longer required.
+   * Records a commit that is being sent, and drops the oldest acknowledged one that is no longer needed. A
+   * commit without an acknowledgement may take effect at any time, so too many of those end the check.
    */
   sending({ sentMs }: Request, offset: number, transaction: Transaction | undefined): void {
     this.isTransactional ||= transaction !== undefined;
-    if (this.#commits.push({ offset, sentMs, transaction }) <= mostCommits) return;
-    const old = this.#commits.findIndex(({ acknowledged }) => acknowledged);
-    if (old < 0) this.forget();
-    this.#commits.splice(Math.max(0, old), 1);
+    if (this.#commits.push({ offset, sentMs, transaction }) <= keptAcknowledged) return;
+
+    const acknowledged = this.#commits.filter((each) => each.acknowledged);
+    if (this.#commits.length - acknowledged.length > limits.unacknowledgedCommits.most) {
+      this.isFull = true;
+      this.forget();
+      this.#commits = this.#commits.slice(-keptAcknowledged);
+    } else if (acknowledged.length > keptAcknowledged) {
+      const inEffect = acknowledged.findLast(effectOf);
+      this.#commits.splice(this.#commits.indexOf(acknowledged.find((each) => each !== inEffect)!), 1);
+    }
   }
 
   /** Marks the commits of this request as acknowledged. */

@@ -405,11 +405,15 @@ export class PartitionLog {
     if (slot.served === undefined || !copies.includes(slot)) copies.push(slot);
     if (copies.length <= most) return false;
 
-    // A record that has only moved to another offset is no copy.
-    const others = copies.flatMap(({ served }) => (served?.record.value === value ? served : []));
     // Where the log has changed, only the same response shows that the earlier copy is still there.
     const hasChanged = slot.served !== undefined || slot.settled!.value !== value;
-    const present = hasChanged ? others.filter((other) => other.event === event) : others;
+    const present = copies
+      .values()
+      // A record that has only moved to another offset is no copy.
+      .flatMap(({ served }) => (served?.record.value === value ? [served] : []))
+      .filter((other) => !hasChanged || other.event === event)
+      .take(Math.max(1, most))
+      .toArray();
     if (present.length < most) return false;
 
     const text = `serves ${value} of offset ${present[0]!.record.offset} again, at offset ${offset}`;

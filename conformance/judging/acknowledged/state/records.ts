@@ -3,6 +3,7 @@
  * others.
  */
 import { rowsOf } from '../../../driver/client/destinations.ts';
+import { entryOf } from '../../../driver/map-entries.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
 import { type ParsedBatch, type ParsedRecord, readBatches } from '../../../wire/batch.ts';
 import { crc32c } from '../../../wire/crc32c.ts';
@@ -23,8 +24,8 @@ export interface ServedRecord extends ShortRecord {
 }
 
 const longestValue = 32;
-/** Keys and values are compared by so many of their first bytes, and by their length. */
-const comparedBytes = 1_024;
+/** Secrets are hidden in so many bytes. Later ones only enter the checksum, and searching them would be slow. */
+const headBytes = 1_024;
 
 export const batchesOf = (records: Value | undefined): readonly ParsedBatch[] =>
   records instanceof Uint8Array ? readBatches(records).batches : [];
@@ -62,23 +63,29 @@ export const shortRecord = ({ key, value, timestamp }: ParsedRecord, offset: num
 export function valueText(whole: Uint8Array | null): string {
   if (whole === null) return 'null';
   const value = withoutSuffix(whole);
-  const bytes = bytesWithoutSecrets(value.length > comparedBytes ? value.subarray(0, comparedBytes) : value);
+  const bytes = bytesWithoutSecrets(value.length > headBytes ? value.subarray(0, headBytes) : value);
   let text = '';
   for (let at = 0; at < longestValue && bytes[at]! >= 0x20 && bytes[at]! < 0x7f; at++)
     text += String.fromCharCode(bytes[at]!);
   if (text.length === value.length) return `"${text}"`;
-  return `"${text.slice(0, longestValue / 2)}…" #${((crc32c(bytes) ^ value.length) >>> 8).toString(16)}`;
+  const checksum = crc32c(value.subarray(headBytes), crc32c(bytes));
+  return `"${text.slice(0, longestValue / 2)}…" #${((checksum ^ value.length) >>> 8).toString(16)}`;
 }
 
 /** The records and markers in one partition of a Fetch response. */
 export function servedRecords({ records, abortedTransactions }: Tree): ServedRecord[] {
-  let aborted = rowsOf(abortedTransactions);
+  // For each producer, the first offsets of its aborted transactions that have not ended, the lowest last.
+  const aborted = new Map<Value | undefined, number[]>();
+  for (const { producerId, firstOffset } of rowsOf(abortedTransactions))
+    entryOf(aborted, producerId, () => []).push(Number(firstOffset));
+  for (const firstOffsets of aborted.values()) firstOffsets.sort((a, b) => b - a);
+
   return batchesOf(records).flatMap((batch) => {
-    const hasBegun = ({ producerId, firstOffset }: Tree): boolean =>
-      producerId === batch.producerId &&
-      Number(firstOffset) <= Number(batch.baseOffset) + batch.lastOffsetDelta;
-    if (batch.control) aborted = aborted.filter((each) => !hasBegun(each));
-    const isAborted = batch.transactional && aborted.some(hasBegun);
+    const firstOffsets = aborted.get(batch.producerId) ?? [];
+    const hasBegun = (): boolean =>
+      (firstOffsets.at(-1) ?? Infinity) <= Number(batch.baseOffset) + batch.lastOffsetDelta;
+    while (batch.control && hasBegun()) firstOffsets.pop();
+    const isAborted = batch.transactional && hasBegun();
     return batch.records.map(({ offset, key, value, timestamp }) => ({
       offset: Number(offset),
       key: valueText(key),

@@ -5,6 +5,7 @@
  */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
+import { limits } from '../../../driver/limits.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import type { JudgedAnswer } from './events.ts';
 import { byTime, type Contradiction, condensed, type Question, type TimelineEvent } from './events.ts';
@@ -65,6 +66,8 @@ export abstract class Scope {
   readonly violations: Contradiction[] = [];
   /** For each question, the first right answer after a fault and the first wrong ones that count. */
   readonly answers: (JudgedAnswer & { readonly question: Question })[] = [];
+  /** There were more wrong answers to one question than `answers` keeps. */
+  hasDroppedAnswers = false;
   /** It does not return a new write either, with no fault in between. */
   isUnreadable = false;
   readonly #byEvent = new WeakMap<TimelineEvent, Contradiction>();
@@ -142,7 +145,9 @@ export abstract class Scope {
     const similar = this.answers.filter(
       (each) => each.question === question && !each.contradiction === isRight,
     );
-    if (similar.length < (isRight ? 1 : mostContradictions)) this.answers.push({ ...answer, question });
+    if (similar.length < (isRight ? 1 : limits.explainedAnswers.most))
+      this.answers.push({ ...answer, question });
+    else if (!isRight) this.hasDroppedAnswers = true;
   }
 
   /**

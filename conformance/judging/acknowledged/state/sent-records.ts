@@ -1,7 +1,7 @@
 /**
  * What was sent to one partition, with or without a response.
  *
- * Shape   bounded: beyond its limit it knows nothing, and permits everything.
+ * Shape   bounded: beyond its limit it knows nothing, and permits everything. The test is then undecided.
  */
 import type { ParsedBatch } from '../../../wire/batch.ts';
 import { valueText } from './records.ts';
@@ -15,13 +15,14 @@ export const sequenceOf = ({ producerId, producerEpoch, baseSequence }: ParsedBa
 
 export class SentRecords {
   bytes = 0;
+  /** More was sent than it can remember. */
+  isFull = false;
   /** By value: how often it was sent, and how often without the retries of idempotent producers. */
   readonly #counts = new Map<string, { all: number; first: number }>();
   readonly #lastSentMs = new Map<string, number>();
   /** The values of the batch with each sequence number; `undefined` if it was used for different ones. */
   readonly #batches = new Map<string, string | undefined>();
   readonly #mostEntries: number;
-  #isFull = false;
 
   constructor(mostEntries: number) {
     this.#mostEntries = mostEntries;
@@ -33,9 +34,9 @@ export class SentRecords {
    */
   add(batch: ParsedBatch, sentMs: number): string[] {
     this.bytes += batch.bytes.length;
-    this.#isFull ||=
+    this.isFull ||=
       Math.max(this.#counts.size, this.#lastSentMs.size, this.#batches.size) > this.#mostEntries;
-    if (this.#isFull) return [];
+    if (this.isFull) return [];
     const values = batch.records.map(({ value }) => valueText(value));
     const isRetry = this.#isRetry(sequenceOf(batch), values);
     for (const { key } of batch.records) this.#lastSentMs.set(valueText(key), sentMs);
@@ -57,7 +58,7 @@ export class SentRecords {
 
   /** Whether this value may have been sent. */
   hasValue(value: string): boolean {
-    return this.#isFull || this.#counts.has(value);
+    return this.isFull || this.#counts.has(value);
   }
 
   /**
@@ -65,13 +66,13 @@ export class SentRecords {
    * idempotent retries. An unknown value has no limit.
    */
   mostCopiesOf(value: string, knowsRetries: boolean): number {
-    const counts = this.#isFull ? undefined : this.#counts.get(value);
+    const counts = this.isFull ? undefined : this.#counts.get(value);
     return (knowsRetries ? counts?.first : counts?.all) ?? Infinity;
   }
 
   /** Whether a record with this key may have been sent after this time. */
   hasKeyAfter(key: string, ms: number): boolean {
-    return this.#isFull || (this.#lastSentMs.get(key) ?? 0) > ms;
+    return this.isFull || (this.#lastSentMs.get(key) ?? 0) > ms;
   }
 
   /** Remembers the values of a sequence number, and returns whether it was sent with the same ones before. */

@@ -6,6 +6,7 @@ import {
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../../spec/protocol/generated/error-codes.ts';
 import { rowsOf } from '../../../driver/client/destinations.ts';
+import { limits } from '../../../driver/limits.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import { PartitionScope } from './partition-scope.ts';
@@ -25,10 +26,10 @@ export class Topics {
   readonly states = new Map<string, TopicState>();
   readonly #partitions = new Map<string, Map<number, PartitionScope>>();
   /**
-   * How many offsets of a partition are remembered at most. The oldest quarter is then dropped, so only the
-   * last 15,000 are sure to be checked. Soaks and the rounds of faults write more, and lift the limit.
+   * How many offsets of a partition are remembered at most. Beyond that the oldest quarter is dropped, and the
+   * test is undecided. Soaks and the rounds of faults bound their records themselves, and lift the limit.
    */
-  mostOffsets = 20_000;
+  mostOffsets: number = limits.offsets.most;
 
   /** Returns the name of the topic in an entry of a message, looking up its id if it has no name. */
   nameOf({ name, topic, topicName, topicId }: Tree): string {
