@@ -1,8 +1,9 @@
 /**
- * The limits that end a check of data: in `ktck check`, in `ktck history check`, and in the journal of a test.
+ * The limits that end a check of data: in `ktck check`, in `ktck history check`, and in the journal of a
+ * test.
  *
- * Shape   the code that reaches a limit hands on `reached(name)`. The result is then undecided, unless another
- *         check has failed. A bound that only shortens an explanation does not belong here.
+ * Shape   the code that reaches a limit hands on `reached(name)`. The result is then undecided, unless
+ *         another check has failed. A bound that only shortens an explanation does not belong here.
  */
 import { heapBytes, usableHeapBytes } from './heap.ts';
 
@@ -141,7 +142,9 @@ export const limits: Readonly<Record<LimitName, Limit>> = { ...ofDirectory, ...o
 export interface ReachedLimit {
   /** The checks that were left out. */
   readonly unchecked: string;
-  /** Names the limit, these checks, and how to raise the limit. It begins in lower case and has no full stop. */
+  /**
+   * Names the limit, these checks, and how to raise the limit. It begins in lower case and has no full stop.
+   */
   readonly text: string;
 }
 

@@ -107,7 +107,9 @@ function fill(disk: SimDisk): void {
   manager.close({ brokerEpoch: 1 }, at());
 }
 
-/** Deletes the records that the copy needs next. That is no step of the move, so the node does not end in it. */
+/**
+ * Deletes the records that the copy needs next. That is no step of the move, so the node does not end in it.
+ */
 function deleteFirstSegments(manager: LogManager, log: PartitionLog, disk: SimDisk): void {
   const { onChange } = disk;
   disk.onChange = undefined;

@@ -1,4 +1,6 @@
-/** Tests that a limit of the journal leaves the data undecided, and that real amounts stay below the limits. */
+/**
+ * Tests that a limit of the journal leaves the data undecided, and that real amounts stay below the limits.
+ */
 import { expect, test, vi } from 'vitest';
 import { REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { limits } from '../../driver/limits.ts';

@@ -106,8 +106,8 @@ export class LogManager {
 
   /**
    * Opens every log. Call it once, when the configuration of topics is known. Of two logs of one partition,
-   * one that `isObsolete` becomes a stray: it could not be deleted while its directory was offline. One that a
-   * move has replaced is deleted.
+   * one that `isObsolete` becomes a stray: it could not be deleted while its directory was offline. One that
+   * a move has replaced is deleted.
    */
   load(
     configOf: (topic: string) => LogConfig,

@@ -221,7 +221,10 @@ export class ReplicaMoves {
     return replica;
   }
 
-  /** Draws the name of a new copy. An earlier copy may still be there, and a seeded start draws its name again. */
+  /**
+   * Draws the name of a new copy. An earlier copy may still be there, and a seeded start draws its name
+   * again.
+   */
   #freeName({ topic, partition }: PartitionLog, logDir: LogDirectory): string | undefined {
     for (;;) {
       const name = futureDirectory(topic, partition, this.#host.uniqueHex());

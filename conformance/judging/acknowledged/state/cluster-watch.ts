@@ -94,7 +94,9 @@ export class ClusterWatch {
     this.subject = { ...subject, call };
   }
 
-  /** The faults and repairs since the cluster started, oldest first; beyond their limit only the last ones. */
+  /**
+   * The faults and repairs since the cluster started, oldest first; beyond their limit only the last ones.
+   */
   get calls(): readonly ControlCall[] {
     return this.#calls;
   }

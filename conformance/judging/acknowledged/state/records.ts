@@ -24,7 +24,9 @@ export interface ServedRecord extends ShortRecord {
 }
 
 const longestValue = 32;
-/** Secrets are hidden in so many bytes. Later ones only enter the checksum, and searching them would be slow. */
+/**
+ * Secrets are hidden in so many bytes. Later ones only enter the checksum, and searching them would be slow.
+ */
 const headBytes = 1_024;
 
 export const batchesOf = (records: Value | undefined): readonly ParsedBatch[] =>

@@ -26,8 +26,8 @@ export class Topics {
   readonly states = new Map<string, TopicState>();
   readonly #partitions = new Map<string, Map<number, PartitionScope>>();
   /**
-   * How many offsets of a partition are remembered at most. Beyond that the oldest quarter is dropped, and the
-   * test is undecided. Soaks and the rounds of faults bound their records themselves, and lift the limit.
+   * How many offsets of a partition are remembered at most. Beyond that the oldest quarter is dropped, and
+   * the test is undecided. Soaks and the rounds of faults bound their records themselves, and lift the limit.
    */
   mostOffsets: number = limits.offsets.most;
 

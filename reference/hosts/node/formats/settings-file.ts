@@ -51,8 +51,8 @@ export interface JavaSettings {
 }
 
 /**
- * The byte-order mark of UTF-8 before a comment or an empty line. Kafka takes that line for an unknown setting,
- * which is harmless unless a backslash joins it to another line.
+ * The byte-order mark of UTF-8 before a comment or an empty line. Kafka takes that line for an unknown
+ * setting, which is harmless unless a backslash joins it to another line.
  */
 const HARMLESS_MARK = /(?<!\\(?:\r\n|\r|\n))^\xef\xbb\xbf(?=[ \t\f]*(?:[#!].*)?(?<!\\)$)/gm;
 
