@@ -34,12 +34,14 @@ export const isUndecided = ({ cause }: Gap): boolean => cause === 'undecided';
 
 /**
  * Says in the result that a part of the test did not run. `requirements` are those that the test cannot meet
- * without it: none if the part only makes the test stricter, or `all` that the case declares.
+ * without it: none if the part only makes the test stricter, or `all` that the case declares. With
+ * `isRequired` the run is undecided, as after a fault that has missed its moment.
  */
 export type NoteGap = (
   cause: Exclude<GapCause, 'known-bug'>,
   text: string,
   requirements: readonly RequirementId[] | 'all',
+  options?: Pick<Gap, 'isRequired'>,
 ) => void;
 
 /** Collects the gaps of one attempt, each of them once. */
@@ -61,6 +63,8 @@ export class Gaps {
     this.#byText.set(gap.text, { ...gap, requirements: [...new Set([...earlier, ...gap.requirements])] });
   };
 
-  readonly note: NoteGap = (cause, text, requirements) =>
-    this.add({ cause, text, requirements: requirements === 'all' ? this.#declared : requirements });
+  readonly note: NoteGap = (cause, text, concerned, options) => {
+    const requirements = concerned === 'all' ? this.#declared : concerned;
+    this.add({ cause, text, requirements, ...options });
+  };
 }

@@ -14,6 +14,7 @@ import { boundaryFaults } from '../../conformance/driver/subject/boundary-faults
 import { boundaryNames } from '../../conformance/faults/rounds/boundary-table.ts';
 import { drawSequence } from '../../conformance/faults/rounds/sequence.ts';
 import { failedChecks } from '../../conformance/judging/attempts.ts';
+import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
@@ -96,6 +97,54 @@ test.each([
     { apis: ['Produce'], response },
   ]);
   expect(failedChecks(result).map(({ req }) => req)).toEqual(failed);
+});
+
+/** Imitates a busy machine: after `from` writes of a burst, so many get REQUEST_TIMED_OUT. */
+function stallingBurst(from: number, timeouts: number) {
+  const writes = { seen: 0, acknowledged: 0 };
+  const timeOut = (row) => ({ ...row, errorCode: REQUEST_TIMED_OUT });
+  const response = (body, sent) => {
+    const [{ records }] = sent.body.topicData[0].partitionData;
+    if (records.length < 10_000) return body;
+    if (++writes.seen > from && writes.seen <= from + timeouts)
+      return withRows(body, 'responses.partitionResponses', timeOut);
+    writes.acknowledged++;
+    return body;
+  };
+  return { writes, limitation: { apis: ['Produce'], response } };
+}
+
+const requiredGapsOf = ({ gaps = [] }) => gaps.filter(({ isRequired }) => isRequired);
+
+test('a burst before a catch-up goes on after its writes have timed out', async () => {
+  const { writes, limitation } = stallingBurst(16, 40);
+  let acknowledgedAtFault = 0;
+  const noteWrites = () => {
+    acknowledgedAtFault ||= writes.acknowledged;
+  };
+  const result = await play('kill-in-catch-up', { kind: 'file-event' }, noteWrites, [limitation]);
+  expect([result.verdict, requiredGapsOf(result)]).toEqual(['pass', []]);
+  expect(acknowledgedAtFault).toBeGreaterThanOrEqual(64);
+});
+
+test('a catch-up without its burst is repeated, and then leaves the run undecided', async () => {
+  let faults = 0;
+  const { limitation } = stallingBurst(16, Infinity);
+  const result = await play('kill-in-catch-up', { kind: 'file-event' }, () => faults++, [limitation]);
+  expect([faults, requiredGapsOf(result)]).toMatchObject([2, [{ cause: 'not-occurred' }]]);
+  expect(assess({ cases: [result] }).exitCode).toBe(2);
+});
+
+test('a kill that has met no file of a catch-up is repeated, and named', async () => {
+  let faults = 0;
+  const { gaps } = await play('kill-in-catch-up', { kind: 'file-event' }, () => faults++, [], false);
+  expect(faults).toBe(2);
+  expect(gaps).toContainEqual(
+    expect.objectContaining({
+      cause: 'not-occurred',
+      text: expect.stringContaining('a kill during a catch-up'),
+    }),
+  );
 });
 
 test('the kill behind one address hits three nodes in turn, each after new consumers have started', async () => {

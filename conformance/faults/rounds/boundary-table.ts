@@ -8,6 +8,7 @@
 import type { BoundaryFault, BoundaryKind } from '../../driver/subject/boundary-faults.ts';
 import type { Judge } from '../workload/judge.ts';
 import type { BoundarySteps } from './boundary-steps.ts';
+import { killInCatchUp } from './catch-up.ts';
 
 export interface Cast {
   /** The node that is disturbed. */
@@ -208,13 +209,8 @@ const boundaryTable = {
     kind: 'file-event',
     suits: (subject) => hasPeers(subject) && subject.offers('pause'),
     async play(steps, cast) {
-      const { node, choice } = cast;
-      await steps.faults.pause([node]);
-      if (await steps.serveWithout([node])) await steps.clients.producers.burst(steps.progress.leader);
-
-      await steps.killAt({ kind: 'file-event', node, choice }, { load: 'requests' });
-      await steps.dependOnFollower(node);
-      await steps.dependOn(node, cast.partners);
+      await killInCatchUp(steps, cast.node, cast.choice);
+      await steps.dependOn(cast.node, cast.partners);
     },
   },
 

@@ -7,7 +7,13 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { burstConnections, burstOf } from '../workload/burst.ts';
+import {
+  burstBackoffMs,
+  burstConnections,
+  burstOf,
+  mostRefusedBursts,
+  wholeBurstMs,
+} from '../workload/burst.ts';
 import type { SentBatch } from '../workload/known-log.ts';
 import { type ByLog, type Logs, logsWhere } from '../workload/requests.ts';
 import { type BatchOptions, nameOf, Writer } from '../workload/writers.ts';
@@ -65,29 +71,61 @@ export class Producers {
     return errorCode === NONE;
   }
 
-  /** Writes enough for a snapshot and a new segment. A size that the subject states gets more time. */
-  async burst(node: number, isWanted = (): boolean => true): Promise<void> {
+  /** Whether the journal has room for another burst. */
+  get mayBurst(): boolean {
+    return this.#writtenBursts < mostBursts && this.#session.log.sent.size <= mostRecords;
+  }
+
+  /**
+   * Puts a node under the load of a burst, which ends early after an error or when it is no longer wanted.
+   */
+  async burst(node: number, isWanted: () => boolean): Promise<void> {
+    if (this.mayBurst) await this.#writeMany(node, burstOf(this.#session.judge).count, isWanted);
+  }
+
+  /**
+   * Writes enough for a snapshot and a new segment, and returns whether all of it was acknowledged. It begins
+   * at the first node, and tries the next one after a refusal. It makes further attempts only while
+   * `mayGoOn`.
+   */
+  async wholeBurst(nodes: readonly number[], mayGoOn: () => boolean): Promise<boolean> {
     const session = this.#session;
-    const { log } = session;
-    if (this.#writtenBursts >= mostBursts || log.sent.size > mostRecords) return;
+    const endMs = (await session.nowMs()) + wholeBurstMs;
+    let left = burstOf(session.judge).count;
 
-    const { noteGap } = session.judge;
+    for (let at = 0, refusals = 0; refusals < mostRefusedBursts;) {
+      const written = await this.#writeMany(nodes[at % nodes.length]!, left);
+      left -= written;
+      if (left <= 0) return true;
+      if (!mayGoOn() || (await session.nowMs()) >= endMs) break;
+
+      refusals = written > 0 ? 0 : refusals + 1;
+      if (written === 0) at++;
+      await session.sleep(burstBackoffMs);
+    }
+    return false;
+  }
+
+  /** Sends these writes over several connections, and returns how many were acknowledged in one attempt. */
+  async #writeMany(node: number, wanted: number, isWanted = (): boolean => true): Promise<number> {
+    const session = this.#session;
     const { count, paddingBytes, timeoutMs } = burstOf(session.judge);
-    const start = Number(log.end);
-    let left = count;
+    const start = Number(session.log.end);
+    let written = 0;
+    let isOver = false;
 
+    const goesOn = (): boolean => written < wanted && !isOver && isWanted();
     const writers = Array.from({ length: burstConnections }, () =>
       session.spawn(async () => {
-        while (left > 0 && isWanted() && (await this.write(node, { paddingBytes }))) left--;
+        while (goesOn() && (await this.write(node, { paddingBytes }))) written++;
       }),
     );
     await session.within(timeoutMs, () => writers.every((hasEnded) => hasEnded()));
-    if (left > 0 && isWanted())
-      noteGap('time', 'a part of a burst of writes, which the leader did not acknowledge in time', []);
+    isOver = true;
 
-    this.#writtenBursts += 1 - left / count;
-    left = 0;
-    this.bursts.push({ start, end: Number(log.end) });
+    this.#writtenBursts += written / count;
+    this.bursts.push({ start, end: Number(session.log.end) });
+    return written;
   }
 
   /** Writes to the partitions of the states that the node accepts, and repeats their idempotent batches. */

@@ -223,10 +223,17 @@ export class Progress {
     if (!this.hasWrongData) await this.#comparison.compareAndAdvance(nodes);
     this.report();
 
-    if (this.#isBurstDue) await clients.producers.burst(this.leader);
+    if (this.#isBurstDue && clients.producers.mayBurst && !(await this.writeBurst(nodes)))
+      this.#judge.noteGap('time', 'a part of a burst of writes, which was not acknowledged in time', []);
     this.#isBurstDue = false;
     // Where every node takes writes, Metadata tells the leader.
     this.leader = nodes.find((node) => node === clients.views.get(this.leader)?.leader) ?? this.leader;
+  }
+
+  /** Writes a burst at these nodes, the leader first, and returns whether all of it was acknowledged. */
+  async writeBurst(nodes: readonly number[]): Promise<boolean> {
+    const inOrder = [...new Set([this.leader, ...nodes])];
+    return await this.#clients.producers.wholeBurst(inOrder, () => !this.isShortOfTime());
   }
 
   /** If the leaders have refused Fetch in several rounds, ends all faults and requires that they serve it. */

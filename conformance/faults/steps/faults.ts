@@ -8,7 +8,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
 import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { Scene } from '../scene.ts';
-import { addBurstLog, writeBurst } from '../workload/burst.ts';
+import { addBurstLog, noteMissedCatchUp, writeBurst } from '../workload/burst.ts';
 import { describe, type Logs, ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
 import type { Workload } from '../workload/workload.ts';
@@ -80,7 +80,7 @@ export async function interruptCatchUp(scene: Scene): Promise<void> {
   await keepAway(scene, 'pause');
   if (workload.endings.has('failover')) return;
 
-  await writeBurst(workload, log);
+  if (!(await writeBurst(workload, log))) noteMissedCatchUp(judge);
   await judge.client.sleep(transferMs);
 
   await scene.bringBack(victim);

@@ -13,11 +13,19 @@ import { noteProduced } from './writers.ts';
 export const burstConnections = 16;
 const largestRecordBytes = 32_768;
 
-/** Returns the number and the size of the writes, from `limits.burst` or by default, and their time limit. */
+/** A burst that a fault depends on may take so long, and so many attempts in a row may write nothing. */
+export const wholeBurstMs = 120_000;
+export const mostRefusedBursts = 8;
+export const burstBackoffMs = 500;
+
+/**
+ * Returns the number and the size of the writes, from `limits.burst` or by default, and the time for one
+ * attempt.
+ */
 export function burstOf({ client, cluster }: Judge): Record<'count' | 'paddingBytes' | 'timeoutMs', number> {
   const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
   const count = Math.max(writes, Math.ceil(bytes / largestRecordBytes));
-  return { count, paddingBytes: Math.ceil(bytes / count), timeoutMs: cluster.burst ? 120_000 : 8_000 };
+  return { count, paddingBytes: Math.ceil(bytes / count), timeoutMs: cluster.burst ? wholeBurstMs : 8_000 };
 }
 
 /** Creates a topic for a burst, adds its only partition to the workload, and waits for its replicas. */
@@ -29,13 +37,44 @@ export async function addBurstLog(workload: Workload): Promise<KnownLog> {
   return log;
 }
 
-/** Writes a burst to the leader of the log. It ends early after an error, or when its time is over. */
-export async function writeBurst({ judge, brokers, plain }: Workload, log: KnownLog): Promise<void> {
-  const { count, paddingBytes, timeoutMs } = burstOf(judge);
+/** Says in the result that a node had no snapshot to catch up with. This leaves the run undecided. */
+export function noteMissedCatchUp({ noteGap }: Judge): void {
+  const text =
+    'a catch-up after a burst of writes, which the cluster did not acknowledge in time; ' +
+    'if the broker takes a snapshot after fewer writes, state them as limits.burst';
+  noteGap('not-occurred', text, [], { isRequired: true });
+}
+
+/**
+ * Writes a burst to the log, and returns whether all of it was acknowledged. After an error it goes on at the
+ * current leader. It gives up after two minutes, or if several attempts in a row get nothing acknowledged.
+ */
+export async function writeBurst(workload: Workload, log: KnownLog): Promise<boolean> {
+  const { client } = workload.judge;
+  const endMs = (await client.now()).monotonicMs + wholeBurstMs;
+  const hasTime = async (): Promise<boolean> => (await client.now()).monotonicMs < endMs;
+
+  let left = burstOf(workload.judge).count;
+  for (let refusals = 0; refusals < mostRefusedBursts && (await hasTime());) {
+    const written = await writeUntilError(workload, log, left, hasTime);
+    left -= written;
+    if (left <= 0) return true;
+    refusals = written > 0 ? 0 : refusals + 1;
+    await client.sleep(burstBackoffMs);
+  }
+  return false;
+}
+
+/** Sends `count` writes to the leader of the log, and returns how many have succeeded before an error. */
+async function writeUntilError(
+  { judge, brokers, plain }: Workload,
+  log: KnownLog,
+  count: number,
+  hasTime: () => Promise<boolean>,
+): Promise<number> {
+  const { paddingBytes } = burstOf(judge);
   const { leader } = await log.partition.untilLed();
   const connections = await brokers.acceptedConnections(leader, burstConnections);
-  const nowMs = async (): Promise<number> => (await judge.client.now()).monotonicMs;
-  const endMs = (await nowMs()) + timeoutMs;
 
   const writeOnEach = async (): Promise<boolean> => {
     const pending = [];
@@ -50,9 +89,8 @@ export async function writeBurst({ judge, brokers, plain }: Workload, log: Known
     return errors.every((errorCode) => errorCode === NONE);
   };
 
-  let left = count;
-  while (left > 0 && (await nowMs()) < endMs && (await writeOnEach())) left -= connections.length;
+  let written = 0;
+  while (written < count && (await hasTime()) && (await writeOnEach())) written += connections.length;
   for (const connection of connections) await connection.close();
-  if (left > 0)
-    judge.noteGap('time', 'a part of a burst of writes, which the leader did not acknowledge in time', []);
+  return written;
 }

@@ -239,8 +239,8 @@ function stageOf(context: CaseContext, play: Play, observer: Observer): Stage {
     ...comparisonsOf({ check, advise }),
     showAs,
     skipStep,
-    noteGap(cause, text, requirements) {
-      context.noteGap(cause, text, requirements);
+    noteGap(cause, text, requirements, options) {
+      context.noteGap(cause, text, requirements, options);
       if (requirements === 'all') missStep(`the test has left out ${text}`);
     },
     eventually,

@@ -1,0 +1,56 @@
+/**
+ * Kills a node while it catches up with a burst of writes, and repeats that if the kill has missed its
+ * moment.
+ */
+import { noteMissedCatchUp } from '../workload/burst.ts';
+import type { BoundarySteps } from './boundary-steps.ts';
+
+const attempts = 2;
+
+/** A correct broker may do either on an idle machine too, so these misses leave the run decided. */
+const toleratedMisses = {
+  'no file': 'a kill during a catch-up, because the node created no new kind of file',
+  'other leader': 'a write by the leader of an interrupted catch-up, because another node took over',
+} as const;
+
+type Miss = 'short burst' | keyof typeof toleratedMisses;
+
+/** Makes the fault, and requires that the cluster then writes with the node. Notes a miss as a gap. */
+export async function killInCatchUp(steps: BoundarySteps, node: number, choice: number): Promise<void> {
+  const { progress, session } = steps;
+  for (let attempt = 1; ; attempt++) {
+    const miss = await tryOnce(steps, node, choice);
+    if (miss === undefined || progress.hasWrongData) return;
+
+    // A budget that ends is the user's choice, and no sign of a busy machine.
+    if (progress.isShortOfTime() || !steps.clients.producers.mayBurst)
+      return session.judge.noteGap('time', 'the repetition of a kill that has missed a catch-up', []);
+    if (attempt === attempts)
+      return miss === 'short burst'
+        ? noteMissedCatchUp(session.judge)
+        : session.judge.noteGap('not-occurred', toleratedMisses[miss], []);
+
+    await steps.settle();
+    await progress.recover();
+  }
+}
+
+/** Makes the fault once, and returns how it has missed its moment, if it has. */
+async function tryOnce(steps: BoundarySteps, node: number, choice: number): Promise<Miss | undefined> {
+  const { cluster, clients, faults, progress } = steps;
+  const others = cluster.nodes.filter((each) => each !== node);
+  const leader = async (): Promise<number> => (await steps.session.partition.untilLed()).leader;
+
+  await faults.pause([node]);
+  await steps.serveWithout([node]);
+  const isBehind = clients.producers.mayBurst && (await progress.writeBurst(others));
+  // The burst may have outlasted the leader.
+  const sender = isBehind && (await steps.serveWithout([node])) ? await leader() : undefined;
+
+  const hasStruck = await steps.killAt({ kind: 'file-event', node, choice }, { load: 'requests' });
+  await steps.dependOnFollower(node);
+
+  if (!isBehind) return 'short burst';
+  if (!hasStruck) return 'no file';
+  return (await leader()) === sender ? undefined : 'other leader';
+}
