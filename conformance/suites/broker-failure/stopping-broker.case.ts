@@ -19,7 +19,7 @@ export default defineCase({
     const stopping = cluster.nodes.find((node) => node !== controller)!;
     const topic = topicName();
     await client.createTopic(topic, { replicas: [stopping, controller] });
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, [stopping, controller]);
 
     await cluster.stop(stopping, 'clean');
     const state = await storedPartition(zookeeper, topic);

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, indexesOf, liveBrokersOf } from '../../testkit/peers/fake-zk-broker.ts';
@@ -26,7 +27,7 @@ export default defineCase({
 
     await zookeeper.change({ delete: '/controller' });
     const after = await eventualController({ client, zookeeper }, before);
-    expect('CEL-003', after?.brokerId, 'new controller', 'cluster-state').equals(node).orStop();
+    expect('CEL-003', after?.brokerId, 'new controller', 'cluster-state').oneOf(cluster.nodes).orStop();
     expect('CEL-002', after!.epoch, 'controller epoch').equals(before.epoch + 1);
     const epoch = await zookeeper.get('/controller_epoch');
     expect('CEL-002', epoch?.version, 'number of elections').equals(after!.epoch);
@@ -40,7 +41,9 @@ export default defineCase({
     );
     const later = seen.filter(isAfter);
     expect('FOV-001', later[0]?.api, 'first request of the new controller').equals('UpdateMetadata').orStop();
-    expect('FOV-001', liveBrokersOf(later[0]!), 'live brokers in it').equals([node, follower]);
+    expect('FOV-001', liveBrokersOf(later[0]!), 'live brokers in it').equals(
+      sorted([...cluster.nodes, follower]),
+    );
     const leaderAndIsr = later.find(isApi('LeaderAndIsr'));
     expect('FOV-002', indexesOf(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([0]);
     const complete = later

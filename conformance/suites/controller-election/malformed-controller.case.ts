@@ -34,7 +34,7 @@ export default defineCase({
     await zookeeper.change({ delete: '/controller' });
     const after = await eventualController({ client, zookeeper }, before);
     expect('CEL-007', after?.brokerId, 'controller after /controller was deleted', 'cluster-state')
-      .equals(node)
+      .oneOf(cluster.nodes)
       .orStop();
 
     await withoutController({ client, zookeeper }, cluster.nodes);
@@ -61,10 +61,8 @@ export default defineCase({
     await zookeeper.change({ set: '/controller_epoch', data: '100' });
     await client.waitFor(promised('CEL-009', 'an election after the correction'), deleteController);
     const last = await storedController(zookeeper);
-    expect('CEL-009', [last?.brokerId, last?.epoch], 'controller and epoch after the correction').equals([
-      node,
-      101,
-    ]);
+    expect('CEL-009', last?.brokerId, 'controller after the correction').oneOf(cluster.nodes);
+    expect('CEL-009', last?.epoch, 'controller epoch after the correction').equals(101);
     await client.expectAlive();
   },
 });

@@ -15,8 +15,8 @@ export default defineCase({
     const [kept, changed] = [topicName('kept'), topicName('changed')];
     for (const topic of [kept, changed]) await client.createTopic(topic, { replicas: [node], partitions: 2 });
     const controller = await FakeZkController.open(context, node);
-    const [self] = await controller.liveBrokers();
-    const liveBrokers = [self!, { ...self!, id: 77 }];
+    const self = (await controller.liveBrokers()).find(({ id }) => id === node)!;
+    const liveBrokers = [self, { ...self, id: 77 }];
 
     const leader = 77;
     await controller.updateMetadata(
@@ -31,10 +31,8 @@ export default defineCase({
     const other = await partitionState(client, changed, { partition: 1 });
     expect('CTL-030', other.leader, 'leader of the other partition', 'cluster-state').equals(node);
 
-    await controller.updateMetadata(changed, [
-      { partitionIndex: 0, leader: -2 },
-      { partitionIndex: 1, leader: -2 },
-    ]);
+    const deleted = [0, 1].map((partitionIndex) => ({ partitionIndex, leader: -2 }));
+    await controller.updateMetadata(changed, deleted, { liveBrokers: [self] });
     expect(
       'CTL-030',
       await listedBrokers(client),

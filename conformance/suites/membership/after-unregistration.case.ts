@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { eventualBrokers, eventualPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers, eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
@@ -43,7 +43,7 @@ export default defineCase({
 
     const listed = await eventualBrokers(client, (ids) => !ids.includes(leader.id));
     expect('REG-045', listed, 'brokers in Metadata after the sessions have expired', 'cluster-state')
-      .equals([node])
+      .equals(sorted(cluster.nodes))
       .orStop();
     await errorOfElection(client, topic, 'unclean');
     const elected = await eventualPartition(client, topic, (state) => state.leader === node);

@@ -92,7 +92,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   for (const topic of ['kept', 'deleted']) await client.createTopic(topic, { subjectDefaults: true });
   await cluster.start(cluster.controller!, { ...migrates, ...fakeBrokerConfig, ...authorizer });
   const gate = await FakeZkBroker.register(context, awaited);
-  await restartWith(context, node, migrates);
+  for (const each of cluster.nodes) await restartWith(context, each, migrates);
   await withoutController({ client, zookeeper }, cluster.nodes);
 
   await zookeeper.change({ create: `${deletionsPath}/deleted` });
@@ -128,7 +128,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   await first.register();
 
   stores.fakes.push(first, second);
-  stores.liveBrokers = [node, a, b];
+  stores.liveBrokers = [...cluster.nodes, a, b];
   await expectCopied(context, zookeeper);
   await stores.expectPartitions('MIG-007', 'after the copy', {
     ...before,
@@ -179,7 +179,7 @@ async function changePartitions({
   fakes: [first, second],
   change,
 }: Migrating): Promise<void> {
-  const [node] = context.cluster.nodes as [number];
+  const { nodes } = context.cluster;
   const reassign = async (replicas: readonly number[]): Promise<Tree> =>
     await change('AlterPartitionReassignments', {
       timeoutMs,
@@ -219,7 +219,7 @@ async function changePartitions({
   });
 
   await second.broker.heartbeat({ wantFence: true });
-  stores.liveBrokers = [node, a];
+  stores.liveBrokers = [...nodes, a];
   await stores.expectPartitions('MIG-010', 'after a broker was fenced', {
     'states/1': { leader: a, isr: [a] },
     'moving/0': { leader: -1 },
@@ -230,7 +230,7 @@ async function changePartitions({
   const isTold = 'missed/0' in second.knowledge([]).metadata;
   context.expect('MIG-015', isTold, 'whether the fenced broker was notified of a new topic').equals(false);
   await second.broker.heartbeat();
-  stores.liveBrokers = [node, a, b];
+  stores.liveBrokers = [...nodes, a, b];
   await stores.expectPartitions('MIG-010', 'after that broker was unfenced', { 'moving/0': { leader: b } });
 
   const { controller } = await migrationIn(stores.zookeeper);

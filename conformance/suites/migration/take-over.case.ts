@@ -67,7 +67,7 @@ export default defineCase({
     const early = await migrationIn(zookeeper);
     expect('MIG-003', early.kraftEpoch, 'kraftControllerEpoch while a broker is missing').equals(-1);
 
-    await restartWith(context, second, migrates);
+    for (const node of cluster.nodes.slice(1)) await restartWith(context, node, migrates);
     const copied = await expectCopied(context, zookeeper);
     const claimed = copied.controller;
     expect('MIG-005', claimed?.brokerId, 'controller in ZooKeeper').equals(kraft).orStop();

@@ -24,7 +24,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [first, second] });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'before');
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, [first, second]);
 
     await cluster.stop(cluster.zookeeper!, 'kill');
     await client.sleep(sessionTimeoutMs * 1.5);
@@ -37,7 +37,7 @@ export default defineCase({
     const zookeeper = await ZooKeeper.open(context);
     const registered = await client.eventually(
       async () => await zookeeper.children('/brokers/ids'),
-      (ids) => ids.length === 2,
+      (ids) => ids.length === cluster.nodes.length,
     );
     expect('MEM-012', sorted(registered.map(Number)), 'registered brokers when it is back').equals(
       sorted(cluster.nodes),
