@@ -51,7 +51,7 @@ export const featureTexts = {
     furtherApis: { DeleteTopics: 1, CreatePartitions: 0, DeleteRecords: 0 },
     chapters: ['controller'],
     areas: ['TOP', 'DRC'],
-    also: ['CFG-047', 'GUA-090', 'GUA-091', 'GUA-092'],
+    also: ['CFG-047', 'CFG-054', 'GUA-090', 'GUA-091', 'GUA-092'],
     firstTest: { case: 'controller/deleted-is-gone', requirement: 'TOP-010', clause: 2 },
   },
   configuration: {
@@ -82,7 +82,7 @@ export const featureTexts = {
     apis: { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 },
     chapters: ['committed-offsets'],
     areas: ['GOF'],
-    also: ['TOP-026', 'TOP-027', 'WIRE-022', 'RSP-029', 'GUA-030', 'GUA-031'],
+    also: ['TOP-026', 'TOP-027', 'WIRE-022', 'WIRE-026', 'RSP-029', 'GUA-030', 'GUA-031'],
     firstTest: { case: 'committed-offsets/last-commit', requirement: 'GOF-004', clause: 1 },
   },
   groups: {
@@ -94,6 +94,7 @@ export const featureTexts = {
     chapters: ['groups'],
     areas: ['GRP', 'ASG'],
     also: [
+      'WIRE-028',
       'GOF-005',
       'GOF-021',
       'GOF-022',
@@ -148,6 +149,7 @@ export const featureTexts = {
       'IDM-013',
       'IDM-018',
       'TOP-025',
+      'WIRE-027',
       'GOF-014',
       'GOF-015',
       'RSP-008',

@@ -698,4 +698,16 @@ export const cfg = area('CFG', {
     seenBy: ['wire'],
     source: ['kafka@4.3.1:metadata/src/main/java/org/apache/kafka/image/ConfigurationsDelta.java#replay'],
   }),
+  'CFG-054': must({
+    title: 'Topic settings are applied or refused',
+    text: `A broker MUST NOT accept the settings of a new topic and ignore all of them. A broker that has no topic settings
+      refuses them with INVALID_CONFIG (40).`,
+    why: 'An application that has asked for compaction, retention or a size limit otherwise learns only from its data that it has none.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${SERVER_PACKAGE}/ConfigHandler.scala#updateLogConfig`],
+  }),
 });

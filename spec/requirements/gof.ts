@@ -349,4 +349,16 @@ export const gof = area('GOF', {
     seenBy: ['wire', 'time'],
     source: [`${CLASSIC_GROUP}#offsetExpirationCondition`, 'KIP-211'],
   }),
+  'GOF-026': must({
+    title: 'A committed offset keeps all 64 bits',
+    text: `A broker MUST accept the commit of an offset that does not fit into 32 bits or into a double, and OffsetFetch MUST
+      return exactly that offset.`,
+    why: 'A busy partition passes offset 2³¹ within days, and a consumer that continues elsewhere skips or repeats records.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'ordinary',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${OFFSETS}#commitOffset`],
+  }),
 });

@@ -329,7 +329,7 @@ export const wire = area('WIRE', {
     title: 'Names with different bytes are different names',
     text: `A broker MUST NOT take two names as the same if their bytes differ, even if only in letter case, accents,
       punctuation or trailing spaces. This holds for topics, groups, members, instance ids, group protocols,
-      transactional ids, client ids, users and the resources of ACLs. A broker may refuse a name as invalid.`,
+      transactional ids, client ids, users and the resources of ACLs. Refusing a name as invalid does not violate this rule.`,
     why: `Many databases and file systems compare names more loosely. Two applications then share records, offsets or
       permissions. Apache Kafka names directories after topics, so it needs a case-sensitive file system for this.`,
     profile: 'protocol',
@@ -351,5 +351,41 @@ export const wire = area('WIRE', {
     seenBy: ['wire'],
     source: [`${CLIENTS}/protocol/Message.java#read`],
     ambiguity: 'AMB-WIRE-1',
+  }),
+  'WIRE-026': must({
+    title: 'A group id may have characters outside ASCII',
+    text: `A broker MUST serve a group whose id has characters outside ASCII as it serves one with a plain id, also in a
+      transaction and after a restart.`,
+    why: 'Users name their groups in every language, and Apache Kafka restricts only the names of topics.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [`${CLIENTS}/protocol/types/Type.java#STRING`],
+  }),
+  'WIRE-027': must({
+    title: 'A transactional id may have characters outside ASCII',
+    text: `A broker MUST serve a producer whose transactional id has characters outside ASCII as it serves one with a
+      plain id.`,
+    why: 'Frameworks derive transactional ids from the names of applications, which users choose.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [`${CLIENTS}/protocol/types/Type.java#STRING`],
+  }),
+  'WIRE-028': must({
+    title: 'A member of a group may have a client id outside ASCII',
+    text: `A coordinator MUST serve a member of a classic group whose client id has characters outside ASCII as it serves one
+      with a plain id.`,
+    why: 'A coordinator stores the client id, and often makes the member id from it.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [`${CLIENTS}/protocol/types/Type.java#STRING`],
   }),
 });

@@ -171,15 +171,17 @@ test.each([
     'META-002',
   ],
   ['ApiVersions has only the format of v3', () => brokerWith(onlyFlexibleApiVersions), 'META-002'],
-  [
-    'client ids must be ASCII',
-    async () => closing(await brokerWith(), ({ header }) => /[^ -~]/.test(header.clientId)),
-    'WIRE-010',
-  ],
 ])('if %s, that is one entry, and other cases pass', limits, async (_, open, entry) => {
   const ids = ['produce/read-your-write', 'fetch/known-clients'];
   const { verdicts, entries } = await reportOf(open(), ids, { probe: new VersionProbe() });
   expect([verdicts, entries]).toEqual([['pass', 'pass'], [entry]]);
+});
+
+test('if client ids must be ASCII, that is one entry, and other cases pass', limits, async () => {
+  const broker = closing(await brokerWith(), ({ header }) => /[^ -~]/.test(header.clientId));
+  const ids = ['produce/read-your-write', 'groups/generations', 'protocol/client-id-of-a-member'];
+  const { verdicts, entries } = await reportOf(broker, ids, { probe: new VersionProbe() });
+  expect([verdicts, entries]).toEqual([['pass', 'pass', 'fail'], ['WIRE-010']]);
 });
 
 test('a request of the runner breaks no client', limits, async () => {

@@ -21,7 +21,7 @@ import { apiNameOf } from '../subject/ranges.ts';
 import { framed, goneEnding, probe, runningNodes, type Session } from '../subject/session.ts';
 import type { Answered, Connection, Reply, RequestOptions } from './client.ts';
 import { correlationIdOf, type Frame, FrameChannel, type Opening, type Waiting } from './frame-channel.ts';
-import { clientIdFor } from './ids.ts';
+import { runnerClientId } from './ids.ts';
 import { checkedReply, decodedResponse } from './received-responses.ts';
 import { noteProduced } from './response-limits.ts';
 import { StuckCoordinator } from './stuck-coordinator.ts';
@@ -125,7 +125,7 @@ export class WireConnection implements Connection {
     const correlationId = options.correlationId ?? this.#channel.nextCorrelationId();
     const payload = encodeRequest(api, version, body, {
       correlationId,
-      clientId: options.clientId === undefined ? clientIdFor(this.#session.learnt) : options.clientId,
+      clientId: options.clientId === undefined ? runnerClientId : options.clientId,
       ...(options.unknownTags ? { unknownTags: options.unknownTags } : {}),
     });
     if (api === 'Produce') noteProduced(payload.length);

@@ -1,15 +1,9 @@
 /**
- * The client id and the group ids of cases. They have characters of two and three bytes, so their lengths
- * differ from their sizes.
+ * The client id and the group ids of cases. They are plain, so that a broker which mishandles an unusual id
+ * fails only the case about that id.
  */
-import type { Learnt } from '../topics/preconditions.ts';
 
-/**
- * Appends a character of two bytes and one of three to the name. ZooKeeper stores ACLs and quotas under such
- * ids, and allows no character of four bytes in a path.
- */
-export const nonAsciiId = (name: string): string => `${name}-é€`;
+export const runnerClientId = 'ktck';
 
-/** Returns the runner's client id, which has non-ASCII characters unless the subject refuses them. */
-export const clientIdFor = ({ needsAsciiClientId }: Learnt = {}): string =>
-  needsAsciiClientId ? 'ktck' : nonAsciiId('ktck');
+/** Derives the id of a group from the name of a topic or a transactional id, and differs from that name. */
+export const groupIdFor = (name: string): string => `${name}-group`;

@@ -137,17 +137,19 @@ export class CoordinatedState {
     const wrong = reporterOf(this.#report, exchange, row, ofCommit);
     const commits = this.#commits.get(partition) ?? new Map<Value | undefined, Tree[]>();
     const sent = commits.get(row.committedOffset);
+    const hasLargeOffset = commits.keys().some((offset) => (offset as bigint) >= 2n ** 31n);
     if (!sent && row.committedOffset !== -1n)
       return void (commits.size === 0
         ? wrong('GOF-002.1', 'committedOffset', '-1, as nothing was committed')
-        : wrong('GOF-004.1', 'committedOffset', 'an offset that was committed'));
+        : wrong(hasLargeOffset ? 'GOF-026' : 'GOF-004.1', 'committedOffset', 'an offset that was committed'));
 
     const rule = sent ? 'GOF-004.1' : 'GOF-002.1';
     const ofValue = { consequence: 'detail', reach: 'value' } as const;
     const rows = [...(sent ?? []), ...(row.committedOffset === -1n ? [{} as Tree] : [])];
     const metadata: Value[] = rows.map((each) => each.committedMetadata ?? '');
     const epochs: Value[] = rows.map((each) => each.committedLeaderEpoch ?? -1);
-    if (!metadata.includes(row.metadata!)) wrong(rule, 'metadata', show(metadata.at(-1)), ofValue);
+    const ruleOfText = metadata.some((text) => /\P{ASCII}/u.test(String(text))) ? 'WIRE-022' : rule;
+    if (!metadata.includes(row.metadata!)) wrong(ruleOfText, 'metadata', show(metadata.at(-1)), ofValue);
     if (row.committedLeaderEpoch !== undefined && !epochs.includes(row.committedLeaderEpoch))
       wrong(rule, 'committedLeaderEpoch', show(epochs.at(-1)), ofValue);
   }

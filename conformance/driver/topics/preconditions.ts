@@ -10,12 +10,12 @@ import type { UnservedVersions } from '../subject/ranges.ts';
 
 /** What cases have found out about a cluster. */
 export interface Learnt {
-  /** It does not serve requests with another client id (WIRE-010). */
-  needsAsciiClientId?: boolean;
   /** Metadata creates the topics that it names, even if the request forbids that (META-006). */
   createsNamedTopics?: true;
   /** It accepts manual assignments and does not follow them. */
   ignoresAssignments?: true;
+  /** A setting of a control topic has taken effect (CFG-054). */
+  heedsSettings?: true;
   /** It accepts segments below 1 MiB and uses larger ones. */
   hasLargeSegments?: true;
   /** It advertises versions with topic ids, and Metadata returns the zero id. */
@@ -49,6 +49,8 @@ export interface UnmetSetting {
 export class Preconditions {
   readonly learnt: Readonly<Learnt>;
   readonly unmetSettings: UnmetSetting[] = [];
+  /** The settings that the case has given a topic, and can do without. */
+  readonly optionalSettings = new Set<string>();
   /** Set if the case should start again: with these roles, or else with new topics. */
   again: { readonly roles?: Roles | undefined } | undefined;
   readonly #ofCluster: Learnt;

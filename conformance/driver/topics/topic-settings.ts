@@ -100,6 +100,7 @@ export async function settingsInEffect(
 ): Promise<string[]> {
   const { preconditions } = client;
   const ignored = await ignoredSettings(client, topic, accepted, created);
+  for (const name of Object.keys(accepted)) if (!(name in needed)) preconditions.optionalSettings.add(name);
 
   for (const [name, value] of Object.entries(needed)) {
     const isRefused = !(name in accepted) && !isDefault(name, value);

@@ -5,14 +5,14 @@
  * Shape   the journal judges the answers of a coordinator that goes on to acknowledge a commit. The untouched
  *         group never gets one, so its offset is compared here.
  */
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { Group } from '../workload/group.ts';
 import type { RoundSession } from './session.ts';
 
 /** Makes a group that commits offsets for the first partition. */
 export function newGroup({ brokers, partition, judge }: RoundSession, name: string): Group {
-  const id = nonAsciiId(`${partition.topic}-${name}`);
+  const id = groupIdFor(`${partition.topic}-${name}`);
   return new Group(new Coordinator(brokers, 'group', id), judge.advise);
 }
 

@@ -2,7 +2,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { coordinatorFailoverErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
@@ -51,7 +51,7 @@ export class TransactionalWriter extends Writer {
     this.#check = check;
     this.#rules = rules;
     this.coordinator = new Coordinator(brokers, 'transaction', id);
-    this.group = new Coordinator(brokers, 'group', nonAsciiId(id));
+    this.group = new Coordinator(brokers, 'group', groupIdFor(id));
     this.#producer = new TransactionalProducer(brokers.client, id, {
       timeoutMs,
       versions: { InitProducerId: 4, TxnOffsetCommit: 3, EndTxn: 3 },

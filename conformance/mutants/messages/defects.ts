@@ -1,5 +1,6 @@
 /** Defects that were seen in products, as layers before a correct broker. */
 
+import { rowsOf } from '../../driver/client/destinations.ts';
 import {
   type BatchSpec,
   buildBatch,
@@ -81,6 +82,29 @@ export const baseOffsetZero: Limitation = {
       row.errorCode ? row : { ...row, baseOffset: 0n },
     ),
 };
+
+/** A lookup by time returns the first offset of the batch that has the right record. */
+export function looksUpBatchStarts(): Limitation {
+  const starts = new Map<string, bigint[]>();
+  const startsOf = (topic: unknown, partition: unknown): bigint[] =>
+    starts.getOrInsert(`${topic}-${partition}`, []);
+  const atStart = (name: unknown, row: Tree): Tree => {
+    if (row.offset === undefined || (row.timestamp as bigint) < 0n) return row;
+    const start = startsOf(name, row.partitionIndex).findLast((each) => each <= (row.offset as bigint));
+    return { ...row, offset: start ?? row.offset };
+  };
+  return {
+    apis: ['Produce', 'ListOffsets'],
+    response(body) {
+      for (const { name, partitionResponses } of rowsOf(body.responses))
+        for (const { index, errorCode, baseOffset } of rowsOf(partitionResponses))
+          if (!errorCode) startsOf(name, index).push(baseOffset as bigint);
+      return withRows(body, 'topics', (topic) =>
+        withRows(topic, 'partitions', (row) => atStart(topic.name, row)),
+      );
+    },
+  };
+}
 
 export const fromCreateTopicsV5 = (fields: Tree): Limitation => ({
   apis: ['CreateTopics'],

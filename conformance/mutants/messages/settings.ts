@@ -28,7 +28,31 @@ const inRequests = (setting: string, change: Parameters<typeof withSetting>[2]):
 export const refusedSetting = (setting: string): Limitation =>
   inRequests(setting, (config) => [{ ...config, name: `unsupported.${setting}` }]);
 
+const topicResource = 2;
 const brokerResource = 4;
+
+/** Changes the settings of each topic that a request creates or configures. */
+function inSettingsOfTopics(change: (configs: readonly Tree[]) => Tree[]): Limitation {
+  const changed = (row: Tree): Tree =>
+    row.configs && (row.resourceType ?? topicResource) === topicResource
+      ? { ...row, configs: change(rowsOf(row.configs)) }
+      : row;
+  return {
+    apis,
+    request: (sent) => ({
+      ...sent,
+      body: withRows(withRows(sent.body, 'topics', changed), 'resources', changed),
+    }),
+  };
+}
+
+/** Every setting of a topic gets INVALID_CONFIG. */
+export const refusedTopicSettings: Limitation = inSettingsOfTopics((configs) =>
+  configs.map((config) => ({ ...config, name: `unsupported.${config.name}` })),
+);
+
+/** Every setting of a topic is accepted, and the topic keeps the defaults. */
+export const ignoredTopicSettings: Limitation = inSettingsOfTopics(() => []);
 
 /** No setting of a broker changes while it runs. A request that names one is refused as a whole. */
 export const refusedBrokerSettings: Limitation = {

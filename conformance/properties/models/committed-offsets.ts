@@ -20,7 +20,8 @@ const group = between(0, 1);
 const place = { topic: between(0, 1), partition: between(0, 1) };
 const content = {
   offset: between(0, 9),
-  metadata: oneOf('', null, 'a', 'größer'),
+  // A saved scenario may have any short text.
+  metadata: { ...oneOf('', null, 'a', 'longer'), schema: { type: ['string', 'null'], maxLength: 100 } },
   leaderEpoch: between(-1, 3),
 };
 const offset = { ...place, ...content };

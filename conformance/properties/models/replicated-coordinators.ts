@@ -7,7 +7,6 @@
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
@@ -239,7 +238,7 @@ export const replicatedCoordinators: Model<State> = {
     const failover = new Failover(stage, [topic]);
     const { brokers } = failover;
     await createDurableTopic(brokers, topic, { partitions: 2 });
-    const group = new Coordinator(brokers, 'group', nonAsciiId(stage.topicName('group')));
+    const group = new Coordinator(brokers, 'group', stage.topicName('group'));
     const commits = new Commits(group, topic, 2);
     await commits.commitAll();
     const writers: Writer[] = [];

@@ -7,6 +7,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
@@ -77,27 +78,42 @@ interface Slot {
 interface State {
   readonly stage: Stage;
   readonly slots: readonly Slot[];
+  /** Whether the subject accepts and describes the settings of the model. */
+  readonly hasSettings: boolean;
 }
 
 const absent = 'no such topic';
 
 type Shape = typeof absent | { readonly partitions: number; readonly settings: Settings };
 
-/** Whether the subject describes topic settings. */
-const hasSettings = (stage: Stage): boolean => serves(stage, 'DescribeConfigs', 1);
+/** Whether the subject describes topic settings, and accepts those of the model. A refusal is a gap. */
+async function offersSettings(stage: Stage): Promise<boolean> {
+  if (!serves(stage, 'DescribeConfigs', 1)) return false;
+  const topics = [
+    aTopic(stage.topicName('probe'), { configs: names.map((key) => ({ name: key, value: values[0] })) }),
+  ];
+  const body = { topics, timeoutMs: 15_000, validateOnly: true };
+  if (
+    errorIn(await stage.client.request('CreateTopics', stage.version('CreateTopics', 4), body)) !==
+    INVALID_CONFIG
+  )
+    return true;
+  stage.noteGap('not-offered', `the steps with ${names.join(', ')}, which the subject refuses`, []);
+  return false;
+}
 
 /** Whether the subject describes and changes topic settings. */
-const canConfigure = (stage: Stage): boolean =>
-  hasSettings(stage) && (serves(stage, 'IncrementalAlterConfigs') || serves(stage, 'AlterConfigs'));
+const canConfigure = ({ stage, hasSettings }: State): boolean =>
+  hasSettings && (serves(stage, 'IncrementalAlterConfigs') || serves(stage, 'AlterConfigs'));
 
 /** Reads the id, the number of partitions and the settings of a slot's topic. */
-async function describe(stage: Stage, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
+async function describe({ stage, hasSettings }: State, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
   const { client } = stage;
   const version = client.version('Metadata', 12);
   const asked = withoutCreation(client, version, [slot.name]);
   const found = topicNamed(await client.call('Metadata', version, asked), slot.name);
   if (found === undefined || found.errorCode === 3) return { shape: absent };
-  const settings = [...(hasSettings(stage) ? await described(client, TOPIC, slot.name, names) : [])]
+  const settings = [...(hasSettings ? await described(client, TOPIC, slot.name, names) : [])]
     .filter(
       ([key, { value }]) =>
         [...values, invalid].includes(value as string) &&
@@ -128,12 +144,13 @@ function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings)
 /**
  * Checks that every topic comes to be described as the model has it, or is absent, and that its id is right.
  */
-async function verify({ stage, slots }: State, requirement: RequirementId): Promise<void> {
+async function verify(state: State, requirement: RequirementId): Promise<void> {
+  const { stage, slots } = state;
   for (const [at, slot] of slots.entries()) {
     const known = slot.topic;
     const expected = known ? { partitions: known.records.length, settings: known.settings } : absent;
     const { id, shape } = await stage.eventually(
-      async () => await describe(stage, slot),
+      async () => await describe(state, slot),
       (now) => isDeepStrictEqual(now.shape, expected) && !slot.formerIds.has(now.id),
     );
     if (known === undefined || shape === absent) stage.check(requirement, `topic ${at}`, shape, expected);
@@ -144,7 +161,9 @@ async function verify({ stage, slots }: State, requirement: RequirementId): Prom
         shape.partitions,
         known.records.length,
       );
-      stage.advise(requirement, `the settings of topic ${at}`, shape.settings, known.settings);
+      // GUA-002 promises the topic and its partitions, and says nothing about its settings.
+      const ofSettings = requirement === 'GUA-002' ? 'CFG-017' : requirement;
+      stage.advise(ofSettings, `the settings of topic ${at}`, shape.settings, known.settings);
       ignoreWrongSettings(slot, shape.settings);
     }
     if (known === undefined || noIds.includes(id)) continue;
@@ -207,8 +226,12 @@ function setAll(slot: Slot, settings: Settings): void {
   for (const key of Object.keys(settings)) slot.everSet.add(key);
 }
 
-function createRequest({ stage, slots }: State, step: Creation, isOnlyValidated = false): Request {
-  const configs = hasSettings(stage) ? distinct(step.settings, (each) => each.name) : [];
+function createRequest(
+  { stage, slots, hasSettings }: State,
+  step: Creation,
+  isOnlyValidated = false,
+): Request {
+  const configs = hasSettings ? distinct(step.settings, (each) => each.name) : [];
   const topics = [aTopic(slots[step.topic]!.name, { numPartitions: step.partitions, configs })];
   return [
     'CreateTopics',
@@ -221,7 +244,7 @@ function createRequest({ stage, slots }: State, step: Creation, isOnlyValidated 
 async function created(state: State, step: Creation): Promise<void> {
   const slot = state.slots[step.topic]!;
   slot.topic = { records: Array.from({ length: step.partitions }, () => 0), settings: {} };
-  if (!hasSettings(state.stage)) return await verify(state, 'GUA-002');
+  if (!state.hasSettings) return await verify(state, 'GUA-002');
   setAll(slot, Object.fromEntries(step.settings.map((each) => [each.name, each.value])));
   const inherited = [...slot.ofDeleted].filter(
     (key) => !slot.mayReturn.has(key) && !(key in slot.topic!.settings),
@@ -327,7 +350,7 @@ function changeOf(
 
 const configure = stepKind(8, { ...changing, validateOnly }, async (state: State, step) => {
   const slot = state.slots[step.topic]!;
-  if (slot.topic === undefined || !canConfigure(state.stage)) return;
+  if (slot.topic === undefined || !canConfigure(state)) return;
   const [request, settings] = changeOf(state, step, step.validateOnly);
   const requirement = step.validateOnly ? 'CFG-010' : request[0] === 'AlterConfigs' ? 'CFG-009' : 'CFG-007';
   await expectCode(state, settings ? requirement : 'CFG-011', settings ? 0 : 40, asking(state, request));
@@ -369,10 +392,11 @@ async function growAndWrite(state: State): Promise<void> {
 }
 
 /** Checks that a topic still has all its partitions, each with the right number of records. */
-async function expectRecords(stage: Stage, slot: Slot): Promise<void> {
+async function expectRecords(state: State, slot: Slot): Promise<void> {
+  const { stage } = state;
   const { name: topicName, topic: known } = slot;
   const missing = async (): Promise<number> => {
-    const { shape } = await describe(stage, slot);
+    const { shape } = await describe(state, slot);
     return Math.max(0, known!.records.length - (shape === absent ? 0 : shape.partitions));
   };
   await stage.reaches(
@@ -399,7 +423,7 @@ async function interruptAndRepeat(state: State, fault: Interruption, request: Re
     if (slot.topic === undefined) continue;
     for (const [at, count] of slot.topic.records.entries())
       if (count > 0 && fault.how === 'kill') slot.topic.records[at] = Number.NaN;
-    await (fault.how === 'clean' ? expectRecords(stage, slot) : untilServed(stage.client, slot.name));
+    await (fault.how === 'clean' ? expectRecords(state, slot) : untilServed(stage.client, slot.name));
   }
   if (errorIn(answer) === 0) return;
   const isDone = (code: unknown): boolean => code === 0 || code === 36;
@@ -416,7 +440,7 @@ const duringChange = interruptions(
     if (slot.topic === undefined) {
       await interruptAndRepeat(state, fault, createRequest(state, step));
       await created(state, step);
-    } else if (!canConfigure(state.stage)) {
+    } else if (!canConfigure(state)) {
       await interruptAndRepeat(state, fault, createRequest(state, step));
     } else {
       const [request, settings] = changeOf(state, {
@@ -447,6 +471,7 @@ export const topics: Model<State> = {
     'CFG-009',
     'CFG-010',
     'CFG-011',
+    'CFG-017',
     'CFG-038',
     'PRD-007',
   ],
@@ -464,6 +489,7 @@ export const topics: Model<State> = {
 
   begin: async (stage) => ({
     stage,
+    hasSettings: await offersSettings(stage),
     slots: ['a', 'b'].map((suffix) => ({
       name: stage.topicName(suffix),
       formerIds: new Set(),
@@ -473,5 +499,5 @@ export const topics: Model<State> = {
     })),
   }),
 
-  end: async (state) => await verify(state, canConfigure(state.stage) ? 'CFG-007' : 'GUA-002'),
+  end: async (state) => await verify(state, canConfigure(state) ? 'CFG-007' : 'GUA-002'),
 };

@@ -21,6 +21,7 @@ import { requireWork } from '../../testkit/records/control-topics.ts';
 import { mechanismOfRequirement } from '../mechanisms.ts';
 import { outcomeOf } from './case-outcome.ts';
 import type { CaseRun } from './case-run.ts';
+import { ignoredSettings } from './ignored-settings.ts';
 import { lastingError } from './lasting-error.ts';
 
 /** Another value of these can remove records. */
@@ -40,9 +41,16 @@ export async function unmetPreconditionsOf(run: CaseRun, seen: Trace): Promise<U
     (await undoneStop(run)) ??
     (await clusterOutage(run, seen)) ??
     shortenedWait(run, seen) ??
-    restriction(run, seen) ??
-    (await missingWork(run, seen));
-  return [...(first ? [first] : []), ...run.client.preconditions.unmetSettings.map(unmetSetting)];
+    restriction(run, seen);
+  const settings = (): UnmetPrecondition[] => run.client.preconditions.unmetSettings.map(unmetSetting);
+  if (first) return [first, ...settings()];
+
+  // It comes last, so that its violation is the ending of the case.
+  const ignored = wentWrong(seen) ? await ignoredSettings(run) : undefined;
+  if (ignored) return [...settings(), ignored];
+
+  const work = await missingWork(run, seen);
+  return work ? [work, ...settings()] : settings();
 }
 
 const hasFailed = ({ observations }: Trace): boolean => observations.some(({ passed }) => !passed);

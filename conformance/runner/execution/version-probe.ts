@@ -97,7 +97,6 @@ export class VersionProbe {
 
       this.leftovers.push(...leftovers);
       if (session.hasServed) this.answered.push(...answeredKinds(frames));
-      if (learnt.needsAsciiClientId) this.learnt.needsAsciiClientId = true;
       if (learnt.createsNamedTopics) this.learnt.createsNamedTopics = true;
       const hasFailed = trace.observations.some(({ passed, excusedBy }) => !passed && !excusedBy);
       if (trace.ending?.kind === 'gone') this.loss = trace.ending.message;

@@ -42,6 +42,12 @@ const furtherTests: Readonly<Record<string, string>> = {
   'fetch/backlog[closedBy=age]': 'a limited Fetch skips the rest of a segment that was closed by its age',
   'fetch/busy-producers': 'FET-047-b',
 
+  // Unusual values, which no other test uses
+  'protocol/group-id-beyond-ascii[use=classic-member]': 'WIRE-026-a',
+  'protocol/client-id-of-a-member': 'WIRE-028-a',
+  'protocol/text-beyond-ascii': 'WIRE-022-a',
+  'committed-offsets/large-offset': 'GOF-026-a',
+
   // Replication and the ISR
   'isr/uncommitted-records': 'isr-refused-fetch-counts',
   'isr/unanswered-addition': 'ISR-004-b',

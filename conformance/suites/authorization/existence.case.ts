@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { aclApis, valuesAt } from '../../testkit/security/acls.ts';
 import { clientRows } from './permission-table.ts';
 import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
@@ -14,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { client, security, expect, topicName } = context;
     const existing = await createResources(context);
-    const missing = { ...existing, topic: topicName('missing'), groupId: nonAsciiId(topicName('no-group')) };
+    const missing = { ...existing, topic: topicName('missing'), groupId: topicName('no-group') };
     const ann = security.as(await security.user());
     // These versions name topics, and do not use their ids.
     const lastByName: Readonly<Record<string, number>> = {

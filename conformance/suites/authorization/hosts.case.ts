@@ -1,7 +1,6 @@
 import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { Acls, aclApis, allow, deny, describeError, valuesAt } from '../../testkit/security/acls.ts';
 
 /** Reserved for documentation, so that no client has it. */
@@ -9,7 +8,7 @@ const otherHost = '192.0.2.1';
 
 /** The address of the runner as the broker sees it, from the description of a member. */
 async function ownHost({ client, topicName, untestable }: CaseContext): Promise<string> {
-  const groupId = nonAsciiId(topicName('group'));
+  const groupId = topicName('group');
   const connection = await client.connect(await client.coordinatorOf('group', groupId));
   const describe = async () => await client.call('DescribeGroups', { groups: [groupId] });
   await describe(); // Waits until the coordinator has loaded.

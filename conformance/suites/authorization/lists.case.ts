@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -16,7 +16,7 @@ export default defineCase({
     const both = [shown, hidden];
     for (const topic of both) await client.createTopic(topic);
     const topics = both.map((name) => ({ name, partitions: [{ partitionIndex: 0, committedOffset: 0n }] }));
-    for (const groupId of both.map(nonAsciiId))
+    for (const groupId of both.map(groupIdFor))
       await client.call('OffsetCommit', client.version('OffsetCommit', 8), {
         groupId,
         memberId: '',
@@ -35,22 +35,22 @@ export default defineCase({
       if (client.versions(api) === undefined) return;
       const ask = async () => {
         const names = valuesAt(await security.as(ann).request(api, client.version(api, atMost), body), path);
-        return both.filter((name) => names.includes(api === 'ListGroups' ? nonAsciiId(name) : name));
+        return both.filter((name) => names.includes(api === 'ListGroups' ? groupIdFor(name) : name));
       };
       expect('ACL-012.1', await acls.soon(ask, expected), `names in ${api}`).equals(expected);
     };
     await acls.set(
       allow(ann, 'Describe', 'Topic', shown),
-      allow(ann, 'Describe', 'Group', nonAsciiId(shown)),
+      allow(ann, 'Describe', 'Group', groupIdFor(shown)),
     );
     await expectListed('Metadata', 12, { topics: null }, 'topics.name');
     await expectListed('DescribeTopicPartitions', 0, { topics: [] }, 'topics.name');
-    await expectListed('OffsetFetch', 7, { groupId: nonAsciiId(shown), topics: null }, 'topics.name');
+    await expectListed('OffsetFetch', 7, { groupId: groupIdFor(shown), topics: null }, 'topics.name');
     if (client.version('OffsetFetch') >= 8)
       await expectListed(
         'OffsetFetch',
         9,
-        { groups: [{ groupId: nonAsciiId(shown), topics: null }] },
+        { groups: [{ groupId: groupIdFor(shown), topics: null }] },
         'groups.topics.name',
       );
     await expectListed('ListGroups', 4, {}, 'groups.groupId');

@@ -2,7 +2,6 @@
 
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { type ResourceType, refusalCodes, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -28,7 +27,7 @@ export async function createResources({
 }: Pick<CaseContext, 'client' | 'topicName'>): Promise<Resources> {
   const topic = topicName();
   const { topicId } = await client.createTopic(topic);
-  const names = { groupId: nonAsciiId(topicName('group')), transactionalId: topicName('transaction') };
+  const names = { groupId: topicName('group'), transactionalId: topicName('transaction') };
   const resources = { topic, topicId, ...names, nowMs: await wallClock(client) };
   const commit = clientRows.find(({ api }) => api === 'OffsetCommit')!;
   const version = versionsOf(client, commit).at(-1);

@@ -1,6 +1,5 @@
 import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { promised } from '../../driver/waits.ts';
 import { consumerApis } from '../../testkit/groups/consumer-member.ts';
 import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
@@ -18,7 +17,7 @@ export default defineCase({
     const [shown, hidden] = [topicName('shown'), topicName('hidden')];
     const { topicId } = await client.createTopic(shown);
     await client.createTopic(hidden);
-    const groupId = nonAsciiId(topicName('group'));
+    const groupId = topicName('group');
     const bob = await security.user();
     const ann = await security.user();
     const acls = new Acls(context);

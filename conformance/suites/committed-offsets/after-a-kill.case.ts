@@ -1,7 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
@@ -33,7 +32,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const earlyId = nonAsciiId(topicName('early'));
+    const earlyId = topicName('early');
     const early: unknown[] = [];
     for (const node of cluster.nodes) early.push(await groupError(client, node, earlyId, topic));
     const atCoordinator = await client.eventually(

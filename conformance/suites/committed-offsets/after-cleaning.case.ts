@@ -1,6 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { offsetAt } from '../../testkit/records/list-offsets.ts';
 
 const internal = '__consumer_offsets';
 /** Together larger than the smallest segment that every release allows. */
@@ -30,13 +32,15 @@ export default defineCase({
     await member!.storeOffset(topic, 1n);
     await member!.mustLeave();
     await storeOffsets(client, deleted.id, [{ topic, offset: 2n }]);
+    const { length } = await partitionsOf(client, internal);
+    if (length === 0) context.untestable(`the subject has no topic ${internal}`);
     const groupsNames = [deleted.id];
     await client.call('DeleteGroups', { groupsNames });
     for (let offset = 1; offset <= commits; offset++)
       await storeOffsets(client, kept.id, [{ topic, offset: BigInt(offset), metadata }]);
 
     const countRecords = async (): Promise<number> => {
-      const { offset } = await client.listOffset(internal, 0, -2n);
+      const offset = await offsetAt(client, internal, 0, 'earliest');
       return (await client.fetchAll(internal, 0, offset)).flatMap(({ records }) => records).length;
     };
     const left = await client.within(30_000, countRecords, (count) => count < commits, { intervalMs: 300 });

@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { offsetAt } from '../../testkit/records/list-offsets.ts';
 
 const internal = '__consumer_offsets';
 
@@ -20,7 +21,7 @@ export default defineCase({
     const { length } = await partitionsOf(client, internal);
     if (length === 0) untestable(`the subject has no topic ${internal}`);
     const partition = partitionOfKey(group.id, length);
-    const { offset: begin } = await client.listOffset(internal, partition, -1n);
+    const begin = await offsetAt(client, internal, partition, 'latest');
 
     await storeOffsets(client, group.id, [{ topic, offset: 5n, metadata: 'a note' }]);
     const [member] = await group.stable({});

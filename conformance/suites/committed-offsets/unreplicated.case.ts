@@ -1,5 +1,4 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { isolateCoordinator } from '../../testkit/cluster/isolated-coordinator.ts';
 import { requireSingleCuts } from '../../testkit/cluster/lagging-follower.ts';
@@ -63,11 +62,7 @@ export default defineCase({
     const offset = async (): Promise<unknown> => (await fetchOffset(client, group.id, topic)).committedOffset;
 
     // The first group commits twice, the second one for the first time, and the third one not at all.
-    const others = [
-      nonAsciiId(topicName('twice')),
-      nonAsciiId(topicName('first')),
-      nonAsciiId(topicName('idle')),
-    ] as const;
+    const others = [topicName('twice'), topicName('first'), topicName('idle')] as const;
     await storeOffsets(client, others[0], [{ topic, offset: 10n }]);
     await storeOffsets(client, others[2], [{ topic, offset: 20n }]);
 

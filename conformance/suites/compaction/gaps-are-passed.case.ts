@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { continuesAt, offsetsOf } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -29,7 +29,7 @@ export default defineCase({
     await table.close();
     const remaining = offsetsOf({ batches: await table.cleaned('CMP-009') });
     const connection = await client.connect(await client.leaderOf(table.topic));
-    const start = (await client.listOffset(table.topic, 0, special.earliest)).offset;
+    const start = await offsetAt(client, table.topic, 0, 'earliest');
     const end = BigInt(table.sent.length);
     // The highest version asks at every offset, and the others take turns.
     const stride = version === client.version('Fetch') ? 1n : 3n;

@@ -1,6 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { described, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
@@ -40,7 +39,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const group = nonAsciiId(topicName('group'));
+    const group = topicName('group');
     await expectLimits(context, 'CFG-042', [GROUP, group], ['INVALID_CONFIG'], trials);
     await expectLimits(context, 'CFG-042', [GROUP, ''], ['INVALID_REQUEST'], trialsOf(interval, [], [5_000]));
 

@@ -1,6 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
@@ -15,7 +14,7 @@ export default defineCase({
   apis: { ListConfigResources: 1, IncrementalAlterConfigs: 0 },
 
   async run({ client, expect, topicName, untestable }) {
-    const [group, topic] = [nonAsciiId(topicName('group')), topicName()];
+    const [group, topic] = [topicName('group'), topicName()];
     await client.createTopic(topic);
     const [code] = await errorsOf(client, [[GROUP, group, [[setting, SET, '50000']]]]);
     if (code !== NONE) untestable(`the subject refuses ${setting}=50000 for a group`);

@@ -1,7 +1,6 @@
 import { configDefinitions } from '../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
@@ -70,7 +69,7 @@ export default defineCase({
         .orStop();
     };
     await start();
-    const [topic, group] = [topicName(), nonAsciiId(topicName('group'))];
+    const [topic, group] = [topicName(), topicName('group')];
     await client.createTopic(topic);
     await storeOffsets(client, group, [{ topic, offset: 1n }]);
     const producer = await openProducer(context);

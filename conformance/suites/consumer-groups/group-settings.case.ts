@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { changingApis, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
@@ -43,7 +42,7 @@ export default defineCase({
       .orStop();
     expect(
       'CGP-020',
-      await set(interval, '8000', nonAsciiId(topicName('other'))),
+      await set(interval, '8000', topicName('other')),
       'an interval for another group',
     ).equals(0);
     const entry = await client.eventually(look, ([value]) => value === '7000');

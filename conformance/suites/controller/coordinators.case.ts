@@ -4,7 +4,6 @@ import {
   NONE,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -19,10 +18,7 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName }) {
     const version = Number(axis.version);
     const keyType = Number(axis.keyType);
-    const keys =
-      version >= 4
-        ? [nonAsciiId(topicName('g1')), nonAsciiId(topicName('g2'))]
-        : [nonAsciiId(topicName('g1'))];
+    const keys = version >= 4 ? [topicName('g1'), topicName('g2')] : [topicName('g1')];
     const metadata = await client.call('Metadata', client.version('Metadata', 8), { topics: [] });
     const brokers = metadata.brokers.map(({ nodeId, host, port }) => [nodeId, host, port]);
     const asked = version >= 4 ? { coordinatorKeys: keys } : { key: keys[0]! };

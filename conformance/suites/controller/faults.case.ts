@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
+import { ignoredSettingsText, treatmentOfSettings } from '../../testkit/admin/ignored-settings.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -81,7 +82,19 @@ export default defineCase({
           rows.map(({ name, fields }) => aTopic(name, fields)),
         ),
       );
-      for (const { what, error, alsoPermitted, name, rule } of rows) {
+      // TOP-006 is about the settings that the broker has.
+      const isAccepted = ({ name }: { name: string }): boolean => results.get(name)?.errorCode === NONE;
+      const hasNoSettings =
+        rows.filter(({ fields }) => fields.configs).every(isAccepted) &&
+        (await treatmentOfSettings(context)) === 'ignored';
+      if (hasNoSettings)
+        expect
+          .undeclared('CFG-054', 'ignored', 'topic settings', { message: ignoredSettingsText })
+          .oneOf(['applied', 'refused']);
+
+      for (const { what, error, alsoPermitted, name, rule, fields } of rows) {
+        evidence('faults');
+        if (hasNoSettings && fields.configs) continue;
         const answer = expect(
           rule ?? 'TOP-006',
           results.get(name)?.errorCode,
@@ -90,7 +103,6 @@ export default defineCase({
         );
         if (alsoPermitted === undefined) answer.isError(error);
         else answer.isOneOfErrors([error, alsoPermitted], 'AMB-TOP-5');
-        evidence('faults');
       }
       const made = await existing(
         client,

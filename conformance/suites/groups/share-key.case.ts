@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
@@ -14,7 +13,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const version = Number(axis.version);
     // A group, a topic id and a partition.
-    const key = `${nonAsciiId(topicName('group'))}:AAAAAAAAAAAAAAAAAAAAAg:0`;
+    const key = `${topicName('group')}:AAAAAAAAAAAAAAAAAAAAAg:0`;
     const asked = version >= 4 ? { coordinatorKeys: [key] } : { key };
     const answer = await invalidRequest(
       'TOP-027',

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
@@ -24,7 +23,7 @@ export default defineCase({
     const producer = await IdempotentProducer.open(client, topic);
     const batch = producer.nextBatch(records(3, await wallClock(client)));
     await client.store(topic, 0, batch);
-    const group = nonAsciiId(topicName('group'));
+    const group = topicName('group');
     const holders = new Set<number>();
     try {
       const retry = await client.produce(topic, 0, batch);

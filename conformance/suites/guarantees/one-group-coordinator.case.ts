@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -29,11 +28,7 @@ export default defineCase({
       return errorCode !== 0;
     };
 
-    const commits = new Commits(
-      new Coordinator(brokers, 'group', nonAsciiId(topicName('offsets'))),
-      topic,
-      1,
-    );
+    const commits = new Commits(new Coordinator(brokers, 'group', topicName('offsets')), topic, 1);
     const others = brokers.others(await commits.commitAll());
     await context.eachRequiredExample((await commits.areReadable(expect)) ? others : [], async (node) => {
       const fetched = await brokers.waitFor(

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
@@ -26,7 +25,7 @@ export default defineCase({
     const brokers = new Brokers(context);
     const topic = topicName();
     await createDurableTopic(brokers, topic, { partitions });
-    const coordinator = new Coordinator(brokers, 'group', nonAsciiId(topicName('group')));
+    const coordinator = new Coordinator(brokers, 'group', topicName('group'));
     const commits = new Commits(coordinator, topic, partitions);
     await commits.commitAll();
     const isReadable = await commits.areReadable(expect);

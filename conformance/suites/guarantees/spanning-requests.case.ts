@@ -1,7 +1,6 @@
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { coordinatorFailoverErrors, partitionErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { promised } from '../../driver/waits.ts';
@@ -51,10 +50,7 @@ async function createEntries(context: CaseContext, { lists }: SpanningRequest): 
   }
   return places.toSpliced(1, 0, { ...places[0]!, partition: unknownPartition }).map((place, at) => ({
     ...place,
-    key:
-      lists === 'partition'
-        ? `${place.topic}-${place.partition}`
-        : nonAsciiId(context.topicName(`${lists}-${at}`)),
+    key: lists === 'partition' ? `${place.topic}-${place.partition}` : context.topicName(`${lists}-${at}`),
     number: at + 1,
     exists: place.partition !== unknownPartition,
   }));

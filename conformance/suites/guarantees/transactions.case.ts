@@ -1,5 +1,4 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
@@ -109,7 +108,7 @@ async function workingParts(
   fenced: TransactionalProducer,
 ): Promise<Record<'records' | 'offsets' | 'fencing', boolean>> {
   const { brokers, topic } = partition;
-  const group = new Coordinator(brokers, 'group', nonAsciiId(topicName('control')));
+  const group = new Coordinator(brokers, 'group', topicName('control'));
   const producer = await openFailoverProducer(new Coordinator(brokers, 'transaction', topicName('control')));
   await writeToEach(producer, [partition], 'control');
   await group.node();

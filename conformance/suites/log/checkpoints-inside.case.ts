@@ -8,7 +8,7 @@ import {
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetAt, untilServed } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 /** Where the batches in the files of a stopped node end. */
@@ -56,7 +56,7 @@ export default defineCase({
       await disk.truncate(`${last.stem}.log`, last.sizeBytes - 5);
     });
     await untilServed(client, topic);
-    const { offset: end } = await client.listOffset(topic, 0, special.latest);
+    const end = await offsetAt(client, topic, 0, 'latest');
     // After its start release 2.8 waits half a minute before it writes them. The next check fails if they
     // stay above the end.
     for (const name of checkpoints)

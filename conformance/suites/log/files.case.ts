@@ -7,7 +7,7 @@ import {
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 const segmentBytes = 4_096;
@@ -34,7 +34,7 @@ export default defineCase({
         batch(records(1 + (i % 4), now, values), { codec: i % 3 === 0 ? codecs[i % 5]! : 'none' }),
       );
     }
-    const end = (await client.listOffset(topic, 0, special.latest)).offset;
+    const end = await offsetAt(client, topic, 0, 'latest');
     const disk = cluster.disk(cluster.nodes[0]!);
     const segments = await indexedSegmentsOf(disk, topic);
     let [next, epoch] = [0n, 0];

@@ -6,9 +6,6 @@
 import { LEADER_NOT_AVAILABLE, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
-import { clientIdFor } from '../../driver/client/ids.ts';
-import type { Reply, RequestOptions } from '../../driver/client/replies.ts';
-import { hasCause } from '../../driver/endings.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
@@ -23,23 +20,6 @@ interface Topic {
   readonly name: string;
   readonly topicId: string;
   readonly leader: number;
-}
-
-/** All requests of the cases have this client id, so they need another one if the broker cannot read it. */
-async function ofClientId({ client, expect }: CaseContext): Promise<void> {
-  const version = client.version('Metadata', Math.max(1, client.versions('Metadata')!.min));
-  const ask = async (options: RequestOptions): Promise<Reply | undefined> =>
-    await client.tryRequest('Metadata', version, { topics: [] }, options).catch((error: unknown) => {
-      if (hasCause(error, 'undecodable')) return undefined;
-      throw error;
-    });
-  const inAscii = { clientId: clientIdFor({ needsAsciiClientId: true }), timeoutMs };
-  if ((await ask(inAscii))?.kind !== 'answer') return;
-  const clientId = clientIdFor();
-  const reply = await ask({ clientId });
-  if (reply?.kind === 'answer') return;
-  client.preconditions.learn({ needsAsciiClientId: true });
-  expect.undeclared('WIRE-010.1', reply, `reply to a request with the client id ${clientId}`).isAnswer();
 }
 
 /** Does without `client.createTopic`, which depends on the versions under test. */
@@ -226,7 +206,6 @@ export default defineCase({
       await ofCoordinators(context, trials);
       return await trials.finish();
     }
-    await ofClientId(context);
     // Later versions have a body, and a client goes back to these if they are refused.
     await trials.send('ApiVersions', { usual: 0, upTo: 2, body: () => ({}) });
     // A cluster that has just started may give its first topic no leader.

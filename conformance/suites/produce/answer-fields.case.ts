@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetAt } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'produce/answer-fields',
@@ -20,7 +20,7 @@ export default defineCase({
       // If the broker supports DeleteRecords, the log start offset is moved into the first batch, because 0
       // proves little.
       if (i > 0 && client.versions('DeleteRecords')) await deleteRecords(client, topic, 1n);
-      const start = (await client.listOffset(topic, 0, special.earliest)).offset;
+      const start = await offsetAt(client, topic, 0, 'earliest');
       const bytes = batch(records(2, before - 60_000n));
       const result = await client.produce(topic, 0, bytes, { version });
       expect.undeclared('PIPE-011', result.errorCode, `error code of batch ${i}`).isError('NONE').orStop();

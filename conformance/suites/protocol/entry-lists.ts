@@ -6,7 +6,7 @@
 
 import type { CaseContext } from '../../case.ts';
 import type { Requester } from '../../driver/client/client.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { promised } from '../../driver/waits.ts';
 import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
@@ -103,10 +103,10 @@ const ofGroups =
   (body: (groups: readonly Value[], topic: string) => Tree): Prepare =>
   async (context, name) => {
     await context.client.createTopic(name('t'));
-    await commit(context, nonAsciiId(name('one')), name('t'), { 0: 1n });
-    await commit(context, nonAsciiId(name('two')), name('t'), { 0: 2n });
+    await commit(context, groupIdFor(name('one')), name('t'), { 0: 1n });
+    await commit(context, groupIdFor(name('two')), name('t'), { 0: 2n });
     return {
-      entries: ['one', 'missing', 'two'].map(name).map(nonAsciiId),
+      entries: ['one', 'missing', 'two'].map(name).map(groupIdFor),
       body: (groups) => body(groups, name('t')),
     };
   };
@@ -117,7 +117,7 @@ const committedIn = async (
   partitionIndexes: number[],
 ): Promise<Tree> =>
   await client.request('OffsetFetch', client.version('OffsetFetch', 7), {
-    groupId: nonAsciiId(name),
+    groupId: groupIdFor(name),
     topics: [{ name, partitionIndexes }],
   });
 
@@ -295,7 +295,7 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
       await context.client.createTopic(topic, { partitions: 3 });
       return {
         entries: commitEntries,
-        body: (partitions) => ({ groupId: nonAsciiId(topic), topics: [{ name: topic, partitions }] }),
+        body: (partitions) => ({ groupId: groupIdFor(topic), topics: [{ name: topic, partitions }] }),
         effect: async () => await committedIn(context, topic, [0, 1, 2]),
       };
     },
@@ -314,10 +314,10 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
     async prepare(context, name) {
       const topic = name('t');
       await context.client.createTopic(topic, { partitions: 4 });
-      await commit(context, nonAsciiId(topic), topic, { 0: 1n, 2: 2n, 3: 3n });
+      await commit(context, groupIdFor(topic), topic, { 0: 1n, 2: 2n, 3: 3n });
       return {
         entries: [0, 1, unknownPartition, 2].map((partitionIndex) => ({ partitionIndex })),
-        body: (partitions) => ({ groupId: nonAsciiId(topic), topics: [{ name: topic, partitions }] }),
+        body: (partitions) => ({ groupId: groupIdFor(topic), topics: [{ name: topic, partitions }] }),
         effect: async () => await committedIn(context, topic, [0, 1, 2, 3]),
       };
     },
@@ -356,7 +356,7 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
       await context.client.createTopic(topic, { partitions: 3 });
       const producer = new TransactionalProducer(context.client, name('producer'));
       await producer.init();
-      await producer.addOffsets(nonAsciiId(topic));
+      await producer.addOffsets(groupIdFor(topic));
       const { transactionalId, producerId, producerEpoch } = producer;
       return {
         entries: commitEntries,
@@ -364,14 +364,14 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
           transactionalId,
           producerId,
           producerEpoch,
-          groupId: nonAsciiId(topic),
+          groupId: groupIdFor(topic),
           topics: [{ name: topic, partitions }],
         }),
         async effect(sent) {
           const { client } = context;
           await producer.end(true);
           const read = (): ReturnType<typeof fetchStableOffset> =>
-            fetchStableOffset(client, nonAsciiId(topic), topic);
+            fetchStableOffset(client, groupIdFor(topic), topic);
           const isStored = ({ committedOffset = -1n }): boolean => committedOffset >= 0n;
           if (sent === 'together') await client.eventually(read, isStored);
           else
@@ -475,7 +475,7 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
     alsoNeeds: [...Object.keys(consumerApis), 'OffsetCommit'],
     async prepare(context, name) {
       await context.client.createTopic(name('t'));
-      await commit(context, nonAsciiId(name('classic')), name('t'), { 0: 1n });
+      await commit(context, groupIdFor(name('classic')), name('t'), { 0: 1n });
       const members = await openConsumers({ ...context, topicName: () => name('stable') }, 1, {
         topics: [name('t')],
       });

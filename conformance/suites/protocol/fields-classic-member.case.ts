@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { clientIdFor } from '../../driver/client/ids.ts';
+import { runnerClientId } from '../../driver/client/ids.ts';
 import { bytes, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
 
@@ -53,14 +53,13 @@ export default defineCase({
     });
     expectFields(context, 'RSP-002', leaveGroup, left, { errorCode: [NONE], 'members.errorCode': [NONE] });
     const describeGroups = ['DescribeGroups', client.version('DescribeGroups')] as const;
-    const clientId = clientIdFor(client.preconditions.learnt);
     expectFields(
       context,
       'RSP-027',
       describeGroups,
       { groups: [described] },
       {
-        'groups.members.clientId': only(clientId, ''),
+        'groups.members.clientId': only(runnerClientId, ''),
         'groups.members.groupInstanceId': only(instanceId, '', null),
       },
     );
@@ -70,7 +69,7 @@ export default defineCase({
       describeGroups,
       { groups: [described] },
       {
-        'groups.members.clientId': [clientId],
+        'groups.members.clientId': [runnerClientId],
         'groups.members.groupInstanceId': [instanceId],
         'groups.authorizedOperations': [-(2 ** 31)],
       },

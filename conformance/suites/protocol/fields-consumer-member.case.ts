@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { clientIdFor } from '../../driver/client/ids.ts';
+import { runnerClientId } from '../../driver/client/ids.ts';
 import {
   consumerApis,
   consumersSince,
@@ -40,12 +40,11 @@ export default defineCase({
         'groups.groupType': { because: 'consumer', holds: (types) => /^consumer$/i.test(types.join()) },
       },
     );
-    const clientId = clientIdFor(client.preconditions.learnt);
     await inEachVersion(context, 'RSP-027', 'ConsumerGroupDescribe', {
       body,
       expected: {
         'groups.assignorName': only('range', ''),
-        'groups.members.clientId': only(clientId, ''),
+        'groups.members.clientId': only(runnerClientId, ''),
         'groups.members.instanceId': only('instance-1', '', null),
         'groups.members.rackId': only('rack-1', '', null),
         'groups.members.memberType': only(1, -1),
@@ -59,7 +58,7 @@ export default defineCase({
         'groups.assignmentEpoch': [member!.epoch],
         'groups.assignorName': ['range'],
         'groups.authorizedOperations': [-(2 ** 31)],
-        'groups.members.clientId': [clientId],
+        'groups.members.clientId': [runnerClientId],
         'groups.members.instanceId': ['instance-1'],
         'groups.members.rackId': ['rack-1'],
         'groups.members.memberType': [1],

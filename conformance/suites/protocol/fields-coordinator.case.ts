@@ -1,6 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -11,8 +10,7 @@ export default defineCase({
 
   async run({ client, expect, axis, topicName }) {
     const found = await client.eventually(
-      async () =>
-        await client.call('FindCoordinator', Number(axis.version), { key: nonAsciiId(topicName('group')) }),
+      async () => await client.call('FindCoordinator', Number(axis.version), { key: topicName('group') }),
       ({ errorCode }) => errorCode === NONE,
     );
     if (found.errorCode !== NONE) {

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { inEachVersion, type Question } from './response-fields.ts';
@@ -126,7 +125,7 @@ export default defineCase({
         topic,
         topicId,
         partition,
-        groupId: nonAsciiId(topicName('group')),
+        groupId: topicName('group'),
         bytes,
       });
       if (client.version(api) < (question.from ?? 0))

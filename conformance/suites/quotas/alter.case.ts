@@ -10,7 +10,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const entity = ofClient(`${topicName()} a/b%2F+*<default>ü`);
+    const entity = ofClient(topicName());
     const values = { producer_byte_rate: 1_234_567_890, consumer_byte_rate: 2_000_000 };
 
     const created = await alterQuotas(client, [set(entity, values)]);

@@ -5,7 +5,7 @@ import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import {
   afterRetention,
   batchBytesOf,
@@ -39,7 +39,7 @@ export default defineCase({
     await cluster.cut(leader, follower);
     const expired = sizedBatch(await batchBytesOf(context), (await wallClock(client)) - 2n * dayMs);
     for (let written = 0; written < 3; written++) await client.store(topic, 0, expired, { acks: 1 });
-    if ((await client.listOffset(topic, 0, special.latest)).offset !== 0n)
+    if ((await offsetAt(client, topic, 0, 'latest')) !== 0n)
       untestable('the records are committed without the follower');
     await afterRetention(context);
     const start = async (): Promise<bigint> => await earliest(context, topic);

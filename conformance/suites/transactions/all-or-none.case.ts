@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { newProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -50,7 +50,7 @@ export default defineCase({
           'INVALID_PRODUCER_ID_MAPPING',
         );
         const { transactionalId, producerId, producerEpoch } = one;
-        const body = { transactionalId, producerId, producerEpoch, groupId: nonAsciiId(topic) };
+        const body = { transactionalId, producerId, producerEpoch, groupId: groupIdFor(topic) };
         const offsets = await invalidRequest(
           'TXN-008',
           'AddOffsetsToTxn',

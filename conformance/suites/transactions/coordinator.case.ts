@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { findCoordinator, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -34,7 +34,7 @@ export default defineCase({
           transactionalId: id,
           producerId: 1n,
           producerEpoch: 0,
-          groupId: nonAsciiId(id),
+          groupId: groupIdFor(id),
         },
       );
       const codes = {

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -21,7 +20,7 @@ export default defineCase({
     nameless.take(known);
     const codes: Record<string, unknown> = {
       AddPartitionsToTxn: await nameless.tryAddOne(topic),
-      AddOffsetsToTxn: await nameless.tryAddOffsets(nonAsciiId(topicName('group'))),
+      AddOffsetsToTxn: await nameless.tryAddOffsets(topicName('group')),
       EndTxn: (await nameless.tryEnd(false)).errorCode,
     };
     if (client.versions('DescribeTransactions')) {

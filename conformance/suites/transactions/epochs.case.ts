@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import {
   classic,
   type Initialized,
@@ -57,7 +57,7 @@ export default defineCase({
     const added = await old.tryAdd([[topic, 0]], supported('AddPartitionsToTxn'));
     refused('AddPartitionsToTxn', Object.values(added)[0]);
     const { transactionalId, producerId, producerEpoch } = old;
-    const offsets: Tree = { transactionalId, producerId, producerEpoch, groupId: nonAsciiId(topic) };
+    const offsets: Tree = { transactionalId, producerId, producerEpoch, groupId: groupIdFor(topic) };
     const answer = await old.connection.call('AddOffsetsToTxn', supported('AddOffsetsToTxn'), offsets);
     refused('AddOffsetsToTxn', answer.errorCode);
     refused('EndTxn', (await old.tryEnd(true, supported('EndTxn'))).errorCode);

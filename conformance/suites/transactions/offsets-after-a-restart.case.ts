@@ -1,6 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import {
   commitOffset,
   groupOffsetApis,
@@ -25,7 +24,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
     const topic = topicName();
-    const groupId = nonAsciiId(topicName('group'));
+    const groupId = topicName('group');
     await client.createTopic(topic);
     const producer = (
       (await openPatientProducer(context)) ?? (await openProducer(context))

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
@@ -32,7 +32,7 @@ async function openTransaction(context: CaseContext) {
       id,
       what: `AddOffsetsToTxn with ${whose}`,
       error,
-      send: async () => await other.tryAddOffsets(nonAsciiId(topic)),
+      send: async () => await other.tryAddOffsets(groupIdFor(topic)),
     },
     { id, what: `a commit with ${whose}`, error, send: async () => (await other.tryEnd(true)).errorCode },
     { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },

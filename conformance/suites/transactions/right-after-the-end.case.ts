@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
@@ -15,7 +15,7 @@ function nextRequest(api: string, producer: TransactionalProducer, topic: string
   const { transactionalId, producerId, producerEpoch } = producer;
   if (api === 'InitProducerId') return { transactionalId, transactionTimeoutMs: 60_000 };
   if (api === 'AddOffsetsToTxn')
-    return { transactionalId, producerId, producerEpoch, groupId: nonAsciiId(topic) };
+    return { transactionalId, producerId, producerEpoch, groupId: groupIdFor(topic) };
   return {
     v3AndBelowTransactionalId: transactionalId,
     v3AndBelowProducerId: producerId,

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
@@ -29,7 +28,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const [one, other, groupId] = [topicName('one'), topicName('other'), nonAsciiId(topicName('group'))];
+    const [one, other, groupId] = [topicName('one'), topicName('other'), topicName('group')];
     for (const topic of [one, other]) await client.createTopic(topic, { partitions: 2 });
     const before: TransactionalProducer[] = [];
     for (const name of names) {

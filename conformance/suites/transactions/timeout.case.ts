@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import {
   beginExpiringTransaction,
   endedWith,
@@ -54,7 +54,7 @@ export default defineCase({
     expect('TXN-010.2', ended.errorCode, 'error code of a late EndTxn').isError(fenced('EndTxn'));
     if (client.versions('AddOffsetsToTxn')) {
       const added = await settled(client, async () => ({
-        errorCode: await slow.tryAddOffsets(nonAsciiId(topic)),
+        errorCode: await slow.tryAddOffsets(groupIdFor(topic)),
       }));
       expect('TXN-010.2', added.errorCode, 'error code of a late AddOffsetsToTxn').isError(
         fenced('AddOffsetsToTxn'),

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { promised } from '../../driver/waits.ts';
 import { expectRefusal, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
@@ -90,7 +90,7 @@ export default defineCase({
         id,
         what: 'AddOffsetsToTxn',
         error,
-        send: async () => await open[1].tryAddOffsets(nonAsciiId(topic)),
+        send: async () => await open[1].tryAddOffsets(groupIdFor(topic)),
       },
       { id, what: 'EndTxn', error, send: async () => (await open[2].tryEnd(false)).errorCode },
     ];

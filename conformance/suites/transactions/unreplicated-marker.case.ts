@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { preparation } from '../../driver/waits.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
@@ -74,7 +74,7 @@ const refusalsOf = ({ producer, topic }: WaitingCommit): Refusal[] => [
     id: 'TXN-023',
     what: 'AddOffsetsToTxn',
     error,
-    send: async () => await producer.tryAddOffsets(nonAsciiId(topic)),
+    send: async () => await producer.tryAddOffsets(groupIdFor(topic)),
   },
   { id: 'TXN-023', what: 'InitProducerId', error, send: async () => (await producer.tryInit()).errorCode },
   {

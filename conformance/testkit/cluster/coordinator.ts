@@ -6,7 +6,7 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { coordinatorFailoverErrors } from '../../driver/client/retriable-errors.ts';
 import { untestable } from '../../driver/endings.ts';
@@ -61,7 +61,7 @@ export class Coordinator {
   ): Promise<Coordinator> {
     for (let attempt = 1; ; attempt++) {
       const key = `${topicName()}-${name}-${attempt}`;
-      const coordinator = new Coordinator(brokers, kind, kind === 'group' ? nonAsciiId(key) : key);
+      const coordinator = new Coordinator(brokers, kind, kind === 'group' ? groupIdFor(key) : key);
       if ((await coordinator.node()) === node || attempt === mostKeys) return coordinator;
     }
   }

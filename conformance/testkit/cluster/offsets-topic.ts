@@ -4,7 +4,6 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 
 export const internal = '__consumer_offsets';
 
@@ -18,7 +17,7 @@ export async function ensureInternalTopic({ client, topicName, untestable }: Cas
   const exists = async (): Promise<boolean> => {
     if (client.versions('FindCoordinator')) {
       const version = client.version('FindCoordinator', 3);
-      await client.call('FindCoordinator', version, { key: nonAsciiId(topicName('group')) });
+      await client.call('FindCoordinator', version, { key: topicName('group') });
     }
     const create = attempts++ >= 25;
     const answer = await client.call('Metadata', metadata, {

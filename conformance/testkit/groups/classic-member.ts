@@ -23,7 +23,6 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import type { Reply, RequestOptions } from '../../driver/client/replies.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { coordinatorErrors, startingCoordinatorErrors } from '../../driver/client/retriable-errors.ts';
@@ -436,12 +435,11 @@ export async function findGroup(
   { client, topicName, untestable }: Surroundings,
   suffix = 'group',
 ): Promise<Group> {
-  const name = topicName(suffix);
-  const id = nonAsciiId(name);
+  const id = topicName(suffix);
   const find = async (): Promise<number | undefined> => {
     const version = client.version('FindCoordinator', 3);
     const { errorCode, nodeId } = await client.call('FindCoordinator', version, { key: id });
-    return errorCode === NONE && (await isReady(client, id, name, nodeId!)) ? nodeId : undefined;
+    return errorCode === NONE && (await isReady(client, id, nodeId!)) ? nodeId : undefined;
   };
   const node = await client.within(30_000, find, (found) => found !== undefined);
   return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
@@ -457,11 +455,11 @@ export async function watchCoordinator(client: Client, groupId: string): Promise
 }
 
 /** Whether this node answers OffsetFetch for the group without an error of the coordinator. */
-async function isReady(client: Client, groupId: string, name: string, node: number): Promise<boolean> {
+async function isReady(client: Client, groupId: string, node: number): Promise<boolean> {
   const connection = await client.connect(node);
   const version = client.version('OffsetFetch', 7);
   // Any topic will do, if the account may ask for it.
-  const topics = [{ name, partitionIndexes: [0] }];
+  const topics = [{ name: groupId, partitionIndexes: [0] }];
   const answer = await connection.call('OffsetFetch', version, { groupId, topics });
   await connection.close();
   const [topic] = answer.topics!;

@@ -11,7 +11,7 @@ import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseExpect, Expect } from '../../driver/checks/expect.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
+import { groupIdFor } from '../../driver/client/ids.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -194,7 +194,7 @@ export class Commits {
 /** Tries one commit, and returns a `Commits` for further ones if the cluster acknowledges and returns it. */
 export async function workingCommits({ brokers, topic }: Partition): Promise<Commits | undefined> {
   if (!Object.keys(commitApis).every((api) => brokers.client.versions(api))) return undefined;
-  const commits = new Commits(new Coordinator(brokers, 'group', nonAsciiId(topic)), topic, 1);
+  const commits = new Commits(new Coordinator(brokers, 'group', groupIdFor(topic)), topic, 1);
   return await brokers.firstUse(async () => {
     const response = (await commits.tryCommit()) !== undefined && (await commits.tryFetch());
     return response && (await commits.wrongAtCoordinator()).length === 0 ? commits : undefined;

@@ -19,7 +19,7 @@ import { patienceFor } from '../cluster/patience.ts';
 import { runsWith } from '../variants/with-topic-settings.ts';
 import { wallClock } from './appends.ts';
 import { batch, type Content, contents } from './batches.ts';
-import { special } from './list-offsets.ts';
+import { offsetAt } from './list-offsets.ts';
 import { createInSeveralSegments } from './segments.ts';
 
 export const segmentBytes = 4_096;
@@ -180,8 +180,7 @@ export class Table {
   /** Reads from the log start offset, so that a broker whose cleaning moves it fails only CMP-002. */
   async read(): Promise<ParsedBatch[]> {
     const { client } = this.#context;
-    const start = async (): Promise<bigint> =>
-      (await client.listOffset(this.topic, 0, special.earliest)).offset;
+    const start = async (): Promise<bigint> => await offsetAt(client, this.topic, 0, 'earliest');
     for (let from = 0n; ;) {
       try {
         return await client.fetchAll(this.topic, 0, from);

@@ -4,16 +4,19 @@
  * Units   offsets and timestamps are bigint; timestamps are milliseconds since 1970.
  */
 
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   ListOffsetsResponse,
   MetadataResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client/client.ts';
+import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { unexpected, untestable } from '../../driver/endings.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { byName, metadataUntil, topicNamed } from '../cluster/metadata.ts';
+import { mustSucceed } from '../cluster/retries.ts';
 import { batch } from './batches.ts';
 
 /** The special timestamps of ListOffsets. */
@@ -25,6 +28,22 @@ export const special = {
   latestTiered: -5n,
   earliestPendingUpload: -6n,
 };
+
+/**
+ * Returns the earliest or the latest offset, for a case that goes on with it. An error ends the case at this
+ * request, so that its −1 causes no other failure.
+ */
+export async function offsetAt(
+  client: Client,
+  topic: string,
+  partition: number,
+  end: 'earliest' | 'latest',
+): Promise<bigint> {
+  const { errorCode, offset } = await client.listOffset(topic, partition, special[end]);
+  if (leaderErrors.has(errorCode)) mustSucceed('ListOffsets', errorCode);
+  if (errorCode !== NONE) unexpected('error-answer', `ListOffsets returned ${errorText(errorCode)}`, 'error');
+  return offset;
+}
 
 /** One partition in a ListOffsets request. */
 export interface Wanted {

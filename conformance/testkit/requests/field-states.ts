@@ -5,7 +5,6 @@
 import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { nonAsciiId } from '../../driver/client/ids.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { aTopic } from '../admin/topics.ts';
 import { createOnOneLeader } from '../cluster/one-leader.ts';
@@ -66,7 +65,7 @@ async function twoTopics(context: CaseContext): Promise<string[]> {
 }
 
 /** Makes a group id of this case that is not ASCII. */
-const groupIdOf = ({ topicName }: CaseContext, suffix: string): string => nonAsciiId(topicName(suffix));
+const groupIdOf = ({ topicName }: CaseContext, suffix: string): string => topicName(suffix);
 
 /** The suffixes of two groups with one coordinator, so that the client does not divide their request. */
 async function twoGroups(context: CaseContext): Promise<string[]> {

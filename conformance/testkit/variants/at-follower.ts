@@ -10,7 +10,7 @@ import type { Client, Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { withoutFollowerReads } from '../cluster/replica-reads.ts';
 import { untilInSync } from '../cluster/replicas.ts';
-import { special } from '../records/list-offsets.ts';
+import { offsetAt } from '../records/list-offsets.ts';
 import { changedClient } from './changed-client.ts';
 
 /** The first version with which a consumer may read from a follower. */
@@ -62,7 +62,7 @@ async function untilCaughtUp(
   topic: string,
   partition: number,
 ): Promise<void> {
-  const { offset } = await client.listOffset(topic, partition, special.latest);
+  const offset = await offsetAt(client, topic, partition, 'latest');
   const options = { isolationLevel: 1, maxWaitMs: 0, partitionMaxBytes: 1 };
   const { lastStableOffset } = await client.fetch(topic, partition, offset, options);
 

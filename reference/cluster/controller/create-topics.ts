@@ -190,7 +190,7 @@ function overridesOf(topic: NewTopic): ReadonlyMap<string, string> | string {
   const overrides = new Map<string, string>();
   for (const { name, value } of topic.configs) {
     if (value === null) return `Null value not supported for topic configs: ${name}`;
-    overrides.set(name, value);
+    overrides.set(name, value); // CFG-054
   }
   return overrides;
 }

@@ -55,8 +55,8 @@ export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<
     const { apiVersion, listenerName } = request;
     const forbidden = refusalOf(key, keyType, accessOf(request));
     if (forbidden !== undefined) return refused(forbidden, 'Authorization failed.');
-    if (keyType === GROUP) return ofGroup(key, listenerName);
-    if (keyType === TRANSACTION) return ofTransaction(key, listenerName);
+    if (keyType === GROUP) return ofGroup(key, listenerName); // WIRE-026
+    if (keyType === TRANSACTION) return ofTransaction(key, listenerName); // WIRE-027
     const isKnown = keyType === SHARE && apiVersion >= FIRST_VERSION_WITH_SHARE && SHARE_KEY.test(key);
     return isKnown
       ? refused(errorCodes.COORDINATOR_NOT_AVAILABLE, NOT_AVAILABLE) // TOP-026

@@ -92,7 +92,7 @@ export function* recordsOf(
 ): Iterable<CoordinatorRecord> {
   for (const { topic, partition } of entries) {
     const committed = {
-      offset: partition.committedOffset,
+      offset: partition.committedOffset, // GOF-026
       leaderEpoch: partition.committedLeaderEpoch,
       metadata: partition.committedMetadata ?? '',
       ...times,

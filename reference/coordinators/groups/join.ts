@@ -105,7 +105,7 @@ function turnAway(group: Group, memberId: string, tools: GroupTools, now: Now): 
 
 function joinNew(group: Group, command: JoinCommand, tools: GroupTools, now: Now, reply: Reply): void {
   const { instanceId, clientId } = command;
-  const id = newMemberId(instanceId ?? clientId, tools);
+  const id = newMemberId(instanceId ?? clientId, tools); // WIRE-028
   const former = group.memberOfInstance(instanceId);
   if (former !== undefined) replaceMember(group, former, id, command, tools, now, reply);
   else if (instanceId === null && command.idFirst) {

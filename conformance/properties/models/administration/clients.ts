@@ -5,7 +5,6 @@
  */
 
 import { NONE } from '../../../../spec/protocol/generated/error-codes.ts';
-import { nonAsciiId } from '../../../driver/client/ids.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
 import type { Brokers } from '../../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
@@ -56,11 +55,7 @@ export class WalkClients {
 
   /** Switches to a new group, after a request with an unknown result. */
   replaceGroup(): void {
-    this.group = new Coordinator(
-      this.#brokers,
-      'group',
-      nonAsciiId(this.#stage.topicName(`group${++this.#count}`)),
-    );
+    this.group = new Coordinator(this.#brokers, 'group', this.#stage.topicName(`group${++this.#count}`));
     this.offsets.clear();
   }
 

@@ -7,7 +7,6 @@
 
 import { errorRow } from '../../../../spec/protocol/errors.ts';
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
-import { nonAsciiId } from '../../../driver/client/ids.ts';
 import { firstErrorOf } from '../../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../../testkit/cluster/brokers.ts';
 import { askController } from '../../../testkit/cluster/durable-topics.ts';
@@ -120,7 +119,7 @@ export class Walk {
         new Resource('broker', `${node}`, `broker ${node}`, this.defaults),
       ]),
     );
-    this.ofGroup = new Resource('group', nonAsciiId(stage.topicName('configured')), 'a group', this.defaults);
+    this.ofGroup = new Resource('group', stage.topicName('configured'), 'a group', this.defaults);
   }
 
   /** All topics that exist in the model. */

@@ -1,0 +1,33 @@
+import { defineCase } from '../../case.ts';
+import { bytes, findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-member.ts';
+import { beyondAscii, compareIds } from './unusual-ids.ts';
+
+export default defineCase({
+  id: 'protocol/client-id-of-a-member',
+  why: 'A coordinator stores the client id of a member, and often makes the member id from it.',
+  checks: ['WIRE-028'],
+  apis: groupApis,
+
+  async run(context) {
+    const { client, expect } = context;
+    const header = { clientId: beyondAscii('ktck') };
+    const reply = await client.tryRequest('Metadata', client.version('Metadata'), { topics: [] }, header);
+    expect
+      .undeclared('WIRE-010.1', reply, `reply to a request with the client id ${header.clientId}`)
+      .isAnswer()
+      .orStop();
+
+    let groups = 0;
+    await compareIds(context, 'WIRE-028', 'client id', async (clientId, checks) => {
+      const group = await findGroup(context, `group${++groups}`);
+      const member = await group.member({ clientId });
+      await member.join();
+      await rejoinIfGroupDeleted(client, member);
+      checks.succeeds('JoinGroup', member.joined.errorCode);
+      checks.succeeds('SyncGroup', (await member.sync({ [member.id]: bytes('a') })).errorCode);
+      checks.succeeds('Heartbeat', await member.heartbeat());
+      if (client.versions('DescribeGroups'))
+        checks.succeeds('DescribeGroups', (await group.describe()).errorCode);
+    });
+  },
+});
