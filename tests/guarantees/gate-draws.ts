@@ -30,8 +30,8 @@ export interface GateDraw {
   readonly strict: boolean;
   readonly hasBaseline: boolean;
   readonly shards: number;
-  /** A run that is interrupted ends after so many requests. */
-  readonly requests: number;
+  /** A run that is continued ends after so many requests, or else at its end. */
+  readonly requests: number | undefined;
 }
 
 const writing = ['produce/read-your-write', 'fetch/limits'];
@@ -81,6 +81,7 @@ const siblings: readonly (readonly [Defect, Defect])[] = [
   ],
   [named('rejects:OffsetCommit:UNKNOWN_SERVER_ERROR', committing), named('closes:OffsetFetch:0', committing)],
   [refusingTopics('INVALID_PARTITIONS'), refusingTopics('UNKNOWN_SERVER_ERROR')],
+  [refusingTopics('REQUEST_TIMED_OUT'), named('fault:silent-create-topics', writing)],
 ];
 
 const passive: readonly Defect[] = [
@@ -93,7 +94,7 @@ const passive: readonly Defect[] = [
 
 /** These leave tests undecided or skipped, or stop them in their setup. */
 const obstructing: readonly Defect[] = [
-  named('fault:no-lookup-by-time', ['offsets/nothing-that-late', ...lookingUp]),
+  named('fault:no-lookup-by-time', ['offsets/nothing-that-late']),
   named('fault:silent-create-topics', writing),
   named('refuses:retention.ms', ['retention/delete-records-refused']),
   named('max:DeleteRecords:1', ['retention/delete-records-refused'], { changesApis: true }),
@@ -109,15 +110,33 @@ const kinds: readonly (readonly Defect[])[] = [
   obstructing,
 ];
 
+const ofCases = kinds.flat().flatMap((defect) => defect.cases.map((id) => ({ id, defect })));
+
+/** The cases that may show several defects, each with those. */
+const sharedCases = [...Map.groupBy(ofCases, ({ id }) => id)]
+  .map(
+    ([id, own]) => [id, own.filter(({ defect }) => !defect.changesApis).map(({ defect }) => defect)] as const,
+  )
+  .filter(([, defects]) => defects.length > 1);
+
 /** Returns the draw with this number. */
 export function gateDraw(number: number): GateDraw {
   const draw = chanceOf(number, 'gate');
   const oneOf = <Item>(items: readonly Item[]): Item => items[draw(items.length)]!;
 
-  const areSiblings = draw(5) === 0;
-  const first = oneOf(oneOf(kinds));
-  const others = oneOf(kinds).filter(({ name }) => name !== first.name);
-  const pair = areSiblings ? oneOf(siblings) : [first, oneOf(others)];
+  const ofOneTest = (): Defect[] => {
+    const [id, all] = oneOf(sharedCases);
+    const first = oneOf(all);
+    return [first, oneOf(all.filter((each) => each !== first))].map((each) => ({ ...each, cases: [id] }));
+  };
+  const anyTwo = (): Defect[] => {
+    const first = oneOf(oneOf(kinds));
+    return [first, oneOf(oneOf(kinds).filter((each) => each !== first))];
+  };
+  // Two defects that never meet in a test would seldom break a law.
+  const ways = [() => oneOf(siblings), ofOneTest, () => [oneOf(obstructing), oneOf(passive)], anyTwo];
+  const way = draw(ways.length);
+  const pair = ways[way]!();
   const [one, other] = draw(2) === 0 ? pair : pair.toReversed();
 
   const delay = oneOf([
@@ -127,12 +146,12 @@ export function gateDraw(number: number): GateDraw {
   return {
     first: one!,
     second: other!,
-    areSiblings,
+    areSiblings: way === 0,
     delay: { name: `the delay ${JSON.stringify(delay)}`, cases: [], make: () => delay },
     select: [...new Set([oneOf(one!.cases), oneOf(other!.cases), 'metadata/agrees-with-itself'])],
-    strict: draw(3) === 0,
-    hasBaseline: draw(2) === 0,
+    strict: draw(2) === 0,
+    hasBaseline: draw(3) > 0,
     shards: 2 + draw(2),
-    requests: 10 + draw(120),
+    requests: draw(3) === 0 ? undefined : 10 + draw(120),
   };
 }

@@ -20,6 +20,6 @@ describe.each(laws.map(([title, law], at) => ({ title, law, at })))('$title', ({
     const { first, second, select, strict, hasBaseline } = draw;
     const drawn = JSON.stringify({ first: first.name, second: second.name, select, strict, hasBaseline });
     const again = `${repeating('tests/guarantees/gate-laws.long.test.ts')} -t 'draw ${number}$'`;
-    expect(broken && `${broken}: ${drawn}\n${again}`).toBe(false);
+    expect(broken, `${broken}: ${drawn}\n${again}`).toBe(false);
   });
 });

@@ -17,7 +17,7 @@ import { ktck, requestFor } from './gate-runs.ts';
 interface Variation extends Partial<Pick<RunRequest, 'shard'>> {
   readonly baseline?: string | undefined;
   /** The budget ends after so many requests. */
-  readonly requests?: number;
+  readonly requests?: number | undefined;
   /** The run that this one continues. */
   readonly continues?: Judged;
 }
@@ -139,11 +139,13 @@ const continuation: Law = async (trial) => {
 const otherBaseline: Law = async (trial) => {
   const { first, second, areSiblings } = trial.draw;
   const [alone, other] = [await trial.run([first]), await trial.run([second])];
-  const mayBeSame = !areSiblings && violationsIn(alone).isSubsetOf(violationsIn(other));
-  if (alone.code !== 1 || mayBeSame) return false;
+  const differs = areSiblings || (alone.code === 1 && !violationsIn(alone).isSubsetOf(violationsIn(other)));
+  if (!isRed(alone) || !differs) return false;
 
   const { code } = await trial.run([first], { baseline: await trial.baselineOf(other) });
-  return code !== 1 && `exit code ${code} with the baseline of ${second.name}`;
+  return (
+    code !== alone.code && `exit code ${code} in place of ${alone.code} with the baseline of ${second.name}`
+  );
 };
 
 const sameInEveryCommand: Law = async (trial) => {
@@ -155,11 +157,17 @@ const sameInEveryCommand: Law = async (trial) => {
   for (let index = 1; index <= shards; index++)
     parts.push(await trial.run([first], { baseline, shard: { index, count: shards } }));
   const begun = await trial.run([first], { baseline, requests });
-  const codes = {
+  const codes: Record<string, number> = {
     'merged shards': (await trial.merge(parts)).code,
     continuation: (await trial.run([first], { baseline, continues: begun })).code,
-    'merge --baseline': (await trial.merge([baseline ? await trial.run([first]) : whole], baseline)).code,
+    'merge --baseline': (await trial.merge([whole], baseline)).code,
   };
+  // A run without the baseline does not repeat a listed test that passes, so it cannot show a fix.
+  if (baseline && whole.code !== 3)
+    codes['merge --baseline without a baseline in the run'] = (
+      await trial.merge([await trial.run([first])], baseline)
+    ).code;
+
   const [name, code] = Object.entries(codes).find(([, each]) => each !== whole.code) ?? [];
   return name !== undefined && `the run exits with ${whole.code}, and its ${name} with ${code}`;
 };
