@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { SlowFilesFirst } from './tools/test/sequencer.ts';
 
@@ -33,6 +34,8 @@ export default defineConfig({
     // With all cases the tests that otherwise take a sample need much longer.
     testTimeout: process.env.KTCK_ALL_CASES === '1' ? 3_600_000 : testTimeout,
     hookTimeout: 60_000,
+    // The addresses of the tests stay out of the developer's home directory.
+    env: { XDG_STATE_HOME: join(import.meta.dirname, 'node_modules/.cache/state') },
     unstubEnvs: true,
     restoreMocks: true,
     projects: [

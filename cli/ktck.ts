@@ -16,6 +16,7 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
 import { guardStandardStreams } from './io/standard-streams.ts';
 import { completeOptions, withCasesFlags } from './options.ts';
 import { shortenHelp } from './short-help.ts';
+import { withPublicAddresses } from './subjects/public-arguments.ts';
 import { guidesFolder, toolVersion, tutorialFile } from './tool.ts';
 
 type Loader = () => Promise<Command>;
@@ -98,12 +99,14 @@ export async function program(argv: readonly string[]): Promise<Command> {
 
 /**
  * Runs one command line and sets the exit code. Reports and printed commands repeat `process.argv`, so it
- * hides the passwords there.
+ * gets the public form of each address.
  */
 export async function main(argv: readonly string[]): Promise<void> {
-  process.argv = argumentsWithoutPasswords(argv);
   try {
-    await (await program(argv)).parseAsync([...argv]);
+    const root = await program(argv);
+    const words = withPublicAddresses(root, argv);
+    process.argv = argumentsWithoutPasswords(words);
+    await root.parseAsync(words);
   } catch (error) {
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;

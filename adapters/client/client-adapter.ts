@@ -4,7 +4,7 @@
  *
  * Errors  `SubjectUnavailable` if the command does not answer `hello`.
  */
-import { withoutPasswords } from '../../conformance/driver/security/passwords.ts';
+import { publicAddress } from '../../conformance/driver/security/public-address.ts';
 import { type ClientSubject, clientHello } from '../../conformance/driver/subject/client-adapter.ts';
 import { StdioCommand } from '../stdio/stdio-command.ts';
 
@@ -20,7 +20,7 @@ export async function openClient(
   return {
     name,
     version,
-    address: withoutPasswords(address),
+    address: publicAddress(address),
     source: first.source,
     operations: new Set(operations),
     features: new Set(features.includes('reset-latest') ? [...features, 'start-latest'] : features),

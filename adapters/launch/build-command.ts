@@ -4,6 +4,7 @@
  * Shape   once in each process, however often the subject is opened.
  * Errors  `SubjectUnavailable` with the last output of the command.
  */
+import { programOf, shownCommand } from '../../conformance/driver/security/shown-commands.ts';
 import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { WholeOutput } from '../common/whole-output.ts';
 import type { NodeSettings } from './launch-options.ts';
@@ -23,7 +24,7 @@ export async function buildOnce(
   const key = JSON.stringify([build, cwd, env]);
   if (build === undefined || done.has(key)) return;
 
-  progress(`Building with ${build} …`);
+  progress(`Building with ${programOf(build)} …`);
   let output = '';
   const file = new WholeOutput(() => outputFile?.('build'));
   const onOutput = (text: string): void => {
@@ -36,7 +37,7 @@ export async function buildOnce(
   const lastLines = (count: number): string[] => output.trimEnd().split('\n').slice(-count);
   if (fault !== undefined)
     throw new SubjectUnavailable(
-      withOutput(`The build command (${build}) ${fault}.`, { lastLines, log: { file } }),
+      withOutput(`The build command (${shownCommand(build)}) ${fault}.`, { lastLines, log: { file } }),
     );
   done.add(key);
 }

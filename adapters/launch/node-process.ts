@@ -8,6 +8,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { Refused } from '../common/subject.ts';
 import { isLoopback, parseTcpAddress, type TcpAddress } from '../tcp/tcp-address.ts';
@@ -25,8 +26,7 @@ export class NodeProcess implements OwnNode {
   #readyLine: string | undefined;
 
   constructor(launch: LaunchCommand) {
-    const { argv } = launch;
-    this.name = `The launch command (${argv[1] === '-c' ? argv.slice(2).join(' ') : argv.join(' ')})`;
+    this.name = `The launch command (${shownCommand(launch.argv)})`;
     this.#launch = launch;
   }
 

@@ -15,7 +15,7 @@ import {
 } from '../../conformance/driver/library/operations.ts';
 import { inSchemaOrder } from '../../conformance/driver/library/shapes.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import { withoutPasswords } from '../../conformance/driver/security/passwords.ts';
+import { fullAddress, publicAddress } from '../../conformance/driver/security/public-address.ts';
 import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { StdioCommand } from './stdio-command.ts';
 
@@ -24,7 +24,9 @@ async function open(
   address: string,
   { timeoutScale = 1, progress }: AdapterOptions,
 ): Promise<LibrarySubject> {
-  const command = address.replace(/^stdio:/, '').trim();
+  const command = fullAddress(address)
+    .replace(/^stdio:/, '')
+    .trim();
   const library = new StdioCommand(command, timeoutScale);
   const facts = await library.introduce();
   const { features = [] } = facts;
@@ -37,7 +39,7 @@ async function open(
   return {
     name: facts.name,
     version: facts.version,
-    address: withoutPasswords(address),
+    address: publicAddress(address),
     source: library.source,
     operations: new Set(facts.operations.filter(isLibraryOperation)),
     features,

@@ -10,8 +10,9 @@ import { shown } from '../../conformance/driver/library/check-answer.ts';
 import { hello, libraryProtocol } from '../../conformance/driver/library/operations.ts';
 import type { Shape, ValueOf } from '../../conformance/driver/library/shapes.ts';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
-import { keepInheritedPasswords, withoutPasswords } from '../../conformance/driver/security/passwords.ts';
+import { keepInheritedPasswords } from '../../conformance/driver/security/passwords.ts';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
+import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
 import type { clientHello } from '../../conformance/driver/subject/client-adapter.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { allowedValues } from '../../spec/protocol/similar-name.ts';
@@ -39,7 +40,7 @@ export class StdioCommand {
   constructor(command: string, timeoutScale: number, helloShape: Shape<Hello> = hello.ok) {
     this.#hello = helloShape;
     keepInheritedPasswords();
-    this.source = `\`${withoutPasswords(command)}\``;
+    this.source = `\`${shownCommand(command)}\``;
     this.#command = command;
     this.#timeoutScale = timeoutScale;
   }

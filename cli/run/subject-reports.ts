@@ -8,7 +8,7 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { isLoopback, parseTcpAddress } from '../../adapters/tcp/tcp-address.ts';
-import { withoutPasswords } from '../../conformance/driver/security/passwords.ts';
+import { fullAddressIfKnown, programAddress } from '../../conformance/driver/security/public-address.ts';
 import type { Header } from '../../conformance/judging/report.ts';
 
 export interface SubjectName {
@@ -22,9 +22,7 @@ const mostOthers = 20;
 const headerBytes = 256 * 1024;
 
 /** Normalises an address, so that different spellings of one subject are equal. */
-function canonicalAddress(given: string): string {
-  // A report has the address without its passwords.
-  const address = withoutPasswords(given);
+function canonicalAddress(address: string): string {
   const [, scheme, rest = ''] = /^(\w+):(.*)$/s.exec(address) ?? [];
   if (scheme === 'file' || scheme === 'dir') return `${scheme}:${resolve(rest)}`;
   if (scheme !== 'tcp') return address.replace(/(^\w+:|\s)\s*(\.\/)?/g, '$1').trim();
@@ -35,15 +33,20 @@ function canonicalAddress(given: string): string {
   return `tcp:${nodes.sort().join()}`;
 }
 
+/** Whether two addresses name one subject. Of an address from another machine only the program is known. */
+function isSameAddress(one: string, other: string): boolean {
+  const full = [one, other].flatMap((address) => fullAddressIfKnown(address) ?? []);
+  const [first, second] = (full.length === 2 ? full : [one, other].map(programAddress)).map(canonicalAddress);
+  return first === second;
+}
+
 /**
  * Whether two reports are about the same subject. An address with a subject file is also the subject of this
  * file alone.
  */
 export function isSameSubject(one: SubjectName, other: SubjectName): boolean {
   const has = ({ address, file }: SubjectName, wanted: string): boolean =>
-    [address, ...(file ? [`file:${file.path}`] : [])]
-      .map(canonicalAddress)
-      .includes(canonicalAddress(wanted));
+    [address, ...(file ? [`file:${file.path}`] : [])].some((each) => isSameAddress(each, wanted));
   return has(one, other.address) || has(other, one.address);
 }
 

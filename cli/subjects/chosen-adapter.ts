@@ -8,6 +8,7 @@
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
+import { fullAddress } from '../../conformance/driver/security/public-address.ts';
 import type { Adapter, AddressMapping } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
@@ -83,8 +84,12 @@ const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits', 'derivedFro
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
   const { adapter: plugIn, described } = choice;
   if (plugIn !== undefined) {
-    const adapter = await loadAdapter(plugIn);
-    return { address: choice.address ?? adapter.scheme, adapter, unused: ofStartedNodes };
+    const { scheme, open } = await loadAdapter(plugIn);
+    const adapter: Adapter<AnySubject> = {
+      scheme,
+      open: async (address, options) => await open(fullAddress(address), options),
+    };
+    return { address: choice.address ?? scheme, adapter, unused: ofStartedNodes };
   }
   const address = choice.address ?? (described && `${fileScheme}${described.path}`);
   if (address === undefined) {

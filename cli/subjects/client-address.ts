@@ -1,5 +1,6 @@
 /** The addresses of client libraries: `client:COMMAND`, and the mutants of the example client. */
 import { fileURLToPath } from 'node:url';
+import { fullAddress } from '../../conformance/driver/security/public-address.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClone } from '../tool.ts';
@@ -17,7 +18,7 @@ export function clientCommand(address: string): string {
     const program = fileURLToPath(new URL(file, import.meta.url));
     return [process.execPath, program, address.slice(ofMutants.length)].map(quoted).join(' ');
   }
-  const command = address.slice(scheme.length).trim();
+  const command = fullAddress(address).slice(scheme.length).trim();
   if (command === '')
     throw new CommandError(
       exitCodes.usage,

@@ -5,6 +5,7 @@
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { fullAddress } from '../../conformance/driver/security/public-address.ts';
 import type { AddressMapping } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { commandConfigOption, refuseLoginFor } from '../login/with-access.ts';
@@ -73,7 +74,10 @@ export function choiceOf(
 function usualPlaces(address: string | undefined): string[] {
   if (address === undefined) return [usualName];
   if (!address.startsWith('exec:')) return [];
-  const words = address.slice('exec:'.length).match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
+  const words =
+    fullAddress(address)
+      .slice('exec:'.length)
+      .match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
   const option = words.findIndex((word) => word.startsWith('-'));
   const beforeOptions = option < 0 ? words : words.slice(0, option);
   const programs = beforeOptions.map((word) => word.replace(/^["']|["']$/g, '')).filter(isFile);

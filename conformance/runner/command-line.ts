@@ -4,7 +4,7 @@
  *
  * Shape   pure functions of the command line that started the run.
  */
-import { withoutPasswords } from '../driver/security/passwords.ts';
+import { publicAddress } from '../driver/security/public-address.ts';
 
 /** A clone runs the sources, the package a bundle. */
 const isClone = import.meta.url.endsWith('.ts');
@@ -75,7 +75,7 @@ const longestName = 100;
 
 /** Where a run without `--out` writes its report. */
 export const defaultFolder = (address: string): string =>
-  `.ktck/${withoutPasswords(address)
+  `.ktck/${publicAddress(address)
     .replace(/[^A-Za-z0-9.-]+/g, '-')
     .slice(0, longestName)}`;
 

@@ -74,11 +74,6 @@ test('the passwords of inherited variables are hidden, and not the words of a co
   expect(withoutSecrets('made-up-d made-up-e offsets handling')).toBe('********* ********* offsets handling');
 });
 
-test('a command has no password where it repeats one without its name', () => {
-  keepPasswordsIn({ env: { DB_PASSWORD: 'made-up-f' }, build: 'db-admin -p made-up-f' });
-  expect(withoutPhrases('Building with db-admin -p made-up-f')).toBe('Building with db-admin -p *********');
-});
-
 test("ktck's own words stay, although they equal a password", () => {
   keepPasswordsIn({ name: 'made-up-g', env: { DB_PASSWORD: 'made-up-g' } });
   expect(withoutPhrases('{"case": "guarantees/made-up-g"}')).toBe('{"case": "guarantees/made-up-g"}');

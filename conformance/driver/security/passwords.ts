@@ -1,6 +1,7 @@
 /**
  * Finds the passwords in the commands, addresses and settings that the user gives to ktck, and registers them
- * with secrets.ts.
+ * with secrets.ts. ktck shows no argument of a command (shown-commands.ts), so these are for what a node or
+ * an adapter prints itself.
  *
  * Shape   a password is the value of a name such as `password` or `token`, or a part of a URL. Beside that
  *         name it is always hidden. On its own it is hidden from six characters on, because a shorter value
@@ -10,10 +11,6 @@ import { existsSync } from 'node:fs';
 import { keepPhrase, keepSecret, withoutPhrases } from './secrets.ts';
 
 const shortestAlone = 6;
-/**
- * Those of the command line and of the subject file. Unlike inherited ones, they are the same in each run.
- */
-const givenPasswords = new Set<string>();
 
 /** The names whose values are passwords. `user_ann` is an account in a JAAS configuration. */
 const name = String.raw`(?<![\w.-])(?:[\w.-]*(?:secret|password|passwd|passphrase|token|credentials?|apikey|[_.-]pass|[_.-]key)|pass)`;
@@ -58,7 +55,7 @@ const inCommands = compiled([
 const isNoPassword = /^(\$\w+|\$\{\w+\}|\$\(.*|true|false|\*+)$/is;
 
 /** Registers a password that directly follows `lead`. The path of a file is no password. */
-function keep(lead: string, value: string, isInherited = false): void {
+function keep(lead: string, value: string): void {
   if (isNoPassword.test(value) && !lead.endsWith("'")) return;
   if (/[/.]/.test(value) && existsSync(value)) return;
   keepPhrase(lead + value, lead + '*'.repeat(value.length));
@@ -66,40 +63,28 @@ function keep(lead: string, value: string, isInherited = false): void {
   // A program may print only its own part of a list, the default of a variable, or the decoded part of a URL.
   const parts = [value, value.split(/[,\]})]/)[0]!, /^\$\{\w+:?[-=](.*)\}$/.exec(value)?.[1] ?? ''];
   const decoded = [value.replace(/\\(.)/g, '$1'), new URLSearchParams(`v=${value}`).get('v')!];
-  for (const form of [...parts, ...decoded].filter(({ length }) => length >= shortestAlone)) {
-    keepSecret(form);
-    if (!isInherited) givenPasswords.add(form);
-  }
+  for (const form of [...parts, ...decoded].filter(({ length }) => length >= shortestAlone)) keepSecret(form);
 }
 
 /** Registers the passwords in a command, an address or another text. */
 function keepPasswordsInText(text: string, isInherited = false): void {
   for (const pattern of isInherited ? inVariables : inCommands)
-    for (const { groups } of text.matchAll(pattern)) keep(groups!.lead!, groups!.value!, isInherited);
+    for (const { groups } of text.matchAll(pattern)) keep(groups!.lead!, groups!.value!);
 }
 
 /**
  * Registers the passwords in a text, in a list of arguments, in a map of variables or settings, or in any
- * nesting of these. A command among them is also hidden where it repeats one without its name.
+ * nesting of these.
  */
 export function keepPasswordsIn(given: unknown): void {
-  for (const command of keepAndListTexts(given).filter((text) => /\s/.test(text))) {
-    let shown = withoutPhrases(command);
-    for (const password of givenPasswords) shown = shown.replaceAll(password, '*'.repeat(password.length));
-    if (/[^*]/.test(shown)) keepPhrase(command, shown);
-  }
-}
-
-/** Registers the passwords in a value, and returns all its texts. */
-function keepAndListTexts(given: unknown): string[] {
   if (typeof given === 'string') keepPasswordsInText(given);
   else if (Array.isArray(given)) keepPasswordsInArguments(given.map(String));
-  if (typeof given !== 'object' || given === null) return typeof given === 'string' ? [given] : [];
+  if (typeof given !== 'object' || given === null) return;
 
-  return Object.entries(given).flatMap(([key, value]) => {
+  for (const [key, value] of Object.entries(given)) {
     if (isSecretName.test(key) && typeof value === 'string' && value !== '') keep(`${key}=`, value);
-    return keepAndListTexts(value);
-  });
+    keepPasswordsIn(value);
+  }
 }
 
 /** Registers the passwords that are a whole argument or its end, and so may have any characters. */
@@ -115,12 +100,12 @@ function keepPasswordsInArguments(words: readonly string[]): void {
 /** Registers the passwords in the environment, which the commands that ktck starts inherit. */
 export function keepInheritedPasswords(): void {
   for (const [key, value = ''] of Object.entries(process.env)) {
-    if (isSecretName.test(key) && value !== '') keep(`${key}=`, value, true);
+    if (isSecretName.test(key) && value !== '') keep(`${key}=`, value);
     keepPasswordsInText(value, true);
   }
 }
 
-/** Returns a command or an address as outputs may show it, and registers its passwords. */
+/** Returns a text that a user's adapter has chosen as outputs may show it, and registers its passwords. */
 export function withoutPasswords(text: string): string {
   keepPasswordsIn(text);
   return withoutPhrases(text);
