@@ -24,7 +24,9 @@ export class ManagedProcess {
     args: readonly string[],
     options: { cwd?: string; env?: NodeJS.ProcessEnv } = {},
   ) {
-    this.child = spawn(command, args, { ...options, stdio: ['pipe', 'pipe', 'pipe'] });
+    // In a process group of its own it survives Ctrl-C, so that a soak can still read from it.
+    const detached = process.platform !== 'win32';
+    this.child = spawn(command, args, { ...options, detached, stdio: ['pipe', 'pipe', 'pipe'] });
     signalAtExit(this.child, 'SIGKILL');
     const keep = (chunk: Buffer): void => {
       this.#output = (this.#output + chunk.toString('utf8')).slice(-keptOutput);

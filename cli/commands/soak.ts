@@ -52,7 +52,10 @@ A subject whose nodes ktck cannot kill gets only this load. On a running cluster
 yourself while it runs.
 
 A long soak has several passes of at most 100 rounds and about ten minutes. Each is a run like those of ktck run, with the next seed. The first
-pass with a failure that --baseline does not list is the last one, and its report stays, for ktck verify and ktck baseline update.
+pass with a failure that --baseline does not list is the last one, and its report stays, for ktck verify and ktck baseline update. The reports of the
+passes before it are in the folder passes beside it.
+
+After Ctrl-C, SIGTERM or SIGHUP no further fault begins. The soak reads back what was acknowledged, and reports the result. A second signal ends it at once.
 
 Examples:
   ktck soak --budget 10m
@@ -142,6 +145,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
       process.exitCode = exitCode;
       if (exitCode !== 0 || signal.aborted) break;
     }
+    if (signal.aborted) process.exitCode ||= exitCodes.interrupted;
     const words = [...process.argv.slice(2), ...(flags.seed === undefined ? ['--seed', `${seed}`] : [])];
     screen.write(`\nRepeat the soak: ${asTyped(`ktck ${words.map(quoted).join(' ')}`)}\n`);
     // A case that was interrupted may wait for minutes.

@@ -6,7 +6,7 @@
  */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { digest } from '../../conformance/driver/chance.ts';
 import { attemptsOf } from '../../conformance/judging/attempts.ts';
 import type { Report } from '../../conformance/judging/report.ts';
@@ -16,7 +16,7 @@ import { addOwnRequirements } from '../../spec/requirements/own.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
-import { readUnendedRun } from '../run/unended-run.ts';
+import { readRest, readUnendedRun, restFolder, withRest } from '../run/unended-run.ts';
 import { upgraded } from './earlier-reports.ts';
 import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
@@ -44,7 +44,13 @@ export function readReportSoFar(path: string): Report {
       exitCodes.badData,
       `${path} has no results: the run was killed before its subject had answered. Run it again without --continue.`,
     );
-  return schemaChecked(events, report);
+  return withCheckedRest(path, schemaChecked(events, report));
+}
+
+/** Adds to the report of a folder what a killed continuation has found. */
+function withCheckedRest(folder: string, report: Report): Report {
+  const rest = readRest(folder);
+  return withRest(report, rest && schemaChecked(restFolder(folder), rest));
 }
 
 /** Whether the folder has a report, or the beginning of one. */
@@ -66,7 +72,8 @@ const isCutOff = (text: string, why: string): boolean =>
 /** Reads and checks a report. */
 export function readReport(path: string): Report {
   const file = reportFile(path);
-  return schemaChecked(file, jsonIn(file));
+  const report = schemaChecked(file, jsonIn(file));
+  return basename(file) === 'report.json' ? withCheckedRest(dirname(file), report) : report;
 }
 
 /** Reads and checks a file with a list of reports. */
@@ -102,8 +109,9 @@ export function readEvidence(
   const frames = new Map<string, Uint8Array>();
   const attempts = cases.flatMap((result) => [attemptsOf(result), result.replaces ?? []].flat());
   for (const { path: name, sha256 } of attempts.flatMap(({ evidence }) => evidence)) {
-    const file = join(folder, name);
-    if (frames.has(name) || !/^evidence\/\w+\.bin$/.test(name) || !existsSync(file)) continue;
+    if (frames.has(name) || !/^evidence\/\w+\.bin$/.test(name)) continue;
+    const file = [folder, restFolder(folder)].map((each) => join(each, name)).find(existsSync);
+    if (file === undefined) continue;
     const bytes = readFileSync(file);
     if (digest(bytes) !== sha256)
       throw new CommandError(

@@ -2,26 +2,26 @@
  * Continues an earlier run: the cases that its report lacks, that have changed since, or that did not pass
  * run now, and one report has the results of both.
  *
- * Shape   the rest has a folder of its own, below the output folder, until both are joined. So a process that
- *         is killed leaves the earlier report as it was.
+ * Shape   the rest has a folder of its own, below the output folder, until both are joined. The output folder
+ *         has the earlier results meanwhile. So after a kill it has those of both, as unended-run.ts reads
+ *         them.
  * Errors  `CommandError` 65 for the report of one shard, or of a subject file that has changed. Also for one
  *         of another subject; the folder of the rest then stays.
  */
 
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
-import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
+import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { Report, Summary } from '../../conformance/judging/report.ts';
 import {
   type CaseResult,
-  caseName,
   idOf,
   restartTest,
   type Verdict,
   verdicts,
 } from '../../conformance/judging/result.ts';
 import { withOneRestart } from '../../conformance/judging/verdict/restart-result.ts';
-import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { attemptText } from '../../conformance/reports/attempts-text.ts';
@@ -30,12 +30,14 @@ import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { mayLackValues } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { readEvidence, readReportSoFar } from '../io/read-report.ts';
+import { hasReportSoFar, readEvidence, readReportSoFar } from '../io/read-report.ts';
 import { chosenCases } from './chosen-cases.ts';
+import { isUnsettled, testNameOf, withEarlier } from './joined-results.ts';
 import { outputFilesIn } from './node-outputs.ts';
 import { discardReport } from './report-folder.ts';
-import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
+import { copyReport, reportPath, type SubjectRun, writeReport } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
+import { restFolder } from './unended-run.ts';
 
 type AnyCase = CaseFacts & Pick<CaseDefinition, 'axes'>;
 
@@ -53,7 +55,8 @@ export async function continuedRun(
   path: string,
   settled: readonly Verdict[] = settledVerdicts.sound,
 ): Promise<SubjectRun> {
-  const earlier = readReportSoFar(path);
+  const out = reportPath(given);
+  const { folder, earlier } = sourceOf(path, out);
   const { subject, invocation } = earlier.header;
   if (invocation.shard !== undefined)
     throw new CommandError(
@@ -72,7 +75,7 @@ export async function continuedRun(
       exitCodes.badData,
       `${request.subjectFile.path} has changed since ${path} was written, so those results may no longer hold. Run without --continue, or undo the change.`,
     );
-  const frames = readEvidence(path, earlier);
+  const frames = readEvidence(folder, earlier);
   const all: readonly AnyCase[] =
     { library: libraryCases, client: clientCases }[subject.kind] ?? (await loadSuite());
   const { selection, strict = false } = request;
@@ -89,20 +92,24 @@ export async function continuedRun(
   // One case always runs: it shows whether the subject is still the same.
   if (kept.size === selected.length) kept.delete(quickest(earlier, kept));
   const known = resultsOf(earlier, kept);
-  const out = reportPath(request);
   request.progress.note(
-    `${kept.size} cases${request.quick ? ' of --quick' : ''} have their results in ${path}; ${selected.length - kept.size} run now.`,
+    `${kept.size} cases${request.quick ? ' of --quick' : ''} have their results in ${folder}; ${selected.length - kept.size} run now.`,
   );
   const open = new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id)));
   const begun = resultsOf(earlier, open).cases;
   const postponed = stepsOf(earlier, begun, open);
+  // The new rest replaces that of a killed continuation.
+  if (resolve(folder) !== resolve(out) || existsSync(restFolder(out))) {
+    copyReport(out, earlier, { frames, strict });
+    discardReport(restFolder(out));
+  }
   const rest = await runSubject({
     ...request,
     ...(postponed && { postponed }),
     isPart: true,
     seed: invocation.seed,
     selection: { ...selection, skip: [...selection.skip, ...kept] },
-    out: join(out, '.ktck-rest'),
+    out: restFolder(out),
     outputFile: outputFilesIn(out, true),
   });
   if (!rest.report) return rest;
@@ -114,7 +121,7 @@ export async function continuedRun(
     );
   const renewed = withEarlier(
     withOneRestart([...(restart ? [restart] : []), ...rest.report.cases]),
-    begun.filter((each) => hasFailed(each) || each.verdict === 'inconclusive'),
+    begun.filter(isUnsettled),
   );
   const cases = [...renewed, ...unrepeated(rest.report, renewed, begun, selected)];
   for (const result of cases.filter(({ replaces }) => replaces))
@@ -137,7 +144,18 @@ export async function continuedRun(
   return written;
 }
 
-const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+/**
+ * Reads the report to continue. If the same command was killed before, its results are in `out`, and it goes
+ * on from there.
+ */
+function sourceOf(path: string, out: string): { readonly folder: string; readonly earlier: Report } {
+  const named = { folder: path, earlier: readReportSoFar(path) };
+  if (resolve(out) === resolve(path) || !existsSync(restFolder(out)) || !hasReportSoFar(out)) return named;
+
+  const killed = readReportSoFar(out);
+  const isOfNamed = killed.header.mergedFrom?.includes(named.earlier.header.runId);
+  return isOfNamed && !killed.footer.complete ? { folder: out, earlier: killed } : named;
+}
 
 /**
  * Returns the sets of cases to postpone: those that ran in part, and last those that were tried. `undefined`
@@ -196,23 +214,6 @@ function withLeftOut(
   const openWaits = [...(leftOut.openWaits ?? []), ...stillOpen];
   const joined = { ...leftOut, ...ids, requirements, ...(openWaits.length > 0 && { openWaits }) };
   return lacking.length === 0 ? rest : { ...rest, leftOut: joined };
-}
-
-/**
- * Joins the new results with the unsettled ones of the earlier run. The judge gets the earlier attempts of a
- * case, as within a run. Only a case that has changed since begins anew.
- */
-function withEarlier(now: readonly CaseResult[], unsettled: readonly CaseResult[]): CaseResult[] {
-  const results = new Map(now.map((result) => [testNameOf(result), result]));
-  for (const earlier of unsettled) {
-    const later = results.get(testNameOf(earlier));
-    if (later === undefined) {
-      if (hasFailed(earlier)) results.set(testNameOf(earlier), earlier);
-    } else if (later.caseDigest === earlier.caseDigest && later.verdict !== 'inapplicable')
-      results.set(testNameOf(earlier), resultAcrossRuns(earlier, later));
-    else results.set(testNameOf(earlier), { ...later, replaces: attemptOf(earlier) });
-  }
-  return [...results.values()];
 }
 
 /** The id of the quickest case that has passed among these, or else of the quickest of all. */

@@ -19,6 +19,7 @@ import { withoutDerivedFields } from '../io/stored-fields.ts';
 import { reportPath, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
 import { isSameSubject } from './subject-reports.ts';
+import { readRest, readUnendedRun, withRest } from './unended-run.ts';
 
 export const verifyFolder = '.ktck/verify';
 
@@ -31,7 +32,7 @@ const fileIn = (folder: string): string => join(folder, '.ktck-open.json');
  */
 export function keepOpenFailures(request: RunRequest): void {
   const folder = reportPath(request);
-  const [last] = folder === repeatFolder ? [] : storedIn(join(folder, 'report.json'));
+  const last = folder === repeatFolder ? undefined : storedSoFar(folder);
   if (last === undefined) return;
   const [verified] = storedIn(join(verifyFolder, 'report.json'));
   const open = [...openIn(last), ...openAfter(last, storedIn(fileIn(folder)))];
@@ -84,10 +85,28 @@ function storedIn(file: string): Report[] {
     const reports = [JSON.parse(readFileSync(file, 'utf8'))].flat() as Report[];
     return reports
       .filter((each) => each.header.tool.name === 'ktck' && each.summary && Array.isArray(each.cases))
-      .map(withoutDerivedFields)
-      .map((each) => ({ ...each, cases: each.cases.map((result) => settled(result, each.header)) }));
+      .map(withProblems);
   } catch {
     return [];
+  }
+}
+
+/** Derives the problems of the tests in a stored report anew. */
+function withProblems(stored: Report): Report {
+  const report = withoutDerivedFields(stored);
+  return { ...report, cases: report.cases.map((result) => settled(result, report.header)) };
+}
+
+/** Like `storedIn` for the report of a folder, with the results of runs that were killed. */
+function storedSoFar(folder: string): Report | undefined {
+  try {
+    const [finished] = storedIn(join(folder, 'report.json'));
+    const killed = finished ? undefined : readUnendedRun(join(folder, 'events.ndjson'));
+    const report = finished ?? (killed && withProblems(killed));
+    const rest = readRest(folder);
+    return report && withRest(report, rest && withProblems(rest));
+  } catch {
+    return undefined;
   }
 }
 

@@ -18,6 +18,7 @@ import type { EarlyFailures } from '../../conformance/reports/early-failures.ts'
 import { factSentences } from '../../conformance/reports/finding-text.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
+import { merged } from '../../conformance/reports/merge/merge.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import type { Progress } from '../../conformance/reports/terminal.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
@@ -46,6 +47,8 @@ export interface ReportRequest extends CaseRequest {
   readonly progress: Progress;
   readonly early?: EarlyFailures;
   readonly argv: readonly string[];
+  /** Gets the report as soon as it has its header. */
+  readonly onOpened?: (report: RunReport) => void;
 }
 
 /** What came of it. */
@@ -102,11 +105,26 @@ export function writeReport(
   });
 }
 
+/** Writes a report into another folder, or anew into its own. */
+export function copyReport(
+  path: string,
+  report: Report,
+  options: Parameters<typeof writeReport>[2],
+): SubjectRun {
+  const { faults, faultLimits } = report.summary;
+  const outcome = { ...merged([{ report }]), ...(faults && { faults }), faultLimits };
+  return writeReport(path, { ...outcome, header: report.header }, options);
+}
+
 /** The report of one run. */
 export class RunReport {
   readonly folder: ReportFolder;
   readonly #request: ReportRequest;
+  readonly #judged: CaseResult[] = [];
+  /** The failures of the tests that have no result yet, by name. */
+  readonly #failing = new Map<string, CaseResult>();
   #header: Header | undefined;
+  #finished: SubjectRun | undefined;
 
   constructor(request: ReportRequest) {
     this.#request = request;
@@ -135,9 +153,14 @@ export class RunReport {
       ...baselineFacts(known),
     };
     this.folder.header(this.#header);
+    this.#request.onOpened?.(this);
   }
 
   readonly judged = (judgement: CaseResult): void => {
+    if (this.#finished) return;
+    this.#judged.push(judgement);
+    this.#failing.delete(caseName(judgement.caseId, judgement.axes));
+
     const result = this.folder.case(judgement);
     this.#request.progress.judged(result);
     this.#request.early?.failed(result, this.#header);
@@ -148,15 +171,24 @@ export class RunReport {
   readonly isListed = (attempt: CaseResult): boolean => isListed(attempt, this.#header);
 
   readonly failing = (attempt: CaseResult): void => {
+    this.#keepFailure(attempt);
     const result = settled(attempt, this.#header);
     this.#request.progress.failing(result);
     this.#request.early?.failed(result, this.#header);
   };
 
   readonly failedOnce = (attempt: CaseResult): void => {
+    if (!this.#failing.has(caseName(attempt.caseId, attempt.axes))) this.#keepFailure(attempt);
     this.#request.progress.tally.awaitsRetry(caseName(attempt.caseId, attempt.axes));
     this.#request.early?.failedOnce(settled(attempt, this.#header));
   };
+
+  /** Stores a failure whose test has no result yet, so that no ending of the run loses it. */
+  #keepFailure(attempt: CaseResult): void {
+    if (this.#finished) return;
+    this.#failing.set(caseName(attempt.caseId, attempt.axes), attempt);
+    this.folder.failing(attempt);
+  }
 
   /** Saves the steps of a failed random test. Except in a plain run, it names the first file. */
   readonly keepScenario = (scenario: { readonly model: string }): void => {
@@ -167,8 +199,21 @@ export class RunReport {
     else progress.note(line);
   };
 
-  /** Completes and writes the report with the outcome of the run. */
+  /**
+   * Completes the report with the results so far, for a run that was stopped and does not come to its end.
+   */
+  abandon(stoppedEarly: string): SubjectRun {
+    for (const failure of [...this.#failing.values()]) this.judged(failure);
+    return this.finish({ results: this.#judged, leftovers: [], stoppedEarly });
+  }
+
+  /** Completes and writes the report with the outcome of the run. Only the first call counts. */
   finish(outcome: RunOutcome): SubjectRun {
+    this.#finished ??= this.#close(outcome);
+    return this.#finished;
+  }
+
+  #close(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
     if (!this.#request.isPart) noteReportFolder(this.folder.path);
     return closed(this.folder, outcome, this.#request.strict ?? false, this.#header);

@@ -4,8 +4,8 @@
  *
  * Shape   `runSubject(request)` opens the subject, runs the selection, writes the folder, stops the subject,
  *         returns the report. A broker gets the suite, a library and a client their own cases.
- * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its
- *         footer.
+ * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`. An interrupted run still has its
+ *         footer, unless its subject was not ready.
  */
 
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
@@ -28,6 +28,7 @@ import { firstOfEachAxis, shortFormOf, valuesOf, wholeFormOf } from '../../confo
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
+import { stopReason } from '../../conformance/runner/scheduling/run-record.ts';
 import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { addOwnCases, outlineSuite } from '../../conformance/runner/suite.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
@@ -48,7 +49,13 @@ import { watchRoom } from './own-load.ts';
 import { runOnDirectory } from './run-directory.ts';
 import { RunReport, reportPath, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
-import { endOfBudget, type StopSignal, stopSignal, unlessStartHangs } from './stop-signal.ts';
+import {
+  endOfBudget,
+  type StopSignal,
+  stopSignal,
+  unlessInterrupted,
+  unlessStartHangs,
+} from './stop-signal.ts';
 import { runWithControl } from './upstream-control.ts';
 
 export type { RunRequest };
@@ -77,8 +84,33 @@ export function claimsOf(
   return { profiles, release, ...(features && { features }), ...(isZk ? { mode: 'zk' } : {}) };
 }
 
-/** Opens the subject and runs the selected cases on it. */
+/**
+ * After an interruption, the time for a build or a first start, and for tests to clean up and nodes to stop.
+ */
+const [startGraceMs, stopGraceMs] = [1_000, 10_000];
+
+/**
+ * Opens the subject and runs the selected cases on it. After an interruption it returns within seconds,
+ * whatever the subject does. It throws if the subject had not answered by then.
+ */
 export async function runSubject(request: RunRequest): Promise<SubjectRun> {
+  const { signal } = request;
+  if (signal === undefined) return await openAndRun(request);
+
+  let report: RunReport | undefined;
+  const onOpened = (opened: RunReport): void => {
+    report = opened;
+  };
+  const run = await unlessInterrupted(openAndRun({ ...request, onOpened }), signal, () =>
+    report ? stopGraceMs : startGraceMs,
+  );
+  if (run) return run;
+  if (report) return report.abandon(stopReason(signal));
+  throw new CommandError(exitCodes.interrupted, 'Interrupted before the subject was ready.');
+}
+
+/** Opens the subject, runs the selected cases on it, and stops it. */
+async function openAndRun(request: RunRequest): Promise<SubjectRun> {
   if (request.hold && (request.jobs ?? 1) > 1)
     throw new CommandError(exitCodes.usage, '--hold runs one case at a time: leave out --jobs.');
   if (request.address.startsWith('dir:') || isClientAddress(request.address)) {

@@ -2,16 +2,25 @@
  * Runs a soak as passes. Each is an ordinary run, with a seed of its own, of the rounds of faults, a load
  * or both, and is short enough that its records fit into memory.
  *
+ * Shape   the report's folder has the last pass that has a result, and `passes` in it the earlier ones.
  * Units   real milliseconds.
  */
 
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { mostRounds } from '../../conformance/faults/rounds/round.ts';
 import type { Operation } from '../../conformance/judging/history/operations.ts';
+import { removeIfEmpty } from '../../conformance/reports/own-files.ts';
+import { saveScenario } from '../../conformance/reports/report-folder.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { killsCase, type LoadPlan, loadCase, roundsOn } from '../../conformance/soak/soak-cases.ts';
-import type { SubjectRun } from './run-report.ts';
+import { outputFilesIn } from './node-outputs.ts';
+import { discardReport } from './report-folder.ts';
+import { copyReport, type SubjectRun } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
+import { PassProgress } from './soak-interruption.ts';
+import { restFolder } from './unended-run.ts';
 
 export type PassRequest = Omit<RunRequest, 'selection' | 'progress' | 'argv'>;
 
@@ -50,8 +59,16 @@ export const runOnly = (
     argv: process.argv.slice(2),
   });
 
-/** Makes a case of rounds play so many, within this time from its first round, and tell how far it is. */
-function limited(definition: CaseDefinition, rounds: number, ms: number, progress: Progress): CaseDefinition {
+/**
+ * Makes a case of rounds play so many, within this time from its first round and until an interruption, and
+ * tell how far it is.
+ */
+function limited(
+  definition: CaseDefinition,
+  rounds: number,
+  ms: number,
+  progress: PassProgress,
+): CaseDefinition {
   let endMs = 0;
   let played = 0;
   const run: CaseDefinition['run'] = async (context) => {
@@ -62,22 +79,66 @@ function limited(definition: CaseDefinition, rounds: number, ms: number, progres
       context.evidence(counter, amount);
       if (counter === 'rounds' && ++played % roundsPerLine === 0) progress.note(`${played} rounds played`);
     };
-    await definition.run({ ...context, evidence, openEnded: { ...openEnded, mostRounds: rounds, leftMs } });
+    const mustEnd: typeof openEnded.mustEnd = (hasWrongData) =>
+      openEnded.mustEnd(hasWrongData) || progress.interruption.aborted;
+    await definition.run({
+      ...context,
+      evidence,
+      openEnded: { ...openEnded, mostRounds: rounds, leftMs, mustEnd },
+    });
   };
   return { ...definition, run };
 }
 
+const passesFolder = (folder: string): string => join(folder, 'passes');
+
+/** Removes the reports of the passes of an earlier soak. */
+function discardPasses(folder: string): void {
+  const passes = passesFolder(folder);
+  if (!existsSync(passes)) return;
+  for (const name of readdirSync(passes).filter((each) => /^\d+$/.test(each)))
+    discardReport(join(passes, name));
+  removeIfEmpty(passes);
+}
+
+/** Writes the report of a pass into another folder. */
+function copyPass(folder: string, { report, frames, scenarios }: SubjectRun): SubjectRun {
+  for (const scenario of scenarios) saveScenario(folder, scenario);
+  return { ...copyReport(folder, report!, { frames, strict: false }), scenarios };
+}
+
+/**
+ * Runs a pass after the first. Its report replaces that of the pass before it only if it has a result.
+ * Returns `undefined` if it was interrupted before that.
+ */
+async function runLaterPass(
+  request: PassRequest,
+  cases: readonly CaseDefinition[],
+  progress: PassProgress,
+  folder: string,
+): Promise<SubjectRun | undefined> {
+  const place = { isPart: true, out: restFolder(folder), outputFile: outputFilesIn(folder) };
+  const run = await runOnly({ ...request, ...place }, cases, progress);
+  const hasResult = Boolean(run.report?.cases.length);
+  if (!hasResult && !progress.interruption.aborted) return run;
+
+  const copy = hasResult ? copyPass(folder, run) : undefined;
+  discardReport(run.folder);
+  return copy;
+}
+
 /** Yields the run of each pass, until the plan is done, its time is up, or a pass has tested nothing. */
 export async function* soakPasses(
-  request: PassRequest & { readonly seed: number },
+  request: PassRequest & { readonly seed: number; readonly signal: AbortSignal },
   plan: SoakPlan,
 ): AsyncGenerator<SubjectRun> {
   const { brokers, budgetMs, record } = plan;
   const endMs = performance.now() + (budgetMs ?? Infinity);
   let { rounds, kills, records } = plan;
+  let folder: string | undefined;
 
-  for (let seed = request.seed; ; seed++) {
-    const progress = new Progress(standardScreen());
+  for (let number = 1; ; number++) {
+    const progress = new PassProgress(request.signal, request.timeoutScale);
     const ms = budgetMs === undefined ? Infinity : Math.min(endMs - performance.now(), longestPassMs);
     const roundsNow = Math.min(rounds, mostRounds);
     const hasLoad = kills > 0 || records > 0;
@@ -87,6 +148,7 @@ export async function* soakPasses(
       faults: Math.max(1, Math.ceil(kills / parts)),
       records: Math.ceil(records / parts),
       ...(budgetMs !== undefined && { ms: roundsNow > 0 ? shareOfLoad * ms : ms }),
+      end: request.signal,
       record,
       tell: (line) => progress.note(line),
     };
@@ -96,7 +158,13 @@ export async function* soakPasses(
       ...(hasLoad ? [loaded] : []),
     ];
 
-    const run = await runOnly({ ...request, seed }, cases, progress);
+    const pass = { ...request, seed: request.seed + number - 1, signal: progress.signal };
+    const run = await (folder === undefined
+      ? runOnly(pass, cases, progress)
+      : runLaterPass(pass, cases, progress, folder));
+    if (run === undefined) return;
+    if (folder === undefined) discardPasses(run.folder);
+    folder ??= run.folder;
     yield run;
 
     const done = run.report?.cases.find(({ caseId }) => caseId === loaded.id)?.vacuity.got;
@@ -106,5 +174,8 @@ export async function* soakPasses(
     records -= done?.records || load.records;
     const isDone = rounds <= 0 && kills <= 0 && records <= 0;
     if (isDone || endMs - performance.now() < shortestPassMs) return;
+
+    const kept = copyPass(join(passesFolder(folder), `${number}`), run);
+    progress.note(`The report of pass ${number} stays in ${kept.folder}.`);
   }
 }

@@ -60,6 +60,33 @@ export async function unlessStartHangs<Result>(
   }).finally(() => clearTimeout(timer));
 }
 
+/**
+ * Returns the result of the work, or `undefined` if it has not ended `graceMs()` after an interruption. It
+ * does not cancel the work: the exit of the process ends what that has started.
+ */
+export async function unlessInterrupted<Result>(
+  work: Promise<Result>,
+  signal: AbortSignal,
+  graceMs: () => number,
+): Promise<Result | undefined> {
+  const { promise: givenUp, resolve: giveUp } = Promise.withResolvers<undefined>();
+  let timer: NodeJS.Timeout | undefined;
+  const wait = (): void => {
+    if (signal.reason !== timeIsUp) timer = setTimeout(() => giveUp(undefined), graceMs());
+  };
+  if (signal.aborted) wait();
+  else signal.addEventListener('abort', wait);
+
+  try {
+    return await Promise.race([work, givenUp]);
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', wait);
+  }
+}
+
+/** One Ctrl-C can arrive twice: from the terminal, and from npm or `timeout`, which pass it on. */
+const sameSignalMs = 500;
 const interrupting = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 let interruptibleWork = 0;
@@ -75,8 +102,10 @@ export async function whileInterruptible<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   const interruption = new AbortController();
+  let firstMs: number | undefined;
   const interrupt = (): void => {
-    if (interruption.signal.aborted) process.exit(exitCodes.interrupted);
+    firstMs ??= performance.now();
+    if (performance.now() - firstMs > sameSignalMs) process.exit(exitCodes.interrupted);
     interruption.abort();
   };
   for (const signal of interrupting) process.on(signal, interrupt);

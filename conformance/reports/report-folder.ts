@@ -64,6 +64,11 @@ export class ReportFolder {
     return result;
   }
 
+  /** Records the failure of a test that has no result yet. It counts if the run is killed before that. */
+  failing(facts: CaseResult): void {
+    this.#append({ event: 'failing', failing: storedResult(settled(facts, this.#header), this.#header) });
+  }
+
   /** Stores bytes once; returns their path in the folder. */
   store(bytes: Uint8Array): { path: string; sha256: string } {
     const sha256 = digest(bytes);

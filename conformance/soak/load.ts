@@ -139,13 +139,13 @@ export class Load {
     await this.untilWritten();
   }
 
-  /** Waits until each partition has acknowledged another record, and all together have so many. */
-  async untilWritten(records = 0): Promise<void> {
+  /** Waits until each partition has acknowledged another record, and all have so many or `end` is aborted. */
+  async untilWritten(records = 0, end?: AbortSignal): Promise<void> {
     const { acknowledged } = this.history;
     const before = [...acknowledged];
     this.#due = Math.ceil(records / acknowledged.length);
     await this.#until('records in every partition of the load', () =>
-      acknowledged.every((count, at) => count > before[at]! && count >= this.#due),
+      acknowledged.every((count, at) => count > before[at]! && (count >= this.#due || end?.aborted)),
     );
   }
 

@@ -20,6 +20,8 @@ export interface LoadPlan {
   readonly records: number;
   /** After this time no further fault begins. */
   readonly ms?: number;
+  /** After its abort no further fault begins either. */
+  readonly end?: AbortSignal;
   readonly record?: ((operation: Operation) => void) | undefined;
   readonly tell?: (line: string) => void;
 }
@@ -53,7 +55,10 @@ async function playPlan(
   await underLoad(context, { name: 'load', record: plan.record }, async (load) => {
     const { history } = load;
     for (let number = 1; number <= faults; number++) {
-      await load.untilWritten(plan.ms === undefined ? (plan.records * number) / faults : plan.records);
+      const records = plan.ms === undefined ? (plan.records * number) / faults : plan.records;
+      await load.untilWritten(records, plan.end);
+      if (plan.end?.aborted) return;
+
       const happened = await inject(load, number);
       evidence('rounds');
       plan.tell?.(`${number}. ${happened}; ${history.total.toLocaleString('en-US')} records acknowledged`);

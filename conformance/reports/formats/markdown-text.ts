@@ -1,4 +1,6 @@
-/** Writes Markdown in which text stays text. A string is escaped unless a function here has made it markup. */
+/**
+ * Writes Markdown in which text stays text. A string is escaped unless a function here has made it markup.
+ */
 import { type Content, Markup, type Template, templateWith } from './markup.ts';
 import { oneLine } from './plain-text.ts';
 

@@ -1,0 +1,27 @@
+/** Joins the results of a continuation with those of the run before it. */
+import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
+import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
+import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
+
+export const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
+/** Whether a later run of the test must be judged together with this result. */
+export const isUnsettled = (result: CaseResult): boolean =>
+  hasFailed(result) || result.verdict === 'inconclusive';
+
+/**
+ * Joins the new results with the unsettled ones of the earlier run. The judge gets the earlier attempts of a
+ * case, as within a run. Only a case that has changed since begins anew.
+ */
+export function withEarlier(now: readonly CaseResult[], unsettled: readonly CaseResult[]): CaseResult[] {
+  const results = new Map(now.map((result) => [testNameOf(result), result]));
+  for (const earlier of unsettled) {
+    const later = results.get(testNameOf(earlier));
+    if (later === undefined) {
+      if (hasFailed(earlier)) results.set(testNameOf(earlier), earlier);
+    } else if (later.caseDigest === earlier.caseDigest && later.verdict !== 'inapplicable')
+      results.set(testNameOf(earlier), resultAcrossRuns(earlier, later));
+    else results.set(testNameOf(earlier), { ...later, replaces: attemptOf(earlier) });
+  }
+  return [...results.values()];
+}
