@@ -40,6 +40,7 @@ export class CommandedNode implements OwnNode {
   readonly #cleanups = new Map<Action, CancelCleanup>();
   #contract: NodeContract;
   #isStarted = false;
+  #mayWipe = false;
   #output = '';
   #logsCommand: ProcessGroup | undefined;
   #exitWatch: ExitWatch | undefined;
@@ -69,8 +70,8 @@ export class CommandedNode implements OwnNode {
     this.#contract = contract;
     this.#isStarted = true;
     this.#output = '';
-    this.#undoAtExit('wipe');
-    this.#undoAtExit(this.#commands.kill === undefined ? 'stop' : 'kill');
+    if (this.#mayWipe) this.#undoAtExit('wipe');
+    this.#undoAtExit(this.#endAction);
 
     await this.#run('start');
     this.#startWatching();
@@ -149,13 +150,22 @@ export class CommandedNode implements OwnNode {
     if (this.isRunning) await this.#run('resume');
   }
 
+  /** Runs the wipe command. It does nothing before `permitWipe`, because the data may be the user's. */
   async wipe(): Promise<void> {
-    await this.#run('wipe');
+    if (this.#mayWipe) await this.#run('wipe');
   }
 
-  /** Keeps the wipe command from running at the runner's exit. */
-  async keepData(): Promise<void> {
-    await this.#cancelCleanups('wipe');
+  /** Lets the wipe command run from now on, also at the runner's exit. */
+  async permitWipe(): Promise<void> {
+    this.#mayWipe = true;
+    if (!this.#isStarted) return;
+
+    // The cleanups run in reverse order, and the node must end before its wipe.
+    const cancelEnd = this.#cleanups.get(this.#endAction);
+    this.#cleanups.delete(this.#endAction);
+    this.#undoAtExit('wipe');
+    this.#undoAtExit(this.#endAction);
+    await cancelEnd?.();
   }
 
   /** Whether the command `hasData` succeeds; `undefined` if the subject file has none. */
@@ -207,6 +217,11 @@ export class CommandedNode implements OwnNode {
     const output = this.#output;
     this.#output = '';
     return output;
+  }
+
+  /** The command that ends the node at the runner's exit. */
+  get #endAction(): Action {
+    return this.#commands.kill === undefined ? 'stop' : 'kill';
   }
 
   get #variables(): Record<string, string> {

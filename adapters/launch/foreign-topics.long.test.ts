@@ -2,13 +2,13 @@
  * Goal    a started cluster that has data of the user is refused, and keeps that data.
  * Method  the reference, by commands that ignore KTCK_DATA_DIR and use a directory of the test.
  */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
-import { foreignTopics } from '../common/foreign-topics.ts';
+import { smallNode, watchedCommands } from '../../tests/support/small-node.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { subjectOf } from '../common/subject.ts';
 import { execAdapter } from '../exec/exec-adapter.ts';
@@ -22,11 +22,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /**
  * Starts the reference on a directory, writes a record to each of these topics, and returns `look`'s result.
  */
-async function withTopics(
-  directory: string,
-  written: string[],
-  look = async (_brokers, _endpoint) => undefined,
-) {
+async function withTopics(directory: string, written: string[], look = async (_endpoint) => undefined) {
   const topics = [...written, 'empty'].map((name) => ({ name, partitions: 2 }));
   const cluster = await startCluster({ dataDirectory: join(folder, directory), topics });
   try {
@@ -39,7 +35,7 @@ async function withTopics(
       version: 9,
       body: { acks: -1, timeoutMs: 10_000, topicData },
     });
-    return await look(new Map([[1, askOnce.bind(null, endpoint)]]), endpoint);
+    return await look(endpoint);
   } finally {
     await cluster.stop();
   }
@@ -49,23 +45,10 @@ const options = { seed: 1, allowRemote: [], workDirectory: folder, progress: () 
 const referenceOn = (directory: string): string =>
   `"$KTCK_NODEJS" "$KTCK_CLI" reference --data '${join(folder, directory)}' --port $KTCK_PORT_CLIENT`;
 
-test('only topics with records count, and not those of the broker or of the tests', async () => {
-  const names = ['orders', '_audit', 'ktck-1234-a', 'team-a.x'];
-  const found = await withTopics('names', names, async (brokers) => [
-    await foreignTopics(brokers, 'ktck-'),
-    await foreignTopics(brokers, 'team-a.'),
-  ]);
-  expect(found).toEqual([
-    ['orders', 'team-a.x'],
-    ['ktck-1234-a', 'orders'],
-  ]);
-});
-
 test('a command on a directory with records is refused, with the way to an empty cluster', async () => {
-  await withTopics('exec', ['orders']);
-  await expect(execAdapter().open(`exec:${referenceOn('exec')}`, options)).rejects.toThrow(
-    /already has topics with data: orders\..*KTCK_DATA_DIR/s,
-  );
+  await withTopics('exec', ['_outbox', 'ktck-a', 'wal']);
+  const opening = execAdapter().open(`exec:${referenceOn('exec')}`, { ...options, internalTopics: ['wal'] });
+  await expect(opening).rejects.toThrow(/already has topics with data: _outbox, ktck-a\..*KTCK_DATA_DIR/s);
 }, 60_000);
 
 test('the refusal does not run the wipe command', async () => {
@@ -82,11 +65,53 @@ test('the refusal does not run the wipe command', async () => {
   expect(existsSync(join(folder, 'commands', 'orders-1'))).toBe(true);
 }, 60_000);
 
+/** A small node that lists the topic `orders`, and does not offer ListOffsets. */
+const withUnreadableTopic = smallNode.replace(
+  "process.on('SIGUSR2'",
+  `const partition = '0000' + int(0) + int(0) + int(0) + int(0);
+  answers[3] = answers[3].slice(0, -8) + int(1) + '00000006' + Buffer.from('orders').toString('hex') + int(1) + partition;
+  $&`,
+);
+
+/** Returns commands for a small node, whose wipe command leaves a file. */
+function wipingCommands(name: string, script: string) {
+  const cwd = join(folder, name);
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'node.cjs'), script);
+  const commands = { ...watchedCommands(cwd), wipe: 'touch wiped' };
+  return { commands, wasWiped: () => existsSync(join(cwd, 'wiped')) };
+}
+
+test('a cluster whose content is unknown is refused, and not wiped', async () => {
+  const { commands, wasWiped } = wipingCommands('unknown', withUnreadableTopic);
+  const adapter = launchAdapter({ commands, control: ['kill', 'wipe'] });
+  await expect(adapter.open('file:f', { ...options, timeoutScale: 0.01 })).rejects.toThrow(
+    /cannot tell whether .* is empty: .*orders/,
+  );
+  expect(wasWiped()).toBe(false);
+}, 60_000);
+
+test('a first cluster that does not start is not wiped', async () => {
+  const { commands, wasWiped } = wipingCommands('failing', smallNode);
+  const adapter = launchAdapter({
+    commands: { ...commands, start: 'exit 1', kill: ':' },
+    control: ['kill', 'wipe'],
+  });
+  await expect(adapter.open('file:f', options)).rejects.toThrow('start command');
+  expect(wasWiped()).toBe(false);
+}, 60_000);
+
+test('an empty cluster is wiped at its end', async () => {
+  const { commands, wasWiped } = wipingCommands('empty', smallNode);
+  await (await launchAdapter({ commands, control: ['kill', 'wipe'] }).open('file:f', options)).stop();
+  expect(wasWiped()).toBe(true);
+}, 60_000);
+
 test.each([
   ['refused before it gets settings, and not stopped', ['orders'], /with data: orders\..*adapter/s, [{}]],
   ['started again if it has no data', [], /^started$/, [{}, 'stop', { a: '1' }]],
 ])('the cluster of a plug-in is %s', async (name, written, outcome, expectedCalls) => {
-  await withTopics(name, written, async (_, endpoint) => {
+  await withTopics(name, written, async (endpoint) => {
     const calls = [];
     const node = { id: 1, ...endpoint };
     const handlers = {
@@ -95,7 +120,7 @@ test.each([
       'cluster.stop': async () => calls.push('stop') && {},
     };
     const subject = subjectOf({ capabilities: ['wire', 'lifecycle'], clock: 'real', handlers });
-    const started = withEmptyCluster(subject, undefined).call('cluster.start', { config: { a: '1' } });
+    const started = withEmptyCluster(subject, {}).call('cluster.start', { config: { a: '1' } });
     expect(await started.then(() => 'started', String)).toMatch(outcome);
     expect(calls).toEqual(expectedCalls);
   });

@@ -17,7 +17,7 @@ import {
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
 import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
-import { foreignTopics, foreignTopicsText } from '../common/foreign-topics.ts';
+import { type CheckOptions, contentOf, refusalText } from '../common/foreign-topics.ts';
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
 import { type Routing, routed } from '../tcp/address-mapping.ts';
@@ -40,6 +40,8 @@ const discardMs = 1_000;
 export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly config: Config;
   readonly login: Login;
+  /** An earlier cluster of the run has passed `requireEmpty`, so all data is that of the tests. */
+  readonly isProvenEmpty?: boolean;
 }
 
 export class LaunchedCluster {
@@ -70,7 +72,7 @@ export class LaunchedCluster {
    * the metadata as a played node.
    */
   isSpent = false;
-  #hasForeignData = false;
+  #isProvenEmpty = false;
 
   private constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
     this.request = request;
@@ -110,6 +112,7 @@ export class LaunchedCluster {
     const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
     try {
       onPlanned?.(cluster);
+      if (request.isProvenEmpty) await cluster.#noteEmpty();
       await cluster.#startAll();
       return cluster;
     } catch (error) {
@@ -265,24 +268,30 @@ export class LaunchedCluster {
   }
 
   /**
-   * Throws if the cluster has data of the user, after it has stopped the nodes without a wipe. Otherwise it
-   * returns whether the brokers have answered: an unfinished one may have ended instead.
+   * Throws unless the cluster is proven empty, after it has stopped the nodes. Until this check has passed,
+   * no wipe command runs, however the cluster ends.
    */
-  async refuseForeignTopics(prefix: string): Promise<boolean> {
+  async requireEmpty(checkOptions: CheckOptions): Promise<void> {
     const { login, options } = this.request;
     const brokers = this.#brokers.map(
       (each) => [each.id, askOnce.bind(null, routed({ ...each, ...login }, this.routing))] as const,
     );
-    const topics = await foreignTopics(new Map(brokers), prefix);
-    if (!topics?.length) return topics !== undefined;
+    const content = await contentOf(new Map(brokers), checkOptions);
+    if (content.kind === 'empty') return await this.#noteEmpty();
 
-    this.#hasForeignData = true;
-    for (const { node } of this.#nodes) if (node instanceof CommandedNode) await node.keepData();
     await this.discard('clean').catch(() => undefined); // The refusal says more.
-    throw new SubjectUnavailable(foreignTopicsText(topics, 'commands' in options ? 'commands' : 'launch'));
+    const refusal = refusalText(content, 'commands' in options ? 'commands' : 'launch');
+    const exits = this.exits.map(({ node, how }) => `Node ${node} has ended by itself: ${how}`);
+    throw new SubjectUnavailable([refusal, ...exits].join('\n'));
   }
 
-  /** Ends all nodes and removes their data. */
+  /** Permits the wipe commands of the nodes. */
+  async #noteEmpty(): Promise<void> {
+    this.#isProvenEmpty = true;
+    for (const { node } of this.#nodes) if (node instanceof CommandedNode) await node.permitWipe();
+  }
+
+  /** Ends all nodes and removes their data. Of a cluster that is not proven empty, only ktck's folders go. */
   async discard(how: 'clean' | 'kill'): Promise<void> {
     for (const fault of this.activeFaults.values()) await fault.abandon?.();
 
@@ -408,7 +417,7 @@ export class LaunchedCluster {
 
     const end = async (member: ClusterMember): Promise<void> => {
       const { node, plan } = member;
-      if (this.#hasForeignData) return void (await member.stop(how));
+      if (!this.#isProvenEmpty) return void (await member.stop(how));
       if (node instanceof CommandedNode && !node.isRunning && (await isListening(plan.listen)))
         await node.killAgain().catch(() => undefined); // What listens may be a proxy.
       const isOnlyNode = nodes.length + Number(this.backing.zookeeper !== undefined) === 1;

@@ -3,7 +3,7 @@
  *
  * Shape   each cluster gets empty directories. A broker that ignores them keeps its data, so the topics of
  *         the run are deleted there.
- * Errors  `SubjectUnavailable` when the first start fails, or shows data of the user; later failures are
+ * Errors  `SubjectUnavailable` when the first start fails, or is not proven empty; later failures are
  *         results of the cases.
  */
 
@@ -16,7 +16,6 @@ import {
   type NodeAddress,
   type NodeOutput,
   type Operations,
-  prefixOf,
   type Subject,
   SubjectUnavailable,
   wholeSubject,
@@ -275,6 +274,7 @@ class Clusters {
   #isClosed = false;
   /** The cluster of `startFirst` serves the first cases. */
   #isUnused = false;
+  #isProvenEmpty = false;
 
   constructor(launch: Launch, adapterOptions: AdapterOptions, sizes = launch.options.sizes ?? [1]) {
     this.#launch = launch;
@@ -284,7 +284,9 @@ class Clusters {
 
   /** Creates the `Clusters` of a parallel subject, which starts no cluster before it is asked to. */
   another(): Clusters {
-    return new Clusters(this.#launch, this.#adapterOptions, this.#sizes);
+    const another = new Clusters(this.#launch, this.#adapterOptions, this.#sizes);
+    another.#isProvenEmpty = this.#isProvenEmpty;
+    return another;
   }
 
   get running(): LaunchedCluster | undefined {
@@ -298,7 +300,7 @@ class Clusters {
 
   /**
    * Starts the smallest cluster, and learns from it whether one command runs all brokers. It refuses a
-   * cluster with data of the user.
+   * cluster that is not proven empty.
    */
   async startFirst(): Promise<LaunchedCluster> {
     const size = sizeFor(1, this.#sizes);
@@ -309,8 +311,8 @@ class Clusters {
       return whole;
     });
 
-    const hasAnswered = await cluster.refuseForeignTopics(prefixOf(this.#adapterOptions.limits));
-    cluster.isSpent = !hasAnswered;
+    await cluster.requireEmpty(this.#adapterOptions);
+    this.#isProvenEmpty = true;
 
     if (cluster.isOneCommand && this.#sizes.some((each) => each > 1)) {
       this.#adapterOptions.progress(
@@ -326,7 +328,7 @@ class Clusters {
         '"partition" has no effect: it needs a process for each of several nodes (topology.nodes).',
       );
 
-    this.#isUnused = hasAnswered;
+    this.#isUnused = true;
     return cluster;
   }
 
@@ -431,7 +433,8 @@ class Clusters {
     await this.stop();
     const { options, addresses } = this.#launch;
     const surroundings = surroundingsOfNext(this.#adapterOptions);
-    const request = { ...surroundings, options, size, controllers, config, addresses };
+    const isProvenEmpty = this.#isProvenEmpty;
+    const request = { ...surroundings, options, size, controllers, config, addresses, isProvenEmpty };
     try {
       this.#cluster = await LaunchedCluster.start(request, (planned) => {
         if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');

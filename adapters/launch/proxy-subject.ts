@@ -7,7 +7,6 @@ import { basename } from 'node:path';
 import {
   type AdapterOptions,
   type NodeOutput,
-  prefixOf,
   type Subject,
   SubjectUnavailable,
 } from '../../conformance/driver/subject/operations.ts';
@@ -161,7 +160,8 @@ class Clusters {
   async startFirst(): Promise<ProxiedCluster> {
     const cluster = await this.provide();
     // A proxy may ignore the brokers that it is given, and lead to those of the user.
-    this.#isUnused = await cluster.proxy.refuseForeignTopics(prefixOf(this.adapterOptions.limits));
+    await cluster.proxy.requireEmpty(this.adapterOptions);
+    this.#isUnused = true;
     return cluster;
   }
 

@@ -1,24 +1,19 @@
 /**
  * Keeps the tests away from the user's data on a cluster that a plug-in starts.
  *
- * Errors  `cluster.start` throws `SubjectUnavailable` while the cluster has such data.
+ * Errors  `cluster.start` throws `SubjectUnavailable` until the cluster is proven empty.
  */
-import {
-  type Limits,
-  prefixOf,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
-import { foreignTopics, foreignTopicsText } from '../common/foreign-topics.ts';
+import { type CheckOptions, contentOf, refusalText } from '../common/foreign-topics.ts';
 import { answerTo, type Question } from '../common/question.ts';
 
 /**
- * Wraps a subject, so that its first cluster starts once without any settings, and is refused if it has data
- * of the user. A refused cluster gets no `cluster.stop`, which may delete that data.
+ * Wraps a subject, so that its first cluster starts once without any settings, and is refused unless it is
+ * proven empty. A refused cluster gets no `cluster.stop`, which may delete its data.
  */
-export function withEmptyCluster(subject: Subject, limits: Limits | undefined): Subject {
+export function withEmptyCluster(subject: Subject, options: CheckOptions): Subject {
   let isChecked = false;
   const call: Subject['call'] = async (operation, args) => {
     if (operation !== 'cluster.start' || isChecked) return await subject.call(operation, args);
@@ -26,8 +21,8 @@ export function withEmptyCluster(subject: Subject, limits: Limits | undefined): 
     const started = await subject.call('cluster.start', { config: {} });
     if (!('ok' in started)) return started;
     const brokers = new Map(started.ok.nodes.map(({ id }) => [id, ask.bind(null, subject, id)]));
-    const topics = await foreignTopics(brokers, prefixOf(limits));
-    if (topics?.length) throw new SubjectUnavailable(foreignTopicsText(topics, 'adapter'));
+    const content = await contentOf(brokers, options);
+    if (content.kind !== 'empty') throw new SubjectUnavailable(refusalText(content, 'adapter'));
 
     isChecked = true;
     await subject.call('cluster.stop', {});

@@ -72,7 +72,7 @@ const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubjec
 
     const broker = watchedBroker(file, subject, options);
     const mayHaveData = broker.capabilities.has('lifecycle') && broker.clock === 'real';
-    return mayHaveData ? withEmptyCluster(broker, options.limits ?? broker.limits) : broker;
+    return mayHaveData ? withEmptyCluster(broker, options) : broker;
   },
 });
 

@@ -23,7 +23,8 @@ export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
 ): Adapter<Opened | Subject> => ({
   scheme: adapter.scheme,
   open: async (address, options) => {
-    const subject = await adapter.open(address, { ...options, limits: file.limits });
+    const { limits, internalTopics } = file;
+    const subject = await adapter.open(address, { ...options, limits, internalTopics });
     const isLibrary = 'operations' in subject;
     if (isLibrary === (file.kind === 'broker'))
       options.progress(

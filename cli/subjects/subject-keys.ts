@@ -42,6 +42,7 @@ export interface SubjectFile {
   readonly services?: Readonly<Record<string, ServiceKeys>>;
   readonly config?: ConfigNames;
   readonly control?: readonly string[];
+  readonly internalTopics?: readonly string[];
   readonly limits?: Limits;
   readonly waits?: Waits;
   readonly remoteTier?: RemoteTier & { readonly directory?: string };

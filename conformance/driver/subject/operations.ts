@@ -513,6 +513,8 @@ export interface AdapterOptions {
   readonly access?: Access;
   /** The limits that the subject file states. */
   readonly limits?: Limits | undefined;
+  /** The topics that the subject file names as the broker's own. A `*` at the end stands for any text. */
+  readonly internalTopics?: readonly string[] | undefined;
   /** Multiplies the time limits of the adapter. */
   readonly timeoutScale?: number;
   readonly workDirectory: string;
