@@ -54,6 +54,7 @@ export const optionalProperties = Object.keys({
   faultLimits: true,
   hasSharedStorage: true,
   survivesWipedVoter: true,
+  syncsEveryWrite: true,
   configFault: true,
   outputs: true,
   exits: true,

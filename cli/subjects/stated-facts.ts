@@ -46,6 +46,7 @@ export function described(subject: Subject, file: SubjectFile): Subject {
     ...(waits && { waits: { ...subject.waits, ...waits } }),
     ...(topology?.sharedStorage !== undefined && { hasSharedStorage: topology.sharedStorage }),
     ...(claims?.survivesWipedVoter && { survivesWipedVoter: true }),
+    ...(claims?.syncsEveryWrite && { syncsEveryWrite: true }),
     ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
   };
   return remoteTier ? withRemoteTier(stated, remoteTier) : stated;

@@ -24,6 +24,7 @@ export interface SubjectFile {
     readonly release?: string;
     readonly features?: readonly FeatureId[];
     readonly survivesWipedVoter?: boolean;
+    readonly syncsEveryWrite?: boolean;
   };
   readonly launch?: InAnyFolder<LaunchCommand>;
   readonly commands?: InAnyFolder<NodeCommands>;

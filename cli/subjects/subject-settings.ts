@@ -224,6 +224,11 @@ function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFil
       place: ['claims', 'survivesWipedVoter'],
       reason: 'its test wipes a node: add wipe under control',
     };
+  if (claims?.syncsEveryWrite && !control.includes('powerLoss'))
+    return {
+      place: ['claims', 'syncsEveryWrite'],
+      reason: 'its tests cut the power of nodes: add powerLoss under control',
+    };
 
   const wrong = derivedFrom && derivationFault(derivedFrom);
   if (wrong) return { place: ['derivedFrom'], reason: wrong.slice(0, -1) };

@@ -76,6 +76,14 @@ export function totalReadBack(results: readonly CaseResult[]): ReadBack | undefi
   const withoutEffect = [...new Set(all.flatMap((each) => each.withoutEffect ?? []))].filter(
     (kind) => !faults.includes(kind),
   );
+  const withoutRisk = faults.filter((kind) =>
+    all.every((each) => !each.faults.includes(kind) || each.withoutRisk?.includes(kind)),
+  );
   const counts = { found: sum('found'), lost: sum('lost'), unread: sum('unread') };
-  return { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
+  return {
+    ...counts,
+    faults,
+    ...(withoutEffect.length > 0 && { withoutEffect }),
+    ...(withoutRisk.length > 0 && { withoutRisk }),
+  };
 }

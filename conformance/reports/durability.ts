@@ -95,9 +95,15 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
       state: 'not tested',
       text: `No acknowledged record was found missing, but the run is incomplete.${counts}`,
     };
-  if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
+  if (found > 0 && metFault(readBack!))
+    return { state: 'survived', text: `Acknowledged records survived.${counts}` };
   if (selected.length === 0) return undefined;
   const blocking = selected.flatMap(failuresOf);
+  if (blocking.length === 0 && readBack?.withoutRisk && !metFault(readBack))
+    return {
+      state: 'not tested',
+      text: `Whether acknowledged records survive a fault was not tested: the ${listed(readBack.withoutRisk)} met no record that the broker had to keep.`,
+    };
   const otherwise = summary?.leftOut ? 'the time ended before a final read' : 'see ktck doctor';
   const cause = blocking.length > 0 ? `their cases ended at ${namesOf(blocking)}` : otherwise;
   const hasHeld = durability.some((id) => checkedState(id, selected) === 'covered-pass');
@@ -108,6 +114,10 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
       : `Whether acknowledged records survive a fault was not tested: ${cause}.`,
   };
 }
+
+/** Whether the records were at risk: they were, unless all faults are known to have missed them. */
+const metFault = ({ faults, withoutRisk }: ReadBack): boolean =>
+  withoutRisk === undefined || withoutRisk.length < faults.length;
 
 /** Lists the first few requirements or titles of the failures. */
 const namesOf = (failures: readonly Failure[]): string =>
@@ -133,8 +143,13 @@ function lossText(losses: readonly Failure[]): string {
 /** The names of these faults need an explanation, so only `--verbose` and the report have them. */
 const ofBoundaries: readonly string[] = Object.values(boundaryFaults).map(({ name }) => name);
 
-/** Says how many records were read back, missing and unread after the faults. */
-function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBack): string {
+/** The faults that remove data from a disk. */
+const removing: readonly string[] = ['wipe', 'power loss'];
+
+/** Says how many records were read back, missing and unread after the faults that have put them at risk. */
+function countsText(readBack: ReadBack): string {
+  const { found, lost, unread, withoutEffect = [], withoutRisk = [] } = readBack;
+  const faults = readBack.faults.filter((kind) => !withoutRisk.includes(kind));
   const common = faults.filter((kind) => !ofBoundaries.includes(kind));
   const others = faults.length - common.length;
   const kinds = [
@@ -147,10 +162,13 @@ function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBac
     ...(unread > 0 ? [`${unread.toLocaleString('en')} could not be read`] : []),
   ];
   const outcomeOf = (kind: string): string =>
-    kind === 'wipe' || kind === 'power loss' ? 'found nothing to remove' : 'had no effect';
+    removing.includes(kind) ? 'found nothing to remove' : 'had no effect';
   const remark = withoutEffect
     .filter((kind) => !ofBoundaries.includes(kind))
     .map((kind) => ` The ${kind} ${outcomeOf(kind)}.`)
     .join('');
-  return `After ${listed(kinds) || 'the faults'}: ${parts.join(', ')}.${remark}`;
+  const untested = withoutRisk.filter((kind) => removing.includes(kind)).map((kind) => `a ${kind}`);
+  const limit =
+    untested.length > 0 ? ` Whether records survive ${untested.join(' or ')} was not tested.` : '';
+  return `After ${listed(kinds) || 'the faults'}: ${parts.join(', ')}.${remark}${limit}`;
 }

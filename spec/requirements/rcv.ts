@@ -25,7 +25,7 @@ export const rcv = area('RCV', {
     title: 'A killed broker loses no flushed record',
     text: `After the process was killed or has lost power at any moment and was started again, the broker MUST serve every acknowledged
       and flushed record of a partition with one replica exactly once, at its offset and in order, and MUST NOT serve a record that was never
-      sent. With flush.messages=1 every acknowledged record is flushed.`,
+      sent. With flush.messages=1 every acknowledged record is flushed, and so it is on a broker that claims to sync every write.`,
     why: 'Replication assumes that a replica keeps its flushed records across a crash.',
     designRule: 'After a crash the log has every flushed record, and no gap below its end.',
     profile: 'protocol',

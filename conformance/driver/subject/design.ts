@@ -11,6 +11,7 @@ export interface Design {
   /** Whether clients see several nodes as one broker, behind a single address. */
   readonly hidesNodes: boolean;
   readonly survivesWipedVoter: boolean;
+  readonly syncsEveryWrite: boolean;
   readonly hasCaseInsensitiveFiles: boolean;
 }
 
@@ -20,5 +21,6 @@ export const designOf = (subject: Subject): Design => ({
   replicationFactor: subject.limits?.replicationFactor,
   hidesNodes: subject.offeredFaults?.some(({ kind }) => boundaryFaults[kind].boundary === 'address') === true,
   survivesWipedVoter: subject.survivesWipedVoter === true,
+  syncsEveryWrite: subject.syncsEveryWrite === true,
   hasCaseInsensitiveFiles: subject.hasCaseInsensitiveFiles === true,
 });

@@ -95,8 +95,27 @@ export class CaseTopics {
 
     // The first broker may not have known the topic when it was asked for the id.
     if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
-    const settings = await settingsInEffect(this.#client, name, options.configs ?? {}, accepted, described);
+    const settings = await this.#settingsInEffect(name, options, accepted, described);
     return { topicId: await this.#client.topicId(name), settings };
+  }
+
+  /**
+   * Returns the names of the settings that are in effect. On a broker that claims to sync every write,
+   * flush.messages=1 always is.
+   */
+  async #settingsInEffect(
+    name: string,
+    { configs = {}, optionalConfigs }: TopicOptions,
+    accepted: Readonly<Record<string, string>>,
+    described: NonNullable<Creation['described']>,
+  ): Promise<string[]> {
+    const isFlushedByClaim =
+      this.#session.design?.syncsEveryWrite && { ...optionalConfigs, ...configs }['flush.messages'] === '1';
+    if (!isFlushedByClaim) return await settingsInEffect(this.#client, name, configs, accepted, described);
+
+    const { 'flush.messages': _, ...needed } = configs;
+    const settings = await settingsInEffect(this.#client, name, needed, accepted, described);
+    return [...new Set([...settings, 'flush.messages'])];
   }
 
   /** Deletes the topic. The case ends if the subject lacks DeleteTopics, or does not confirm the deletion. */

@@ -62,7 +62,7 @@ export interface Demands {
   readonly playsRounds?: boolean;
 }
 
-type Cluster = Pick<Session, 'nodes' | 'config'>;
+type Cluster = Pick<Session, 'nodes' | 'config' | 'design'>;
 
 /**
  * Derives from the journal the topics, partitions and committed offsets that the cluster must still have, and
@@ -128,12 +128,13 @@ export function acknowledgedData(
 }
 
 /** Collects the faults, settings and unusual requests of the case that may permit a loss. */
-export const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatment => ({
+export const treatmentOf = (journal: Journal, { nodes, config = {}, design }: Cluster): Treatment => ({
   calls: journal.calls,
   brokers: nodes.map(({ id }) => id),
   settings: Object.keys(config),
   hasPlayedNode: journal.scopes().hasPlayedNode || journal.hasChangedZooKeeper,
   hasSentRawBytes: journal.hasSentRawBytes,
+  syncsEveryWrite: design?.syncsEveryWrite,
   elapsedMs: journal.nowMs(),
 });
 

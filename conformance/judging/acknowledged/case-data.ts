@@ -13,7 +13,7 @@ import { endFaults, hasEnded } from './end-faults.ts';
 import { FinalRead } from './final-read.ts';
 import { Reader, withoutResult } from './reader.ts';
 import type { Sign } from './state/disturbances.ts';
-import { failedFault, faultKinds, kindOf } from './state/faults.ts';
+import { failedFault, faultKinds, faultsSince, kindOf } from './state/faults.ts';
 import type { Journal } from './state/journal.ts';
 import { PartitionScope } from './state/partition-scope.ts';
 import { mayBeElection, type Unreadable } from './unreadable.ts';
@@ -30,6 +30,8 @@ export interface ReadBack {
   readonly faults: readonly string[];
   /** Faults that were performed and found nothing to remove, such as a power loss without unsynced data. */
   readonly withoutEffect?: readonly string[];
+  /** Those of `faults` that have met no record which the cluster had to keep. */
+  readonly withoutRisk?: readonly string[];
 }
 
 const coordinatorTopics: readonly string[] = ['__consumer_offsets', '__transaction_state'];
@@ -306,10 +308,13 @@ export class CaseData {
     const { topics, groups } = read.open;
     const counts = { found: 0, lost: 0, unread: this.#unserved + topics.size + groups.size };
     const wasSentBeforeRead = ({ sentMs }: { readonly sentMs: number }): boolean => sentMs < read.beganMs;
+    let firstSentMs = Infinity;
     for (const scope of this.acknowledged.partitions) {
       const { log } = scope;
+      const required = log.requiredAt(read.wallMs).filter(wasSentBeforeRead);
+      firstSentMs = required.reduce((first, { sentMs }) => Math.min(first, sentMs), firstSentMs);
       const unread = read.unreadIn(scope).filter(wasSentBeforeRead).length;
-      counts.found += log.requiredAt(read.wallMs).filter(wasSentBeforeRead).length - unread + log.moved;
+      counts.found += required.length - unread + log.moved;
       counts.lost += log.lost;
       counts.unread += unread + log.unserved + log.displaced.length;
     }
@@ -320,7 +325,15 @@ export class CaseData {
     // What was read has not survived the fault that was asked for.
     if (failed) [counts.found, counts.unread] = [0, counts.unread + counts.found];
 
-    this.readBack = { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
+    // A lost record is no longer required, so its time is unknown.
+    const withRisk = counts.lost > 0 ? faults : faultKinds(faultsSince(calls, firstSentMs)).faults;
+    const withoutRisk = faults.filter((kind) => !withRisk.includes(kind));
+    this.readBack = {
+      ...counts,
+      faults,
+      ...(withoutEffect.length > 0 && { withoutEffect }),
+      ...(withoutRisk.length > 0 && { withoutRisk }),
+    };
     this.isAvailable = read.isDone;
     this.whyUnread = this.isAvailable
       ? failed &&

@@ -18,6 +18,8 @@ export interface Treatment {
   /** The case has sent requests as a node of the cluster, or has written to ZooKeeper. */
   readonly hasPlayedNode: boolean;
   readonly hasSentRawBytes: boolean;
+  /** The subject claims that it syncs every write before it acknowledges it. */
+  readonly syncsEveryWrite?: boolean | undefined;
   readonly elapsedMs: number;
 }
 
@@ -35,8 +37,9 @@ const expiryMs = 3_600_000;
 const wipesOf = ({ calls }: Treatment): ControlCall[] =>
   calls.filter(({ operation }) => operation === 'node.wipe');
 
-const powerLossesOf = ({ calls }: Treatment): ControlCall[] =>
-  calls.filter(({ args }) => args.powerLoss !== undefined);
+/** Returns the power losses that may remove acknowledged data. */
+const powerLossesOf = ({ calls, syncsEveryWrite }: Treatment): ControlCall[] =>
+  syncsEveryWrite ? [] : calls.filter(({ args }) => args.powerLoss !== undefined);
 
 /** Returns the time at which the node of a wipe or power loss was started again. */
 const startAfter = ({ args, atMs }: ControlCall, { calls }: Treatment): number =>

@@ -7,7 +7,7 @@ import { readArchive } from './state/frame-archive.ts';
 import { Journal } from './state/journal.ts';
 import type { Scope } from './state/scope.ts';
 
-type Cluster = Pick<Session, 'nodes' | 'controllers' | 'zookeeper' | 'config'>;
+type Cluster = Pick<Session, 'nodes' | 'controllers' | 'zookeeper' | 'config' | 'design'>;
 
 export interface JudgedJournal {
   readonly journal: Journal;
@@ -43,11 +43,11 @@ const decidedIn = ({ violations }: Scope): Contradiction[] =>
 export function journalToBytes({ journal, session, isJudged }: JudgedJournal): Uint8Array | undefined {
   if (!journal.archive) return undefined;
 
-  const { nodes, controllers = [], zookeeper, config = {} } = session;
+  const { nodes, controllers = [], zookeeper, config = {}, design } = session;
   const { states, defaults } = journal.scopes().topics;
   const head: Head = {
     version: 1,
-    session: { nodes, controllers, zookeeper, config },
+    session: { nodes, controllers, zookeeper, config, ...(design && { design }) },
     topics: [...states.keys()].filter(isJudged),
     partitions: [...states.keys()].flatMap((name) =>
       journal

@@ -5,10 +5,12 @@ import { powerLosses } from '../../driver/subject/operations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 /** Only whole blocks of 4 KiB are lost. The names alone fill more than one. */
 const [topicsPerLoss, nameLength] = [24, 180];
+const syncedRecords = { batches: 4, recordsEach: 1, valueBytes: 3_000 };
 const facts = { needs: ['crash', 'powerLoss'], apis: topicApis, destructive: true } as const;
 
 async function described(brokers: Brokers, topic: string, node?: number): Promise<object | undefined> {
@@ -23,6 +25,21 @@ async function lastToReturn({ client, cluster }: CaseContext): Promise<number[]>
   const voters = cluster.linksCarryMetadata ? cluster.nodes : cluster.controllers;
   const active = voters.length >= 3 ? await controllerOf(client) : undefined;
   return voters.filter((node) => node === active);
+}
+
+/**
+ * Writes records that must survive the power loss of all nodes, if the subject claims to sync every write.
+ * The final read judges them (ACK-002).
+ */
+async function writeIfSynced(
+  { client, cluster }: CaseContext,
+  brokers: Brokers,
+  topic: string,
+): Promise<void> {
+  if (!cluster.design.syncsEveryWrite) return;
+  if (cluster.nodes.length >= 3) await createDurableTopic(brokers, topic);
+  else await client.createTopic(topic);
+  await fill(client, topic, syncedRecords);
 }
 
 export default defineCase({
@@ -47,6 +64,7 @@ export default defineCase({
           await brokers.waitFor(preparation('a new topic in Metadata'), () => described(brokers, topic)),
         );
       }
+      await writeIfSynced(context, brokers, topicName(how));
       await brokers.cutPower(how, ...cluster.controllers, ...cluster.nodes);
       for (const nodes of [cluster.controllers, cluster.nodes])
         await brokers.start(...nodes.filter((node) => !last.includes(node)));

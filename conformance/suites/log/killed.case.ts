@@ -79,7 +79,7 @@ async function expectRecovered(
   else
     context.noteGap(
       'not-offered',
-      'whether all acknowledged records are kept: flush.messages is not in effect',
+      'whether all acknowledged records are kept: flush.messages is not in effect, and claims.syncsEveryWrite is not set',
       [],
     );
   expect('RCV-001', found.length % 2, 'records of an incomplete batch', 'records').equals(0);

@@ -101,6 +101,17 @@ export function faultKinds(calls: readonly ControlCall[]): Record<'faults' | 'wi
   };
 }
 
+/**
+ * Returns the calls whose faults have met data that was written at this time: the later ones, and those that
+ * still lasted. A stop or a wipe meets only the data from before it.
+ */
+export function faultsSince(calls: readonly ControlCall[], sinceMs: number): ControlCall[] {
+  if (sinceMs === Infinity) return [];
+  const earlier = calls.filter(({ atMs }) => atMs <= sinceMs);
+  const lasting = lastingFaults(earlier).filter(({ operation }) => operation !== 'node.stop');
+  return [...lasting, ...calls.filter(({ atMs }) => atMs > sinceMs)];
+}
+
 /** A fault that the adapter has performed. */
 export interface PerformedFault {
   readonly kind: string;
