@@ -21,11 +21,14 @@ import {
 } from '../../driver/subject/session.ts';
 import { stallAt } from '../../driver/subject/stalls.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import { endFaults } from '../../judging/acknowledged/end-faults.ts';
 import { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
 import type { Claims } from '../../judging/claims.ts';
 import { untilEnded } from '../../judging/timeline/node-output.ts';
 import { CaseSubject } from './case-subject.ts';
+import { ChangedSettings } from './changed-settings.ts';
 import { withControllerFirst } from './controller-first.ts';
+import { ExitCauses } from './exit-causes.ts';
 import { NodeExits } from './node-exits.ts';
 import type { VersionProbe } from './version-probe.ts';
 
@@ -39,13 +42,17 @@ export interface HostOptions {
   readonly probe?: VersionProbe | undefined;
   /** Is called when the use of a cluster ends, with the exit of a node that no case has reported. */
   readonly onClusterEnd?: (host: ClusterHost, exit: NodeExit | undefined) => void;
+  /** Gets the sentences about settings that stay changed. */
+  readonly listener?: { note(text: string): void };
 }
 
 /** A subject with at most one running cluster. */
 export class ClusterHost {
   readonly subject: Subject;
   readonly watch: ClusterWatch;
+  readonly exitCauses: ExitCauses;
   readonly exits: NodeExits;
+  readonly settings: ChangedSettings;
   /** The ending of the first case that has found this cluster crashed or no longer serving. */
   loss: Ending | undefined;
   /** The number of topics that cases could not delete on this cluster. */
@@ -68,9 +75,14 @@ export class ClusterHost {
   #recognition: Recognition | undefined;
 
   constructor(subject: Subject, options: HostOptions) {
-    this.watch = new ClusterWatch(subject);
-    this.subject = this.watch.subject;
-    this.exits = new NodeExits(this.watch, (exit) => options.onClusterEnd?.(this, exit));
+    this.exitCauses = new ExitCauses(subject, () => this.watch.calls, options.timeoutScale);
+    this.watch = new ClusterWatch(this.exitCauses.subject);
+    this.settings = new ChangedSettings(this.watch.subject, () => this.#session);
+    this.subject = this.settings.subject;
+    this.exits = new NodeExits(this.watch, (exit) => {
+      this.exitCauses.endCluster();
+      options.onClusterEnd?.(this, exit);
+    });
     this.#options = options;
   }
 
@@ -246,8 +258,26 @@ export class ClusterHost {
   /** Stops the cluster of a subject that reuses its clusters, so that the next one is new. */
   async discard(): Promise<void> {
     if (!this.#hasStarted || !this.subject.reusesClusters) return;
+    if (this.settings.isChanged) await this.restoreSettings();
     if (this.subject.exits) await this.exits.endCluster();
     await this.subject.call('cluster.stop', {});
+  }
+
+  /**
+   * Restores the settings that are still changed at the end of a cluster, if its data may outlive it. For
+   * that it ends the faults, and starts the nodes that are down.
+   */
+  async restoreSettings(): Promise<void> {
+    const session = this.#session;
+    if (session && this.keepsTopics) {
+      const brokers = session.nodes.map(({ id }) => id);
+      await endFaults(this.watch, session, [...(session.controllers ?? []), ...brokers]);
+      for (const settings of await this.settings.restore())
+        this.#options.listener?.note(
+          `ktck could not restore ${settings}. If the cluster keeps its data, reset that before you use it.`,
+        );
+    }
+    this.settings.clear();
   }
 
   /**
@@ -278,6 +308,7 @@ export class ClusterHost {
    * subject itself stops.
    */
   async stop(): Promise<void> {
+    if (this.settings.isChanged) await this.restoreSettings();
     const wasRunning = this.#session !== undefined;
     this.#session = undefined;
     this.#isUnused = false;

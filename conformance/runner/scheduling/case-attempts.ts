@@ -4,8 +4,9 @@ import type { Ending } from '../../driver/endings.ts';
 import { entryOf } from '../../driver/map-entries.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
+import { lastingFaults } from '../../judging/acknowledged/state/faults.ts';
 import { showsWrongData } from '../../judging/diagnosis/checks.ts';
-import type { CaseResult } from '../../judging/result.ts';
+import type { CaseResult, ExcusedEvent } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
 import { factsOfWait } from '../../judging/timeline/timeline.ts';
 import { withoutConclusionsAfterLoss } from '../../judging/verdict/after-loss.ts';
@@ -144,7 +145,14 @@ export class CaseAttempts {
 
     const beganMs = performance.now();
     const startedAt = record.elapsedMs;
-    const { executed, recorder, data, nextRound } = await this.#execute(host, planned, setting, attempt);
+    const { executed, recorder, data, nextRound } = await host.settings.during(
+      async () => await this.#execute(host, planned, setting, attempt),
+      // Otherwise the end of the cluster restores them, after it has started the nodes.
+      ({ executed }) =>
+        !cutOff.isDue &&
+        executed.trace.ending?.kind !== 'gone' &&
+        lastingFaults(host.watch.calls).length === 0,
+    );
     const { ending, counters, isAfterFault } = executed.trace;
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);

@@ -221,6 +221,7 @@ export class ClusterPool {
   /** Stops the subject of a host other than the first, and forgets it. */
   async #drop(host: ClusterHost): Promise<void> {
     if (!this.#others.has(host)) return;
+    if (host.settings.isChanged) await host.restoreSettings();
     // Until then `reportExits` must find the host.
     if (host.subject.exits && !this.#isClosed) await host.exits.endCluster();
     if (this.#others.delete(host)) await host.subject.stop();

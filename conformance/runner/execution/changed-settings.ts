@@ -1,0 +1,136 @@
+/**
+ * Keeps the settings that tests change on one cluster, and restores them.
+ *
+ * Shape   it wraps the subject below all cases, and reads the former values before a request that changes
+ *         them is passed on. Its own requests are in no transcript. It leaves out the topics and groups of
+ *         the tests, and simulated clusters, of which nothing stays. ACLs, quotas and credentials are in
+ *         driver/security/remove-security-changes.ts.
+ */
+import { entryOf } from '../../driver/map-entries.ts';
+import { prefixOf, type Subject } from '../../driver/subject/operations.ts';
+import { fromBase64 } from '../../driver/subject/perform.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { type Change, changesIn, mayHaveApplied, type Resource, resourceText } from './setting-changes.ts';
+import { readSettings, restoreSettings, type Settings } from './setting-requests.ts';
+
+/** What the tests have done to the settings of one resource. */
+interface Entry {
+  readonly resource: Resource;
+  /** It gives `undefined` if they could not be read. */
+  readonly former: Promise<Settings | undefined>;
+  /** The changes that the cluster has not refused. */
+  readonly changes: Set<Change>;
+}
+
+interface Connection {
+  readonly node: number;
+  /** The changes whose response has not been read. */
+  unanswered: Change[];
+}
+
+export class ChangedSettings {
+  readonly subject: Subject;
+  readonly #inner: Subject;
+  readonly #sessionOf: () => Session | undefined;
+  readonly #entries = new Map<string, Entry>();
+  readonly #connections = new Map<number, Connection>();
+  #runningTests = 0;
+  #restoring: Promise<unknown> = Promise.resolve();
+
+  /** `sessionOf` returns the session of the cluster, if one runs. */
+  constructor(subject: Subject, sessionOf: () => Session | undefined) {
+    this.#inner = subject;
+    this.#sessionOf = sessionOf;
+    this.subject = subject.clock === 'real' ? { ...subject, call: this.#call } : subject;
+  }
+
+  /** Whether some setting may not have its former value. */
+  get isChanged(): boolean {
+    return this.#entries.size > 0;
+  }
+
+  /**
+   * Runs a test. If no other test runs when it ends, and `isUsable` says so for its result, it then restores
+   * the settings, and the next test waits for that.
+   */
+  async during<Result>(test: () => Promise<Result>, isUsable: (result: Result) => boolean): Promise<Result> {
+    this.#runningTests++;
+    if (this.isChanged) await this.#restoring;
+    const result = await test().finally(() => this.#runningTests--);
+    if (this.#runningTests === 0 && this.isChanged && isUsable(result)) await this.restore();
+    return result;
+  }
+
+  /** Restores the settings, and describes those for which that has failed. A later call tries them again. */
+  async restore(): Promise<string[]> {
+    const restoring = this.#restoring.then(async () => await this.#restoreAll());
+    this.#restoring = restoring;
+    return await restoring;
+  }
+
+  /** Forgets the cluster. */
+  clear(): void {
+    this.#entries.clear();
+    this.#connections.clear();
+  }
+
+  /** Restores the resources, the one that was changed last first. */
+  async #restoreAll(): Promise<string[]> {
+    const failures: string[] = [];
+    for (const [key, { resource, former, changes }] of [...this.#entries].reverse()) {
+      const session = this.#session;
+      const names = session ? await restoreSettings(session, resource, await former, [...changes]) : [];
+      if (names.length === 0) this.#entries.delete(key);
+      else failures.push(`${names.join(', ')} of ${resourceText(resource)}`);
+    }
+    return failures;
+  }
+
+  /** The session for its own requests. */
+  get #session(): Session | undefined {
+    const session = this.#sessionOf();
+    return session && { ...session, subject: this.#inner };
+  }
+
+  readonly #call: Subject['call'] = async (operation, args) => {
+    const { node, connection: id, bytes } = args as { node: number; connection: number; bytes: string };
+    const connection = this.#connections.get(id);
+    if (operation === 'wire.send' && connection) await this.#noteRequest(connection, bytes);
+    if (operation === 'wire.close') this.#connections.delete(id);
+
+    const answer = await this.#inner.call(operation, args);
+    if (!('ok' in answer)) return answer;
+    const ok = answer.ok as { readonly connection: number; readonly frame?: string };
+    if (operation === 'wire.open' && node !== this.#sessionOf()?.zookeeper)
+      this.#connections.set(ok.connection, { node, unanswered: [] });
+    if (connection?.unanswered[0] && ok.frame) this.#noteResponse(connection, fromBase64(ok.frame));
+    return answer;
+  };
+
+  /** Notes the changes in a request, after it has read the former settings of their resources. */
+  async #noteRequest(connection: Connection, bytes: string): Promise<void> {
+    for (const change of changesIn(bytes, prefixOf(this.#inner.limits))) {
+      const { resource } = change;
+      const session = this.#session;
+      if (!session) return;
+
+      const entry = entryOf(this.#entries, `${resource.type} ${resource.name}`, () => ({
+        resource,
+        former: readSettings(session, resource, connection.node),
+        changes: new Set<Change>(),
+      }));
+      await entry.former;
+      entry.changes.add(change);
+      connection.unanswered.push(change);
+    }
+  }
+
+  /** Drops the changes that this response refuses. */
+  #noteResponse(connection: Connection, frame: Uint8Array): void {
+    const correlationId = frame.byteLength < 4 ? undefined : Buffer.from(frame).readInt32BE();
+    const answered = connection.unanswered.filter((each) => each.correlationId === correlationId);
+    connection.unanswered = connection.unanswered.filter((each) => !answered.includes(each));
+    for (const change of answered.filter((each) => !mayHaveApplied(each, frame)))
+      for (const { changes } of this.#entries.values()) changes.delete(change);
+  }
+}
