@@ -58,6 +58,9 @@ interface Piece {
   readonly atMs: number;
 }
 
+/** Gets the bytes of one connection as they arrive at either end. */
+export type Tap = (direction: 'request' | 'response', bytes: Buffer) => void;
+
 /** The state of one direction between two nodes, and the streams on it. */
 class Link {
   isCut = false;
@@ -65,6 +68,8 @@ class Link {
   /** If it is set, a cut holds back only the responses of this API. */
   apiKey: number | undefined;
   losesResponse: LosesResponse | undefined;
+  /** Creates the tap of each new connection whose requests go this way. */
+  newTap: (() => Tap) | undefined;
   readonly streams = new Set<Stream>();
 
   set(isCut: boolean, delayMs: number, apiKey?: number): void {
@@ -269,6 +274,11 @@ export class Links {
     this.#link(from, to).losesResponse = losesResponse;
   }
 
+  /** Gives each connection that one node opens to another from now on a tap. `undefined` ends that. */
+  tap(from: number, to: number, newTap: (() => Tap) | undefined): void {
+    this.#link(from, to).newTap = newTap;
+  }
+
   /** Whether a node has ever connected through a proxy. */
   get isUsed(): boolean {
     return this.#connections > 0;
@@ -347,6 +357,7 @@ export class Links {
     this.#keep(behind);
     let sender = named;
     let losesNextResponse = false;
+    const tap = this.#link(sender ?? 0, node).newTap?.();
     const attribute = (request: Buffer): void => {
       sender = fetcherOf(request);
       if (sender === undefined) return;
@@ -373,6 +384,7 @@ export class Links {
       // A sender that is no node of the cluster has links of its own, which nobody cuts.
       const ends = (): [number, number] => (isRequest ? [sender ?? 0, node] : [node, sender ?? 0]);
       const stream = new Stream(this.#link(...ends()), source, target, (bytes) => {
+        tap?.(isRequest ? 'request' : 'response', bytes);
         if (!this.#isKafka) return;
         for (const frame of frames.take(bytes)) {
           if (isRequest && sender === undefined) attribute(frame);

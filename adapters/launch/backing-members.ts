@@ -7,6 +7,7 @@
  *         in time.
  */
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import type { Links } from '../common/links.ts';
 import { isListening } from '../tcp/discover.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
 import { ClusterMember, type Surroundings } from './cluster-member.ts';
@@ -14,6 +15,7 @@ import type { ClusterPlan, PlanRequest } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
 import type { Config } from './launch-options.ts';
 import { untilServing } from './readiness.ts';
+import { RegistrationWatch } from './registration-watch.ts';
 import { opensSessions, sessionOfBroker, storeClusterId, untilReleased } from './zookeeper-server.ts';
 
 type Request = PlanRequest & Surroundings;
@@ -95,18 +97,22 @@ export class BackingMembers {
   }
 
   /**
-   * Starts a broker again. With `atOnce` it begins while the session of its last process may still own its
-   * id, and is then marked as `mayBeRefused`. A node of commands always begins after that session, because
-   * its exit may go unnoticed. The call returns when the session has lost the id.
+   * Starts a broker again. With `links` it begins while the session of its last process may still own its
+   * id, because they show whether ZooKeeper refuses it. Otherwise it begins after that session, and so does a
+   * node of commands, whose exit may go unnoticed. The call returns when the session has lost the id.
    */
-  async restartBroker(broker: ClusterMember, config: Config, atOnce: boolean): Promise<void> {
+  async restartBroker(broker: ClusterMember, config: Config, links?: Links): Promise<void> {
     const { zookeeper } = this;
     const { mayHaveSession, address, readyMs, node } = broker;
     const server = mayHaveSession && zookeeper?.state === 'running' ? zookeeper.address : undefined;
     const session = server && (await sessionOfBroker(server, address.id));
-    const isEarly = session !== undefined && atOnce && !(node instanceof CommandedNode);
+    const isEarly = session !== undefined && links !== undefined && !(node instanceof CommandedNode);
 
-    if (isEarly) await broker.start(config, { mayBeRefused: true });
+    if (isEarly) {
+      const registration = new RegistrationWatch(address.id);
+      links.tap(broker.plan.nodeId, zookeeper!.plan.nodeId, registration.newTap);
+      await broker.start(config, registration);
+    }
     if (server && session) await untilReleased(server, address.id, session, readyMs);
     if (!isEarly) await broker.start(config);
   }

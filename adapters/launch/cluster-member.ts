@@ -22,6 +22,7 @@ import { ownConfig } from './config-names.ts';
 import { type Config, type LaunchOptions, type Starter, settingsOf } from './launch-options.ts';
 import { NodeProcess } from './node-process.ts';
 import { exitOf, type OwnNode } from './own-node.ts';
+import type { RegistrationWatch } from './registration-watch.ts';
 import { filesIn, removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
 
 const defaultReadyTimeoutMs = 30_000;
@@ -61,12 +62,12 @@ export class ClusterMember {
   isIsolated = false;
   /** It has lost its data, and has not returned to the cluster since. */
   isWiped = false;
-  /** A fault makes its writes fail until it is stopped, so it may exit by itself. */
+  /** The runner has limited the size of its files until it is stopped, so it may exit by itself. */
   hasFailingWrites = false;
   /** It was started, and has not stopped in good order since. */
   mayHaveSession = false;
-  /** It was started while its former ZooKeeper session owned its id, so it may exit instead of joining. */
-  mayBeRefused = false;
+  /** Is set during a start that has begun while its former ZooKeeper session owned its id. */
+  registration: RegistrationWatch | undefined;
 
   constructor(plan: NodePlan, starter: Starter, { options, timeoutScale, outputFile, hurry }: Surroundings) {
     const { readyTimeoutMs = defaultReadyTimeoutMs, stopTimeoutMs = defaultStopTimeoutMs } =
@@ -103,9 +104,9 @@ export class ClusterMember {
   }
 
   /** Starts the node with `more` added to its configuration. It returns before the node answers. */
-  async start(more: Config = {}, { mayBeRefused = false } = {}): Promise<void> {
+  async start(more: Config = {}, registration?: RegistrationWatch): Promise<void> {
     await this.#stopWatching();
-    this.mayBeRefused = mayBeRefused;
+    this.registration = registration;
     this.#config = { ...this.#config, ...more };
     // While its disk has failed, a file stands there.
     if (!existsSync(this.plan.dataDir)) mkdirSync(this.plan.dataDir, { recursive: true });
@@ -125,14 +126,21 @@ export class ClusterMember {
   /** Calls `onExit` if the node has ended by itself, once for each start. */
   async noteExit(): Promise<void> {
     const start = this.#watchedStart;
-    if (start === undefined || this.hasFailingWrites || this.mayBeRefused) return;
-    const isAtStart = this.state === 'starting';
+    if (start === undefined) return;
+    const seen = { isAtStart: this.state === 'starting', atMs: performance.now(), cause: this.#causeOfExit };
     // A wait command that has failed says nothing about the node.
     const how = await exitOf(this.node).catch(() => undefined);
     if (how === undefined || start !== this.#watchedStart) return;
 
     this.#watchedStart = undefined;
-    this.onExit?.({ node: this.address.id, how, isAtStart });
+    this.onExit?.({ node: this.address.id, how, ...seen });
+  }
+
+  /** What lets a correct node exit at this moment, if anything does. */
+  get #causeOfExit(): string | undefined {
+    if (this.hasFailingWrites) return 'ktck had limited the size of its files, so that an append fails';
+    if (this.state !== 'starting' || !this.registration?.isRefused) return undefined;
+    return `ZooKeeper had refused to create ${this.registration.path}, because the session of the former process still owned it`;
   }
 
   /** Notes an exit that has happened, and takes any later one as caused by the runner. */

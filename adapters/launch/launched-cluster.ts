@@ -199,23 +199,23 @@ export class LaunchedCluster {
   }
 
   /**
-   * Starts one member, and waits for it. A broker that exits because it has met its former ZooKeeper session
+   * Starts one member, and waits for it. A broker that exits after ZooKeeper has refused its registration
    * is started once more, as a supervisor would do.
    */
   async #startMember(member: ClusterMember, config: Config): Promise<void> {
     this.isSpent ||= Object.keys(config).length > 0;
-    if (this.members.includes(member)) await this.backing.restartBroker(member, config, true);
+    if (this.members.includes(member)) await this.backing.restartBroker(member, config, this.links);
     else await this.backing.start(member, config);
 
     try {
       await this.#untilStarted(member);
     } catch (error) {
       const hasExited = error instanceof Refused && error.code === 'START_REFUSED' && !member.node.isRunning;
-      if (!hasExited || !member.mayBeRefused) throw error;
+      if (!hasExited || !member.registration?.isRefused) throw error;
       await member.start();
       await this.#untilStarted(member);
     } finally {
-      member.mayBeRefused = false;
+      member.registration = undefined;
     }
   }
 
@@ -257,7 +257,7 @@ export class LaunchedCluster {
     const healed = members.map(async (member) => {
       await member.resume();
       await member.isolate(false);
-      if (member.state === 'stopped') await this.backing.restartBroker(member, {}, false);
+      if (member.state === 'stopped') await this.backing.restartBroker(member, {});
       return member.state === 'running' || (await this.#untilBack(member, 2 * this.#startMs)) === undefined;
     });
 

@@ -133,6 +133,14 @@ export interface ResultEnding {
   readonly isTransient?: true;
 }
 
+/** An event that would count against the subject, if the runner had not seen its cause. */
+export interface ExcusedEvent {
+  /** What has happened, for example `node 1 ended with code 1 at its start`. */
+  readonly event: string;
+  /** What the runner has seen or done that explains it. */
+  readonly cause: string;
+}
+
 export type { ReadBack };
 
 /** One run of a case. */
@@ -149,6 +157,7 @@ export const attemptFields = [
   'ending',
   'exchange',
   'disturbance',
+  'excusedEvents',
   'firstRound',
 ] as const;
 
@@ -248,6 +257,8 @@ export interface CaseResult {
   readonly gaps?: readonly Gap[];
   /** An election or a stall during the attempt that the case had not caused. */
   readonly disturbance?: string;
+  /** Those of this attempt, oldest first. */
+  readonly excusedEvents?: readonly ExcusedEvent[];
   /**
    * The round of faults, from 1, with which the attempt has gone on after a failure in the attempt before it.
    */

@@ -10,6 +10,7 @@ import type { CaseResult } from '../judging/result.ts';
 import type { Assessment, PlayedFault } from '../judging/verdict/assessment.ts';
 import { openProblemsOf } from '../judging/verdict/problems/settle.ts';
 import { assessmentOfReport, durabilityOfReport } from './derived-facts.ts';
+import { excusedCountText } from './excused-events.ts';
 import { faultsIn } from './known-faults.ts';
 import { leftOutCases } from './not-run.ts';
 import { counted, someOf } from './phrases.ts';
@@ -37,6 +38,7 @@ export function summaryRows(report: Report): SummaryRow[] {
     Tests: [totalsText(cases), wrongAnswersText(cases)],
     Data: dataText(report),
     'Left out': summary.leftOut && `${leftOutCases(summary.leftOut)}, for lack of time`,
+    Excused: excusedCountText(cases),
     Known: knownBugLines(assessmentOfReport(report), cases),
   });
 }

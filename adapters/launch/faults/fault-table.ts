@@ -118,8 +118,9 @@ const mechanisms: Readonly<Partial<Record<BoundaryKind, Mechanism>>> = {
   'torn-append': {
     offeredBy: 'powerLoss',
     begin({ cluster, member, node, choice }) {
-      const tear = tearAppend(member, choice);
-      member.hasFailingWrites = true;
+      const tear = tearAppend(member, choice, () => {
+        member.hasFailingWrites = true;
+      });
 
       const end = async (): Promise<string | undefined> => {
         const effect = await tear.end();

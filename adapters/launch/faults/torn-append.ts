@@ -30,11 +30,13 @@ async function processesOf(group: number): Promise<string[]> {
 
 /**
  * Returns a fault that acts only when `hasStruck` is polled: once a file of the node has grown, it limits the
- * file size so that the next append is torn. The limit lasts until the node ends.
+ * file size so that the next append is torn. The limit lasts until the node ends, and `onLimit` is called
+ * before it is set.
  */
 export function tearAppend(
   { node, plan: { dataDir } }: Pick<ClusterMember, 'node' | 'plan'>,
   choice: number,
+  onLimit?: () => void,
 ): ActiveFault {
   const tornBytes = tornLengths[choice % tornLengths.length]!;
   const lastSizes = new Map<string, number>();
@@ -54,6 +56,7 @@ export function tearAppend(
     if (!largest) return;
 
     await node.pause();
+    onLimit?.();
     limit = { path: largest.path, sizeBytes: (await sizeOf(largest.path)) + tornBytes };
     // A process that has ended, or belongs to another user, gets no limit.
     for (const pid of await processesOf(node.pid!))

@@ -386,6 +386,10 @@ export interface NodeExit {
   readonly how: string;
   /** The node had not answered since its last start. */
   readonly isAtStart: boolean;
+  /** When the adapter has noticed it, by `performance.now()`. */
+  readonly atMs?: number;
+  /** What the adapter has seen or done that lets a correct node exit. */
+  readonly cause?: string | undefined;
 }
 
 /** The nodes of the current cluster that have ended by themselves. */

@@ -20,7 +20,7 @@ import {
   totalReadBack,
 } from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../diagnosis/checks.ts';
-import type { Attempt, CaseResult, CheckResult } from '../result.ts';
+import type { Attempt, CaseResult, CheckResult, ExcusedEvent } from '../result.ts';
 import { undecided } from './changed-verdict.ts';
 import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from './crashes.ts';
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
@@ -46,6 +46,8 @@ export interface AttemptFacts {
   /** It is the last attempt on a cluster that still runs, so it gets an exit that follows. */
   readonly awaitsClusterEnd?: boolean;
   readonly laterExit?: LaterExit | undefined;
+  /** The events on its cluster after its end that were excused. */
+  readonly laterEvents?: readonly ExcusedEvent[];
   /** A retry may go another way: the clock is real, and no full wait has failed these requirements before. */
   readonly mayDiffer?: boolean;
   /** It has failed, and the baseline lists all its failures, so that no retry has to confirm them. */
@@ -62,7 +64,8 @@ const ofTheRunner: readonly (Cause | undefined)[] = ['dismissed', 'neighbour', '
  * a shared crash, a later exit, trouble of the machine and the verdict on acknowledged data.
  */
 export function resultOfAttempt(facts: AttemptFacts): CaseResult {
-  const own = facts.cutOff ? resultAtCutOff(facts.own, facts.cutOff) : facts.own;
+  const seen = withLaterEvents(facts);
+  const own = facts.cutOff ? resultAtCutOff(seen, facts.cutOff) : seen;
   const { data, disturbance, hasSharedFault = false, trouble, sharedEnd, laterExit } = facts;
   const checks = withTransient(own.checks, {
     isDisturbed: disturbance !== undefined,
@@ -74,6 +77,9 @@ export function resultOfAttempt(facts: AttemptFacts): CaseResult {
   const blamed = sharedEnd ? afterSharedEnd(marked, sharedEnd) : marked;
   return withData(resultDuring(trouble, laterExit ? withLaterExit(blamed, laterExit) : blamed), data);
 }
+
+const withLaterEvents = ({ own, laterEvents }: AttemptFacts): CaseResult =>
+  laterEvents ? { ...own, excusedEvents: [...(own.excusedEvents ?? []), ...laterEvents] } : own;
 
 /** Decides the result of a case from all its attempts, which are in the order in which they ran. */
 export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {

@@ -10,6 +10,7 @@ import type { Report } from '../../judging/report.ts';
 import type { Verdict } from '../../judging/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
+import { excusedEventsIn } from '../excused-events.ts';
 import { derivationText, faultsIn } from '../known-faults.ts';
 import { notRunNotice } from '../not-run.ts';
 import { counted } from '../phrases.ts';
@@ -18,7 +19,7 @@ import { reportRows } from '../summary-rows.ts';
 import { h } from './element.ts';
 import { findingList } from './finding-list.ts';
 import { knownFaultView } from './known-faults.ts';
-import { caseLink, command, headlineView, page, row, table, withCommas } from './parts.ts';
+import { caseLink, command, headlineView, page, resultLink, row, table, withCommas } from './parts.ts';
 import { featureView } from './statement-page.ts';
 
 const isSimulated = /^builtin:(reference|mutant|limited)(?!.*sockets)/;
@@ -45,6 +46,7 @@ export function overview(report: Report, frames: ReadonlyMap<string, Uint8Array>
     ...featureView(statementOf(report)),
     ...clients(report),
     ...repeated(report),
+    ...excused(report),
     ...skipped(report),
     leftovers.length > 0 && h('p', {}, `Topics that could not be deleted: ${leftovers.join(', ')}`),
   ]);
@@ -119,6 +121,15 @@ function repeated({ cases }: Report): VNode[] {
     h('li', {}, h('a', { href: `#/cases/${caseId}` }, text)),
   );
   return items.length === 0 ? [] : [h('h3', {}, repeatedTitle), h('ul', {}, items)];
+}
+
+/** Renders the table of the excused events. */
+function excused({ cases }: Report): VNode[] {
+  const title = 'Excused events';
+  const rows = excusedEventsIn(cases).map(({ result, event, cause }) =>
+    row([resultLink(result.caseId, result.axes), event, cause]),
+  );
+  return rows.length === 0 ? [] : [h('h3', {}, title), table(title, ['Test', 'Event', 'Cause'], rows)];
 }
 
 /** Renders the known bugs that the run has shown. */

@@ -148,6 +148,7 @@ export class ClusterHost {
       if (this.#recognition === undefined) {
         this.#recognition = await recognise(first);
         if (this.#recognition.isUnanswered && this.subject.capabilities.has('lifecycle')) {
+          if (this.subject.exits) await this.exits.endCluster();
           await this.subject.call('cluster.stop', {});
           return await this.start(config, brokers, wanted, secured);
         }

@@ -1,6 +1,7 @@
 /** Runs one attempt of a case on a cluster, and gives the record all that is known about it. */
 import type { CaseDefinition, OpenEnded } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
+import { isUndecided } from '../../driver/gaps.ts';
 import { entryOf } from '../../driver/map-entries.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
@@ -188,8 +189,10 @@ export class CaseAttempts {
 
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
     const api = judged.verdict === 'crash' && !isAfterFault && firstUnansweredApi(executed.frames);
+    const excusedEvents = [...host.exitCauses.takeExcused(), ...excusedAnswers(judged, data.disturbance)];
     const own = {
       ...judged,
+      ...(excusedEvents.length > 0 && { excusedEvents }),
       ...(api && judged.ending && { ending: { ...judged.ending, api } }),
       ...(isOutage(judged) && { reason: `${judged.reason}; the last requests that it answered: ${before}` }),
       ...(firstRound !== undefined && { firstRound }),
@@ -294,7 +297,7 @@ export class CaseAttempts {
 
     const added = definition.isOpenEnded ? { openEnded } : step && { step: step.context };
     const run: CaseDefinition['run'] = (context) => definition.run({ ...context, ...added });
-    host.exits.noteBegun(definition);
+    host.exitCauses.noteBegun(definition, data.observed.journal);
     const executed = await execute({
       definition: added ? { ...definition, run } : definition,
       axis,
@@ -355,6 +358,10 @@ export class CaseAttempts {
     return { name, inPlaceOf: ending.refusedTopic };
   }
 }
+
+/** Lists the answers that do not count, because an election or a stall lets correct answers disagree. */
+const excusedAnswers = ({ gaps = [] }: CaseResult, disturbance: string | undefined): ExcusedEvent[] =>
+  disturbance ? gaps.filter(isUndecided).map(({ text }) => ({ event: text, cause: disturbance })) : [];
 
 /** Whether the test is played as a step. The form of a situation for a single node never is. */
 const isStep = (planned: Planned): boolean => planned.isStep === true && (planned.definition.nodes ?? 1) > 1;

@@ -60,6 +60,8 @@ export class LaterExits {
     // A signal that interrupts the run may also have reached the broker.
     const isInterrupted = record.isCutOff && !record.isTimeUp;
 
+    const laterEvents = attempt ? host.exitCauses.takeExcused() : [];
+    if (laterEvents.length > 0) record.add(attempt!.own, { laterEvents });
     if (exit && !isInterrupted) {
       if (attempt) this.#report(attempt, exit, 'after this case, which was the last one on its cluster');
       else this.#waiting.push(exit);
