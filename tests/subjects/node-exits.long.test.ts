@@ -163,14 +163,20 @@ const untilEnded = async ({ client, cluster }) => {
 test.each([
   ['has made a disk fail', {}, ({ cluster }) => cluster.failDirectory(1, 0)],
   ['may crash a node', { mayCrash: true }, () => undefined],
-  ["is a user's own", { id: 'own/a' }, () => undefined],
-])('a case that %s judges an exit itself', async (_, more, before) => {
+])('a case that %s judges an exit itself, and its result lists the exit', async (_, more, before) => {
   const steps = async (context) => {
     await before(context);
     await untilEnded(context);
   };
-  expect(await run(await open({ launch }), [passing('a', steps, more)])).toMatchObject([{ verdict: 'pass' }]);
+  expect(await run(await open({ launch }), [passing('a', steps, more)])).toMatchObject([
+    { verdict: 'pass', excusedEvents: [{ event: `node 1 ${exit}` }] },
+  ]);
 });
+
+test("an exit during a user's own case is a crash", async () =>
+  expect(await run(await open({ launch }), [passing('a', untilEnded, { id: 'own/a' })])).toMatchObject([
+    { verdict: 'crash' },
+  ]));
 
 describe('a node that does not start again', () => {
   const script = 'if [ -e "$KTCK_DATA_DIR/broken" ]; then echo panic: at start; exit 3; fi; exec "$@"';

@@ -460,7 +460,9 @@ export interface Subject {
   readonly hasSharedStorage?: boolean;
   /** The subject claims that a node which has lost its disk helps no outdated node to win an election. */
   readonly survivesWipedVoter?: boolean;
-  /** The subject claims that it syncs every write before it acknowledges it, so that no power loss takes one. */
+  /**
+   * The subject claims that it syncs every write before it acknowledges it, so that no power loss takes one.
+   */
   readonly syncsEveryWrite?: boolean;
   /**
    * With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`.
