@@ -26,11 +26,12 @@ if (env.CLUSTER) {
 }
 process.on('SIGUSR2', () => process.stderr.write('panic: planted', () => process.exit(2)));
 const serve = (handle, port) => createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => handle(bytes, socket))).listen(port, '127.0.0.1');
-serve((request, socket) => {
+const respond = (request, socket) => {
   const answer = int(1) + answers[request.readInt16BE(4)];
   socket.write(Buffer.from(int(answer.length / 2) + answer, 'hex'));
-}, own);
-if (env.KTCK_PORT_OWN) serve((bytes) => appendFileSync('heard', bytes), Number(env.KTCK_PORT_OWN));
+};
+serve(respond, own);
+if (env.KTCK_PORT_OWN) serve(env.ALL ? respond : (bytes) => appendFileSync('heard', bytes), Number(env.KTCK_PORT_OWN));
 `;
 
 /**
