@@ -21,6 +21,7 @@ import {
   type Verdict,
   verdicts,
 } from '../../conformance/judging/result.ts';
+import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
 import { withOneRestart } from '../../conformance/judging/verdict/restart-result.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
@@ -244,11 +245,17 @@ function isSettled(
   return (
     results.length > 0 &&
     !summary.leftOut?.partly.includes(definition.id) &&
-    results.every((result) => result.caseDigest === digest && settled.includes(result.verdict)) &&
+    results.every((result) => result.caseDigest === digest && settled.includes(verdictToSettle(result))) &&
     !results.some(({ ending }) => ending?.cause === 'subject-gone') &&
     (footer.complete || hasEveryTest(definition, results))
   );
 }
+
+/** Returns the verdict of a test, but `inconclusive` if it has passed or was skipped and is still undecided. */
+const verdictToSettle = (result: CaseResult): Verdict =>
+  sound.includes(result.verdict) && openProblemsOf(result).some(({ kind }) => kind === 'undecided')
+    ? 'inconclusive'
+    : result.verdict;
 
 /**
  * Whether the results are all the tests of a case. An interrupted run may have ended within a case. Where the

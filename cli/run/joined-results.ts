@@ -1,13 +1,17 @@
 /** Joins the results of a continuation with those of the run before it. */
+
 import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
+import { problemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
 import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 
 export const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
-/** Whether a later run of the test must be judged together with this result. */
+/** Whether a later run of the test must be judged together with this result. No pass clears a wrong answer. */
 export const isUnsettled = (result: CaseResult): boolean =>
-  hasFailed(result) || result.verdict === 'inconclusive';
+  hasFailed(result) ||
+  result.verdict === 'inconclusive' ||
+  problemsOf(result).some(({ kind }) => kind === 'data' || kind === 'wrong-answer');
 
 /**
  * Joins the new results with the unsettled ones of the earlier run. The judge gets the earlier attempts of a

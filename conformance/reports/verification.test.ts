@@ -37,6 +37,18 @@ test.each([
   );
 });
 
+test('a fix counts if another test of it now gets as far as a setting that the broker refuses', () => {
+  const failed = ['a/b', 'a/c'].map((id) => result({ 'LOF-003': false }, { id }));
+  const skipped = ended(
+    { kind: 'untestable', cause: 'setting', reason: 'x' },
+    { id: 'a/c', checks: ['LOF-003'] },
+  );
+  const [entry] = findingsOf({ cases: failed });
+  expect(verificationOf(entry, { cases: [result({ 'LOF-003': true }), skipped] }).parts).toMatchObject([
+    { state: 'fixed', detail: expect.stringContaining('a/c is left out') },
+  ]);
+});
+
 test.each([
   ['still failing', {}],
   ['fixed', { state: 'works' }],

@@ -46,7 +46,7 @@ const named = (name: string, cases: readonly string[], more: Partial<Defect> = {
 });
 
 /** Answers each lookup by time with an offset that is wrong by so much. */
-const shiftedLookups = (by: bigint): Limitation => ({
+export const shiftedLookups = (by: bigint): Limitation => ({
   apis: ['ListOffsets'],
   response: (body) =>
     withRows(body, 'topics.partitions', (row) =>
@@ -57,11 +57,11 @@ const shiftedLookups = (by: bigint): Limitation => ({
 });
 
 /** Refuses new topics with this error, in all requests or only in the first ones of a run. */
-function refusingTopics(error: keyof typeof errorCodes, requests = Infinity): Defect {
+export function refusingTopics(error: keyof typeof errorCodes, requests = Infinity): Defect {
   const make = (): ReturnType<Defect['make']> => {
     let refused = 0;
     const answer = ({ body }: Sent): Tree | undefined =>
-      refused++ < requests
+      !body.validateOnly && refused++ < requests
         ? { topics: rowsOf(body.topics).map(({ name }) => ({ name: name!, errorCode: errorCodes[error] })) }
         : undefined;
     return { limitations: [{ apis: ['CreateTopics'], answer }] };

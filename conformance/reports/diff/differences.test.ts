@@ -26,6 +26,14 @@ const broken = { ...skipped, verdict: 'harness-fault' };
 test.each([
   ['the same failure', [fail], [fail], ['PRD-002 still failing'], 0],
   ['a new failure', [pass], [fail], ['PRD-002 newly failing'], 1],
+  ['a worse failure of the same requirement', [fail], [loss], ['PRD-002 newly failing'], 1],
+  [
+    'a failure that an earlier one has hidden',
+    [result({ 'FET-004': false })],
+    [result({ 'FET-004': true, 'PRD-002': false })],
+    ['PRD-002 not tested', 'FET-004 fixed'],
+    2,
+  ],
   ['a crash', [pass], [crash], ['crash newly failing'], 1],
   ['a crash in place of a failure', [fail], [crash], ['crash newly failing', 'PRD-002 not tested'], 1],
   ['a failure in place of a crash', [crash], [fail], ['PRD-002 not tested', 'crash fixed'], 2],

@@ -200,10 +200,17 @@ function wrongAnswersOf({ gaps = [] }: CaseResult, claims: Claims | undefined): 
   return gaps.filter(isUndecided).flatMap(problemsOfGap);
 }
 
-/** Returns a problem if the run needs the verdict of this test, and has not got it. */
+/**
+ * Returns a problem if the run needs something of this test, and has not got it. A test that has run without
+ * a situation that it needs is undecided. No excuse accepts one that was due and has not run.
+ */
 function missingOf(result: CaseResult, claims: Claims | undefined): Problem[] {
   const { caseId, gaps = [], ending, reason = 'it was skipped' } = result;
-  const isClaimed = claims !== undefined && isSkipped(result) && provesClaim(caseId, claims);
-  const required = ending?.cause === 'too-little-evidence' ? undefined : gaps.find((gap) => gap.isRequired);
-  return isClaimed || required ? [{ kind: 'missing-evidence', text: required?.text ?? reason }] : [];
+  if (claims !== undefined && isSkipped(result) && provesClaim(caseId, claims))
+    return [{ kind: 'missing-evidence', text: reason }];
+
+  const required = gaps.find(({ isRequired }) => isRequired);
+  if (required === undefined || ending?.cause === 'too-little-evidence') return [];
+  const hasRun = !isSkipped(result) && ending?.cause !== 'subject-gone' && ending?.cause !== 'throttled';
+  return [{ kind: hasRun ? 'undecided' : 'missing-evidence', text: required.text }];
 }

@@ -112,7 +112,7 @@ function predicateOf({ kind, text }: Problem, result: CaseResult, run: RunFacts)
     case 'fixed':
       return 'no longer failed as the baseline expects';
     default:
-      return isSkipped(result) ? `has no verdict: ${text}` : 'remained inconclusive';
+      return result.verdict === 'inconclusive' || !text ? 'remained inconclusive' : `has no verdict: ${text}`;
   }
 }
 
