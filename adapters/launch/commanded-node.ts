@@ -10,6 +10,7 @@
  */
 
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
+import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
 import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import { endsWithin } from '../common/ends-within.ts';
 import { OutputLog } from '../common/output-log.ts';
@@ -47,7 +48,7 @@ export class CommandedNode implements OwnNode {
   #loggedExit: Promise<void> | undefined;
 
   constructor(commands: NodeCommands, contract: NodeContract, timeoutMs: number) {
-    this.name = `The node of the start command (${commands.start})`;
+    this.name = `The node of the start command (${shownCommand(commands.start)})`;
     this.#commands = commands;
     this.#contract = contract;
     this.#timeoutMs = Math.min(Math.ceil(timeoutMs), longestTimerMs);
@@ -91,7 +92,7 @@ export class CommandedNode implements OwnNode {
     if (fault !== undefined)
       throw new Refused(
         'COMMAND_FAILED',
-        withoutSecrets(`The wait command (${this.#commands.wait}) ${fault}.`),
+        withoutSecrets(`The wait command (${shownCommand(this.#commands.wait!)}) ${fault}.`),
       );
     if (exitCode === undefined) return this.#isStarted ? undefined : 'was stopped';
 
@@ -288,7 +289,7 @@ export class CommandedNode implements OwnNode {
 
     const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;
     const node = action === 'reset' || roles === 'service' ? '' : ` for node ${id}`;
-    const sentence = withOutput(`The ${action} command (${command})${node} ${fault}.`, this);
+    const sentence = withOutput(`The ${action} command (${shownCommand(command)})${node} ${fault}.`, this);
     throw new Refused(action === 'start' ? 'START_REFUSED' : 'COMMAND_FAILED', sentence, false);
   }
 

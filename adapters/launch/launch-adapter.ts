@@ -6,7 +6,7 @@
  *         is tested as it is.
  * Errors  `SubjectUnavailable` when the first start fails.
  */
-import { withoutPasswords } from '../../conformance/driver/security/passwords.ts';
+import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { targetOf } from '../tcp/address-mapping.ts';
 import { isListening } from '../tcp/discover.ts';
@@ -35,11 +35,9 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
 
     const fixed = 'commands' in options ? options.commands.addresses : undefined;
     const addresses = fixed ? permittedAddresses(`tcp:${fixed.join()}`, { allowRemote }) : given;
-    const command = withoutPasswords(
-      'launch' in options ? options.launch.argv.join(' ') : options.commands.start,
-    );
+    const command = shownCommand('launch' in options ? options.launch.argv : options.commands.start);
     await buildOnce(settingsOf(options), adapterOptions);
-    progress(`Starting ${command} …`);
+    progress(`Starting ${command}`);
     const name = addresses[0] ? hostAndPort(addresses[0]) : command;
     if (isProxy(options)) return await openProxy({ name, address, options, addresses }, adapterOptions);
     return await openWithinZooKeeperLimits(options, adapterOptions.workDirectory, (limited) =>

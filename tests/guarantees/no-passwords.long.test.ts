@@ -96,12 +96,12 @@ version: '1'
 kind: broker
 launch:
   build: "echo built; : -p ${mark}-build"
-  argv: [sh, -c, 'echo "$2 $JAAS $DB_PASS"; exec ${broker}', sh, --password, ${mark}-argv]
+  argv: [sh, -c, 'echo "$2 $JAAS $DB_PASS"; exec ${broker}', sh, --password, ${mark}-argv, -p, ${mark}-other]
   env:
     JAAS: 'PlainLoginModule required password="${mark}-jaas" user_ann="${mark}-ann";'
     DB_PASS: ${mark}-env
 services:
-  store: { start: 'echo ${mark}-stop', stop: ': --secret-key=${mark}-stop; false' }
+  store: { start: 'echo ${mark}-stop', stop: ': --secret-key=${mark}-stop -p ${mark}-other; false' }
 `,
   );
   expect(ktck('run', ...oneCase, ...formats).status).toBe(1);
