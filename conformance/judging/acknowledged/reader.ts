@@ -47,6 +47,8 @@ export class Reader extends FailoverClient {
   readonly session: Session;
   /** The Fetch at which the last scan has ended, if that has failed. */
   failedFetch: FailedFetch | undefined;
+  /** Why the response of each node to its last request was not read, if it was beyond a limit. */
+  readonly #whyNotRead = new Map<number, string>();
   readonly #transcript: Transcript;
   readonly #topicIds = new Map<string | null, string>();
 
@@ -124,7 +126,8 @@ export class Reader extends FailoverClient {
       const row = response?.responses[0]?.partitions[0];
       if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) {
         const errorCode = response?.errorCode || row?.errorCode;
-        this.failedFetch = { scope, node, offset, errorCode, after: this.#transcript.recent().slice(0, 1) };
+        const after = this.#transcript.recent().slice(0, 1);
+        this.failedFetch = { scope, node, offset, errorCode, whyNotRead: this.#whyNotRead.get(node), after };
         return false;
       }
 
@@ -229,10 +232,14 @@ export class Reader extends FailoverClient {
     bodyOf: (version: number) => RequestOf<Name>,
   ): Promise<ResponseOf<Name> | undefined> {
     if (node === undefined) return undefined;
+    this.#whyNotRead.delete(node);
     try {
       const version = this.client.version(api, highest);
       return await this.ask(node, api, version, bodyOf(version));
     } catch (error) {
+      const ending = error instanceof CaseEnded ? error.ending : undefined;
+      if (ending?.kind === 'inconclusive' && ending.cause === 'unusable-answers')
+        this.#whyNotRead.set(node, ending.reason);
       await this.disconnect([node]).catch(withoutResult);
       return withoutResult(error);
     }

@@ -27,6 +27,8 @@ export interface FailedFetch {
   readonly offset: number;
   /** Absent if no usable response has come. */
   readonly errorCode: number | undefined;
+  /** Why ktck has not read the response, if it was beyond a limit. */
+  readonly whyNotRead?: string | undefined;
   readonly after: RecentExchanges;
 }
 
@@ -43,7 +45,8 @@ export const isRefusal = ({ errorCode }: FailedFetch): boolean =>
 /** Whether a correct broker returns this error during an election. */
 export const mayBeElection = ({ errorCode }: FailedFetch): boolean => partitionErrors.has(errorCode);
 
-export function failedFetchText({ node, offset, errorCode }: FailedFetch): string {
+export function failedFetchText({ node, offset, errorCode, whyNotRead }: FailedFetch): string {
+  if (whyNotRead !== undefined) return `the response of node ${node} to Fetch was not read: ${whyNotRead}`;
   if (errorCode === undefined) return `node ${node} gives no usable response to Fetch at offset ${offset}`;
   return `node ${node} answers Fetch at offset ${offset} with ${errorName(errorCode) ?? `error ${errorCode}`}`;
 }
