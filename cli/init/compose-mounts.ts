@@ -87,7 +87,9 @@ const dataPathsOf = (service: Service): string[] =>
     .flatMap((value) => value.split(','))
     .map((path) => posix.resolve(service.workingDirectory, path));
 
-/** Matches the usual places for data in a container, such as `/data`, `/tmp/kafka-logs` and `/var/lib/etcd`. */
+/**
+ * Matches the usual places for data in a container, such as `/data`, `/tmp/kafka-logs` and `/var/lib/etcd`.
+ */
 const usualDataPath = /[/_.-](data|datalog|datadir|logs?|storage)[\d_-]*$|^\/(var\/lib|bitnami)\/[^/]+$/i;
 
 /** Matches the directories in which the host keeps its own state. */
@@ -116,7 +118,9 @@ const pathsBelow = (directory: string, paths: readonly string[]): string[] =>
     .map((path) => relative(directory, path))
     .filter((path) => path !== '' && path.split(sep)[0] !== '..' && !isAbsolute(path));
 
-/** Lists the mounted directories that have keys, settings or sources, because no service keeps data in them. */
+/**
+ * Lists the mounted directories that have keys, settings or sources, because no service keeps data in them.
+ */
 export function copiesFor(services: readonly Service[], folder: string): Copy[] {
   const directories = services.flatMap((service) =>
     service.mounts.flatMap(({ target, hostPath, volume }) =>
@@ -137,7 +141,9 @@ export function copiesFor(services: readonly Service[], folder: string): Copy[] 
   });
 }
 
-/** Returns the path of the first `server.properties` that is mounted, as a file or at the top of a directory. */
+/**
+ * Returns the path of the first `server.properties` that is mounted, as a file or at the top of a directory.
+ */
 export const mountedPropertiesFile = (entries: readonly VolumeKeys[]): string | undefined =>
   entries
     .filter(({ type }) => type === 'bind')

@@ -42,7 +42,10 @@ export interface ComposePlan {
   readonly subnets: ReadonlyMap<string, string>;
 }
 
-/** Reads the Compose files, by default those that Compose would choose. `named` has the values of `--services`. */
+/**
+ * Reads the Compose files, by default those that Compose would choose. `named` has the values of
+ * `--services`.
+ */
 export function planCompose(paths: readonly string[], named: readonly string[]): ComposePlan {
   const folder = basename(resolve(dirname(paths[0] ?? '.')));
   const project = `ktck-${folder.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`;

@@ -13,7 +13,10 @@ import { type ComposePlan, planCompose } from './compose-plan.ts';
 import { commandsOf, namesOf, scriptOf } from './compose-script.ts';
 import { headOf, type Starter } from './starter.ts';
 
-/** `paths` are the Compose files, if the user has named any. `named` has the values of `--services`, and `canWipe` is `--wipe`. */
+/**
+ * `paths` are the Compose files, if the user has named any. `named` has the values of `--services`, and
+ * `canWipe` is `--wipe`.
+ */
 export function composeStarter(
   paths: readonly string[],
   named: readonly string[] = [],
