@@ -32,7 +32,7 @@ import { bySnapshotId, parseSnapshotName } from './snapshot-names.ts';
 import { VoterSet } from './voter-set.ts';
 
 export interface LogPreview {
-  /** Topics without their partitions, settings, ACLs, credentials and delegation tokens. */
+  /** Topics without their partitions, features, settings, ACLs, credentials and delegation tokens. */
   readonly image: MetadataImage;
   /** `undefined` for static voters, which are not in the log. */
   readonly voters: VoterSet | undefined;
@@ -42,7 +42,7 @@ type Ports = MetadataLogPorts & { readonly disk: Disk };
 
 const NEEDED: ReadonlySet<number> = new Set(
   Object.entries(METADATA_RECORD_TYPES).flatMap(([type, { id }]) =>
-    /Topic|Config|Transaction|AccessControl|Scram|DelegationToken/.test(type) ? [id] : [],
+    /Topic|Config|Feature|Transaction|AccessControl|Scram|DelegationToken/.test(type) ? [id] : [],
   ),
 );
 /** After the frame version, which takes one byte. */

@@ -20,6 +20,7 @@ import type { Disk } from '../../core/ports/disk.ts';
 import { REMOTE_METADATA_TOPIC } from '../../partitions/remote-metadata/metadata-topic.ts';
 import type { Refused } from '../../storage/directories/claimed-directories.ts';
 import { readMetaProperties } from '../../storage/directories/meta-properties.ts';
+import { supportedFeatures, supportedLevels } from '../apis/broker-context.ts';
 import { peek } from './identity.ts';
 import type { NodePorts } from './node.ts';
 
@@ -28,6 +29,11 @@ export interface StoredPlace {
   readonly config: BrokerConfig;
   /** With it the stored settings of this broker are checked, too. */
   readonly nodeId?: number;
+  /**
+   * The node is a controller and a broker that registers, so its own log decides whether the broker is
+   * accepted. With it the features of the cluster are checked, too.
+   */
+  readonly isCombined?: boolean;
   /** All of the node, that of the metadata log among them. */
   readonly directories: readonly string[];
 }
@@ -51,7 +57,24 @@ export function storedStateFault(place: StoredPlace, metadataDirectory: string):
 
 /** Why no node may serve a cluster with these metadata. */
 export const metadataFault = (image: MetadataImage, place: StoredPlace): Refused | undefined =>
-  aclFault(image, place) ?? listenerFault(image, place) ?? tieredFault(image, place);
+  aclFault(image, place) ??
+  listenerFault(image, place) ??
+  tieredFault(image, place) ??
+  featureFault(image, place);
+
+/** The controller would refuse the broker, but only after it has written to the metadata log. */
+function featureFault({ features }: MetadataImage, { config, isCombined }: StoredPlace): Refused | undefined {
+  if (!isCombined) return undefined;
+  const supported = supportedLevels(supportedFeatures(config.layers.release));
+  const lacking = [...features].filter(([name, level]) => {
+    const range = supported.get(name);
+    return range === undefined || level < range.min || level > range.max;
+  });
+  if (lacking.length === 0) return undefined;
+  return {
+    refused: `the cluster has ${lacking.map((pair) => pair.join('=')).join(' and ')}, which the reference does not support as a broker of a quorum. Lower or disable each with kafka-features.sh while Apache Kafka runs, or start a single node with --data and no properties file`,
+  };
+}
 
 function aclFault({ kept }: MetadataImage, { config }: StoredPlace): Refused | undefined {
   if (authorizerSettings(config) !== undefined) return undefined;

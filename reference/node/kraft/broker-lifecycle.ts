@@ -192,10 +192,12 @@ export class BrokerLifecycle implements Actor {
         `Broker ${this.#options.brokerId} starts when the session of the last process with this id has ended (broker.session.timeout.ms). That process was killed, has stopped without a controller, or is still running`,
       );
     if (!NEVER.has(errorCode) || this.#options.registrationTimeoutMs === undefined) return;
-    const isForeign = errorCode === errorCodes.INCONSISTENT_CLUSTER_ID;
-    const hint = isForeign
-      ? `. This broker has the cluster id ${this.#options.registration.clusterId}: give it the cluster id of the controller`
-      : '';
+    const { clusterId, features = [] } = this.#options.registration;
+    const hints: Readonly<Record<number, string>> = {
+      [errorCodes.INCONSISTENT_CLUSTER_ID]: `. This broker has the cluster id ${clusterId}: give it the cluster id of the controller`,
+      [errorCodes.UNSUPPORTED_VERSION]: `. The cluster has a feature or a level that this broker lacks. It supports ${features.map(({ name, maxSupportedVersion }) => `${name} up to ${maxSupportedVersion}`).join(', ')}`,
+    };
+    const hint = hints[errorCode] ?? '';
     throw new MetadataFault(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
   }
 

@@ -22,6 +22,8 @@ export interface DirectoryOptions {
   /** log.dirs, as paths below the root of the disk. */
   readonly directories: readonly string[];
   readonly clusterId?: string | undefined;
+  /** Of a node that is also a controller of a quorum. */
+  readonly controllerNetwork?: NodePorts['network'] | undefined;
 }
 
 export interface OpenDirectories {
@@ -35,9 +37,10 @@ export function openDirectories(options: DirectoryOptions): OpenDirectories | Re
   const { ports, config, nodeId, directories } = options;
   const metadataDirectory = config.text('metadata.log.dir') ?? directories[0]!; // DIR-010
   const all = directories.includes(metadataDirectory) ? directories : [...directories, metadataDirectory];
+  const isCombined = options.controllerNetwork !== undefined;
   const refused =
     metadataElsewhere(ports, all, metadataDirectory) ??
-    storedStateFault({ ports, config, directories: all }, metadataDirectory);
+    storedStateFault({ ports, config, directories: all, isCombined }, metadataDirectory);
   if (refused !== undefined) return refused;
   const clusterId = options.clusterId ?? clusterIdOf(ports.disk, all, ports.random);
   const owner = { ports, clusterId, nodeId };

@@ -16,8 +16,10 @@ import { encodeConfig } from '../../../zookeeper/znodes/config.ts';
 import { nodeCompression } from '../ports/compression.ts';
 import { nodeDigest } from '../ports/digest.ts';
 import { checkKRaftDirectory, checkZkDirectory } from './cluster-directory.ts';
+import { freePort } from './free-port.ts';
 import { parseConfig } from './settings.ts';
 import { startCluster } from './start-cluster.ts';
+import { startNode } from './start-node.ts';
 
 let root: string;
 beforeEach(() => {
@@ -83,6 +85,28 @@ test.each([
   await expectRefusal(startAndStop, new RegExp(what));
   append({ version: 0, ...removed } as MetadataRecord);
   await startAndStop();
+});
+
+test('a controller that is also a broker refuses features that it lacks, and a single node does not', async () => {
+  const setLevels = (featureLevel: number): void =>
+    append(
+      ...['share.version', 'streams.version'].map((name) => ({
+        type: 'FeatureLevelRecord',
+        version: 0,
+        value: { name, featureLevel },
+      })),
+    );
+  const startCombined = async (): Promise<void> => {
+    const controllers = [{ id: 1, host: '127.0.0.1', port: await freePort('127.0.0.1') }];
+    await (await startNode({ nodeId: 1, directories: [root], controllers, isCombined: true })).stop();
+  };
+
+  await startAndStop();
+  setLevels(1);
+  await expectRefusal(startCombined, /has share.version=1 and streams.version=1, which/);
+  await startAndStop();
+  setLevels(0);
+  await startCombined();
 });
 
 test('a stored setting of a secured listener is refused, and one of a PLAINTEXT listener is not', async () => {
