@@ -5,9 +5,17 @@
  *         certificates have only RSA keys, which take long to generate, and a library for others would add 17
  *         packages.
  * Errors  throws for a name or a key that it does not know.
- * Source  RFC 5280, section 4.1; RFC 2253
+ * Source  RFC 5280, sections 4.1 and 4.2.1; RFC 2253
  */
-import { createPrivateKey, generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:crypto';
+import {
+  createPrivateKey,
+  generateKeyPairSync,
+  hash,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto';
 import { isIP } from 'node:net';
 import type Forge from 'node-forge';
 import type { Asn1 } from 'node-forge';
@@ -35,6 +43,9 @@ const TAGS = { boolean: 1, integer: 2, bits: 3, bytes: 4, null: 5, oid: 6, text:
 const [PRINTABLE_TEXT, UTC_TIME] = [19, 23];
 const [DNS_NAME, IP_ADDRESS] = [2, 7];
 const [BASIC_CONSTRAINTS, ALTERNATIVE_NAMES] = ['2.5.29.19', '2.5.29.17'];
+const [SUBJECT_KEY_ID, KEY_USAGE, AUTHORITY_KEY_ID] = ['2.5.29.14', '2.5.29.15', '2.5.29.35'];
+/** The bits digitalSignature, keyCertSign and cRLSign, after the number of unused bits. */
+const USAGE_OF_AUTHORITY = '\x01\x86';
 const ATTRIBUTES: Readonly<Record<string, string>> = {
   CN: '2.5.4.3',
   C: '2.5.4.6',
@@ -84,22 +95,43 @@ function nameOf(subject: string): Asn1 {
   return sequence(...parts.reverse());
 }
 
-/**
- * Returns the subject of a certificate as it is encoded there. One of version 1 has a field less before it.
- */
-function subjectOf(cert: string): Asn1 {
-  const [signed] = parsed(new X509Certificate(cert).raw).value as readonly Asn1[];
-  const fields = signed!.value as readonly Asn1[];
-  return fields[typeof fields[0]!.value === 'string' ? 4 : 5]!;
+const partsOf = ({ value }: Asn1): readonly Asn1[] => value as readonly Asn1[];
+
+/** Returns the signed fields of a certificate from its serial number on. One of version 1 begins there. */
+function fieldsOf(cert: string): readonly Asn1[] {
+  const fields = partsOf(partsOf(parsed(new X509Certificate(cert).raw))[0]!);
+  return typeof fields[0]!.value === 'string' ? fields : fields.slice(1);
 }
 
-function extensionsOf({ issuer, hosts = [] }: CertificateFacts): Asn1[] {
-  const extension = (id: string, value: Asn1): Asn1 => sequence(oid(id), node(TAGS.bytes, encoded(value)));
+/** Returns the subject of a certificate as it is encoded there. */
+const subjectOf = (cert: string): Asn1 => fieldsOf(cert)[4]!;
+
+/** Derives an identifier from a key. It only has to be unique. */
+const keyIdOf = (publicKey: KeyObject): string =>
+  hash('sha256', publicKey.export({ type: 'spki', format: 'der' }), 'buffer').toString('latin1', 0, 20);
+
+/** Returns the subject key identifier that a certificate states, if it has one. */
+function statedKeyIdOf(cert: string): string | undefined {
+  const last = fieldsOf(cert).slice(6).at(-1);
+  const extensions = last && typeof last.value !== 'string' ? partsOf(partsOf(last)[0]!).map(partsOf) : [];
+  const stated = extensions.find(([id]) => id!.value === oid(SUBJECT_KEY_ID).value)?.at(-1);
+  return stated && (forge().asn1.fromDer(stated.value as string).value as string);
+}
+
+/** Lists the extensions that `openssl verify -x509_strict` demands, and the names of a server. */
+function extensionsOf({ issuer, hosts = [] }: CertificateFacts, publicKey: KeyObject): Asn1[] {
+  const yes = node(TAGS.boolean, '\xff');
+  const extension = (id: string, value: Asn1, isCritical = false): Asn1 =>
+    sequence(oid(id), ...(isCritical ? [yes] : []), node(TAGS.bytes, encoded(value)));
+  const issuerKeyId = issuer && statedKeyIdOf(issuer.cert);
   const names = hosts.map((host) =>
     isIP(host) ? tagged(IP_ADDRESS, forge().util.bytesFromIP(host)) : tagged(DNS_NAME, host),
   );
   return [
-    extension(BASIC_CONSTRAINTS, issuer ? sequence() : sequence(node(TAGS.boolean, '\xff'))),
+    issuer ? extension(BASIC_CONSTRAINTS, sequence()) : extension(BASIC_CONSTRAINTS, sequence(yes), true),
+    ...(issuer ? [] : [extension(KEY_USAGE, node(TAGS.bits, USAGE_OF_AUTHORITY), true)]),
+    extension(SUBJECT_KEY_ID, node(TAGS.bytes, keyIdOf(publicKey))),
+    ...(issuerKeyId ? [extension(AUTHORITY_KEY_ID, sequence(tagged(0, issuerKeyId)))] : []),
     ...(names.length > 0 ? [extension(ALTERNATIVE_NAMES, sequence(...names))] : []),
   ];
 }
@@ -122,7 +154,7 @@ export function newCertificate(facts: CertificateFacts): KeyAndCertificate {
     sequence(inDays(-2), inDays(isExpired ? -1 : VALID_DAYS)),
     nameOf(subject),
     parsed(publicKey.export({ type: 'spki', format: 'der' })),
-    tagged(3, [sequence(...extensionsOf(facts))]),
+    tagged(3, [sequence(...extensionsOf(facts, publicKey))]),
   );
   const signature = sign(
     type === 'ed25519' ? null : 'sha256',
