@@ -26,8 +26,8 @@ jobs:
           - test:long -- --shard=4/4
           - mutants -- --bugs known --own
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
