@@ -169,7 +169,7 @@ test('a product has its table of clients if its run played them', () => {
 
 test.each([
   ['not-selected', false, 'not run'],
-  ['untestable', false, 'not testable on these releases'],
+  ['untestable', false, 'skipped on these releases'],
   ['untestable', true, 'its cases run only with `--allow-crash`'],
   ['excluded', false, 'applies to none of these releases'],
 ])('a requirement that is %s on Apache Kafka is listed with the reason', (state, mayCrash, reason) => {

@@ -17,6 +17,7 @@ import {
   clientFeatureTable,
   datesOf,
   idsOf,
+  idsWithBrokerCase,
   productName,
   productPath,
 } from './product-page.ts';
@@ -41,7 +42,7 @@ const verdictMarks = ['✗', 'K', '!', '✓'];
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
 
 export const legend = `✓ met; ✗ a MUST is violated; K a [known bug](faults.md) of the release; ! a SHOULD is violated;
-? undecided, for the reason on the page of the product; ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the requirement;
+? undecided, for the reason on the page of the product; ○ skipped on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the requirement;
 ${staleMark} stale: one of its cases was changed, added or removed since the run, or has to run again.`;
 
 export const isApacheKafka = ({ file }: Pick<Product, 'file'>): boolean => file.startsWith('apache-kafka');
@@ -134,7 +135,7 @@ function runTable(ledger: Ledger): string {
     'known bugs',
     'SHOULD violated',
     'undecided',
-    'not testable',
+    'skipped',
     NOT_RUN,
     `stale (${staleMark})`,
   ];
@@ -147,14 +148,12 @@ function runTable(ledger: Ledger): string {
 function apacheCoverage(ledger: Ledger): string {
   const releases = ledger.products.filter(isApacheKafka);
   const casesOf = (id: string): CaseEntry[] => ledger.cases.filter(({ checks }) => checks.includes(id));
-  const ids = brokerFeatures
-    .flatMap((feature) => idsOf(ledger, feature))
-    .filter((id) => casesOf(id).length > 0);
+  const ids = idsWithBrokerCase(ledger);
   const reasonOf = (id: string, marks: readonly string[]): string => {
     if (casesOf(id).every(({ mayCrash }) => mayCrash)) return 'its cases run only with `--allow-crash`';
     if (marks.includes(NOT_RUN)) return NOT_RUN;
     if (marks.includes('?')) return 'undecided';
-    return marks.includes('○') ? 'not testable on these releases' : 'applies to none of these releases';
+    return marks.includes('○') ? 'skipped on these releases' : 'applies to none of these releases';
   };
   const exceptions = ids.flatMap((id) => {
     const marks = releases.map((product) => markOf(ledger, product, id));

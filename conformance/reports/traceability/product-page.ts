@@ -96,17 +96,23 @@ export function datesOf({ verdicts }: Pick<Product, 'verdicts'>): string[] {
   return [...new Set([dates[0], dates.at(-1)])].filter((date) => date !== undefined);
 }
 
+/** The requirements that a run on a broker can check. The matrix and the product pages count these. */
+export function idsWithBrokerCase(ledger: Ledger): string[] {
+  const checked = new Set(ledger.cases.flatMap(({ checks }) => checks));
+  return brokerFeatures.flatMap((feature) => idsOf(ledger, feature)).filter((id) => checked.has(id));
+}
+
 /** Says how many of today's requirements the runs have checked, and when. */
-function measuredText({ requirements }: Ledger, { verdicts, stale }: Product): string {
-  const inForce = [...requirements].filter(([, { status, profile }]) => !status && profile !== 'client');
-  const checked = inForce.filter(([id]) => checkedStates.includes(verdicts.requirements[id] ?? '')).length;
+function measuredText(ledger: Ledger, { verdicts, stale }: Product): string {
+  const ids = idsWithBrokerCase(ledger);
+  const checked = ids.filter((id) => checkedStates.includes(verdicts.requirements[id] ?? '')).length;
   const runs = runsOf(verdicts).map(
     ({ commit, date, cases }) => `${commit} (${date}, ${cases} ${cases === 1 ? 'case' : 'cases'})`,
   );
   const changed = stale?.cases.size
     ? ` Since then ${stale.cases.size} of the cases have changed or have to run again; the matrix marks their results with ${staleMark}.`
     : '';
-  return `**${checked}** of the ${inForce.length} requirements for brokers were checked, which means found met or violated. The others do not apply to it, were skipped, are undecided, or are newer than its results, which are from ${datesOf({ verdicts }).join(' to ')}.${changed}
+  return `**${checked}** of the ${ids.length} requirements with a case for brokers were checked, which means found met or violated. The others do not apply to it, were skipped, are undecided, or are newer than its results, which are from ${datesOf({ verdicts }).join(' to ')}.${changed}
 
 <details><summary>The runs</summary>
 
