@@ -18,6 +18,7 @@ import { serveSite } from '../../docs/builder/serve.ts';
 import { scenarios } from '../../docs/simulator/scenarios/index.ts';
 import { chromiumFlags, chromiumPath, faultsOfPage, type Look, openPage } from '../site/browser.ts';
 import { faultsOfLinks } from '../site/links.ts';
+import { faultsOfReport } from '../site/report.ts';
 import { faultsOfAddress, faultsOfOwnRun, faultsOfSteps, type Played, play } from '../site/scenarios.ts';
 import { faultsOfFailedSearch, faultsOfSearch, queryCount } from '../site/searches.ts';
 
@@ -138,6 +139,7 @@ try {
         faultsOfLinks,
         faultsOfAddress,
         faultsOfFailedSearch,
+        faultsOfReport,
       ])
         faults.push(...(await check(page)));
     await page.close();

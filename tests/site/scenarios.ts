@@ -91,7 +91,19 @@ export async function faultsOfAddress(page: Page): Promise<string[]> {
   await atStep.waitFor();
   await page.reload();
   await atStep.waitFor();
-  return (await trace()) === before ? [] : ['after Back and a reload the simulator shows another run'];
+  if ((await trace()) !== before) return ['after Back and a reload the simulator shows another run'];
+
+  await page.locator('.tsd-typography :is(h1, h2) a[href^="#"]').first().dispatchEvent('click');
+  await page.waitForFunction("!location.hash.includes('scenario') && history.state !== null");
+  await page.reload();
+  await atStep.waitFor();
+  if ((await trace()) !== before) return ['after a link to a heading and a reload it shows another run'];
+
+  await page.locator('.chooser select').selectOption('follower-lags');
+  await atStep.waitFor({ state: 'detached' });
+  await page.goBack();
+  await atStep.waitFor();
+  return (await trace()) === before ? [] : ['Back from another scenario shows another run'];
 }
 
 /** Acts as a reader does, opens a message, and follows the link to the run. */

@@ -1,6 +1,6 @@
 /**
- * The report's own script: routes by the hash, filters lists, copies commands. Without it every page is
- * simply shown below the other.
+ * The report's own script: routes by the hash, keeps the reader's place, filters lists, copies commands.
+ * Without it every page is simply shown below the other.
  */
 export const script = `
 const main = document.querySelector('main');
@@ -30,8 +30,14 @@ function route() {
   const runs = [...found.querySelectorAll('details[data-axes]')];
   const named = runs.find((run) => run.dataset.axes === search);
   if (named) { for (const run of runs) run.open = run === named; if (named !== runs[0]) named.scrollIntoView(); }
+  if (history.state) scrollTo(0, history.state.top);
   routed = true;
 }
+// The browser would restore the place while another page is still shown, so each entry of the history keeps it.
+history.scrollRestoration = 'manual';
+const keepPlace = () => history.replaceState({ top: scrollY }, '');
+addEventListener('scrollend', keepPlace);
+addEventListener('click', (event) => { if (event.target.closest('a')) keepPlace(); });
 let routed = false;
 function addFilters(box) {
   const rows = [...box.parentElement.querySelectorAll('table.filtered tbody tr')];

@@ -1,6 +1,6 @@
 /** A scenario with its steps, its controls and everything that is shown of the cluster. */
 import { h as component, type VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { h } from '../../../conformance/reports/html/element.ts';
 import type { Action } from '../../simulator/model/actions.ts';
 import type { Scenario } from '../../simulator/model/scenario.ts';
@@ -25,16 +25,30 @@ interface PlayerProps {
 
 const SPEEDS = [0.5, 1, 2, 4];
 
+/** The fragment of the run in this entry of the history. The address of a heading has it in its state. */
+const runOfEntry = (): string | undefined =>
+  namesRun(location.hash) ? location.hash : (history.state as { run?: string } | null)?.run;
+
+const keepRun = (run: string, address?: string): void =>
+  history.replaceState({ ...history.state, run }, '', address);
+
 export function Player({ fixed, isPreview }: PlayerProps): VNode {
-  const [start, setStart] = useState(() => (fixed ? freshStart(fixed) : startOf(location.hash)));
+  const [start, setStart] = useState(() => (fixed ? freshStart(fixed) : startOf(runOfEntry() ?? '')));
   const scenario = scenarios.find(({ id }) => id === start.scenario)!;
   const tours = isPreview && !matchMedia('(prefers-reduced-motion)').matches;
   const run = useRun(start, start.hasRule ? undefined : scenario.rule?.mutant, tours);
+  /** The fragment that names the run on the screen. */
+  const shown = useRef(runOfEntry() ?? '');
   useEffect(() => {
     const follow = (): void => {
-      if (namesRun(location.hash)) setStart(startOf(location.hash));
+      const wanted = runOfEntry() ?? shown.current;
+      if (wanted !== shown.current) setStart(startOf(wanted));
+      shown.current = wanted;
+      keepRun(wanted);
     };
-    if (fixed === undefined) addEventListener('hashchange', follow);
+    if (fixed !== undefined) return;
+    keepRun(shown.current);
+    addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, [fixed]);
 
@@ -44,8 +58,10 @@ export function Player({ fixed, isPreview }: PlayerProps): VNode {
   useEffect(() => {
     if (fixed !== undefined || isPreview || view === undefined) return;
     const isUntouched = scenario === scenarios[0] && start.hasRule && view.actions.length === 0;
-    if (isUntouched && !namesRun(location.hash)) return;
-    history.replaceState(null, '', linkTo({ ...start, actions: view.actions, untilMs: view.nowMs }));
+    if (isUntouched && !namesRun(shown.current)) return;
+    const link = linkTo({ ...start, actions: view.actions, untilMs: view.nowMs });
+    shown.current = new URL(link).hash;
+    keepRun(shown.current, link);
   }, [view?.actions.length, run.isPlaying || view?.nowMs]);
 
   const { setup } = scenario;
@@ -55,7 +71,7 @@ export function Player({ fixed, isPreview }: PlayerProps): VNode {
     { class: 'player', 'aria-label': `Scenario: ${scenario.title}`, 'data-trace': view?.traceHash },
     [
       h('div', { class: 'bar' }, [
-        fixed ? h('b', {}, scenario.title) : chooser(scenario, setStart),
+        fixed ? h('b', {}, scenario.title) : chooser(scenario),
         ruleSwitch(scenario, start, view?.steps ?? start.step ?? 0, setStart),
       ]),
       start.notice && h('p', { role: 'alert' }, start.notice),
@@ -80,14 +96,16 @@ export function Player({ fixed, isPreview }: PlayerProps): VNode {
 
 type SetStart = (start: Start) => void;
 
-const chooser = (chosen: Scenario, setStart: SetStart): VNode =>
+/** Each choice is an entry in the history of the browser, so that Back returns to the former run. */
+const chooser = (chosen: Scenario): VNode =>
   h('label', { class: 'chooser' }, [
     'Scenario ',
     h(
       'select',
       {
         value: chosen.id,
-        onChange: (event: Event) => setStart(freshStart((event.target as HTMLSelectElement).value)),
+        onChange: (event: Event) =>
+          location.assign(linkTo(freshStart((event.target as HTMLSelectElement).value))),
       },
       scenarios.map(({ id, title }) => h('option', { value: id }, title)),
     ),
