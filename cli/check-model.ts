@@ -67,6 +67,8 @@ const defaultRuns = 10;
  * and the steps. It also throws if it cannot perform one of the given `steps`. After random sequences it
  * prints a warning with the kinds of steps that it could never perform.
  *
+ * @param model The name of a model, such as `log`. {@link ModelSteps} lists the models, each with its steps.
+ * @param options The seed and the number of runs, or the steps to run: see {@link ModelOptions}.
  * @example
  * ```ts
  * import { checkModel } from 'kafka-tck/properties';

@@ -4,8 +4,9 @@
  *
  * Shape   clone → pages (staged as Markdown) → TypeDoc → placeholders resolved, listings written → scripts
  *         and search index → crawl.
- * Errors  a dead link or anchor, a test or file that is named without a link, or any warning of TypeDoc ends
- *         the build with exit code 1.
+ * Errors  a dead link or anchor, a test or file that is named without a link, a long page of an export, an
+ *         export or test that the search does not find, or any warning of TypeDoc ends the build with exit
+ *         code 1.
  */
 
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,6 +15,7 @@ import { stringify } from 'yaml';
 import type { Ledger } from '../conformance/reports/traceability/model.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { publishedLedger } from '../tools/products/published-ledger.ts';
+import { faultsOfApiPage, faultsOfNames } from './builder/api-checks.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite, unlinkedNames } from './builder/crawl.ts';
 import { completed } from './builder/head.ts';
@@ -27,7 +29,7 @@ import {
   withChapterTitles,
 } from './builder/links.ts';
 import { folderPage, listingPage } from './builder/listing.ts';
-import { apiSlug, isApiUrl } from './builder/package-api.ts';
+import { apiSlug } from './builder/package-api.ts';
 import { landingPath, sitePages } from './builder/pages.ts';
 import { isText, namedSources, projectFiles, sourcesOfTests } from './builder/places.ts';
 import { requirementPageForSite } from './builder/requirement-page.ts';
@@ -166,7 +168,7 @@ const named = namedSources(ledger, files);
 const documents = stagePages(ledger, pages, named);
 begin(`Reading ${pages.length} pages${hasCode ? ' and the code' : ''}`);
 rmSync(out, { recursive: true, force: true });
-const places = await documentCode({
+const exported = await documentCode({
   root,
   documents,
   readme: join(stage, landingPath),
@@ -182,28 +184,32 @@ const tests = [...sourcesOfTests(ledger)].map(([id, source]) => ({
   url: source.replace(/^[^#]+/, listingUrl),
   title: id,
   names: [id],
+  identifier: id.split('/').at(-1)!,
   summary: 'A test case',
 }));
-const declarations = [...places]
-  .flatMap(([path, own]) =>
-    own.map(({ name, url }) => ({
-      url,
-      title: name,
-      names: [name],
-      summary: isApiUrl(url) ? 'An export of kafka-tck' : path,
-    })),
-  )
-  .sort((a, b) => Number(isApiUrl(b.url)) - Number(isApiUrl(a.url)));
+const exports = exported.pages.map(({ name, url }) => ({
+  url,
+  title: name,
+  names: [],
+  identifier: name,
+  summary: 'An export of kafka-tck',
+}));
+const names = [...searchNames(pages), ...exports, ...tests];
 begin('Building the scenarios and the search index');
-await writeScripts(out, ledger, [...searchNames(pages), ...tests, ...declarations]);
+await writeScripts(out, ledger, names);
 await writeSearchIndex(out, pages);
 begin('Checking all links');
 const urls = pages.map(({ slug }) => `${slug}.html`);
 const isName = (code: string): boolean => sourceNamed(code, named) !== undefined;
 const dead = [...crawlSite(out), ...unlinkedNames(out, urls, isName)];
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
+const faults = [
+  ...exports.flatMap(({ url }) => faultsOfApiPage(url, readFileSync(join(out, url), 'utf8'))),
+  ...faultsOfNames(names, exported.names, [...sourcesOfTests(ledger).keys()]),
+];
+for (const fault of faults) say(fault);
 say(`docs/site/index.html: ${pages.length} pages, ${listed.size} listings, ${dead.length} dead links.`);
-process.exitCode = dead.length === 0 ? 0 : 1;
+process.exitCode = dead.length + faults.length === 0 ? 0 : 1;
 if (asked.serve) {
   const { url } = await serveSite(out, port).catch((error: Error) =>
     refuse(help, `${error.message}: choose another --port.`),

@@ -8,7 +8,7 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { h } from '../../conformance/reports/html/element.ts';
-import { correctedName, type NamedPage, pagesAskedFor, pagesNamed } from '../builder/page-names.ts';
+import { correctedName, type NamedPage, namedHits } from '../builder/page-names.ts';
 import { type SectionSearch, sectionSearch } from '../builder/section-search.ts';
 import { loadAsset, siteUrl } from './addresses.ts';
 
@@ -27,7 +27,8 @@ interface Found {
 }
 
 const MOST_HITS = 10;
-const MOST_NAMED = 5;
+/** So many sections follow, however many tests have the name. */
+const FEWEST_SECTIONS = 5;
 
 let search: Promise<SectionSearch> | undefined;
 
@@ -50,12 +51,12 @@ async function foundFor(query: string): Promise<Found> {
   const pages = await loadAsset<NamedPage[]>('', 'names');
   const isOnDisk = location.protocol === 'file:';
   const inText = isOnDisk ? [] : await hitsInText(query);
-  const exact = pagesAskedFor(query, pages);
+  const exact = namedHits(query, pages);
   const occurs = inText.some(({ content = '' }) => content.toLowerCase().includes(query.toLowerCase()));
   const corrected = exact.length > 0 || occurs ? undefined : correctedName(query, pages);
-  const named = (corrected ? pagesNamed(corrected, pages) : exact).slice(0, MOST_NAMED);
+  const named = corrected ? namedHits(corrected, pages) : exact;
   const others = inText.filter(({ url }) => !named.some((hit) => hit.url === url));
-  const hits = [...named, ...others].slice(0, MOST_HITS);
+  const hits = [...named, ...others.slice(0, Math.max(FEWEST_SECTIONS, MOST_HITS - named.length))];
   if (isOnDisk) return { query, hits, note: 'Full-text search needs a server: npm run docs -- --serve' };
   return {
     query,
@@ -67,15 +68,23 @@ async function foundFor(query: string): Promise<Found> {
 export function Search(): VNode {
   const [found, setFound] = useState<Found | undefined>(undefined);
   const latest = useRef('');
-  const onInput = async (event: Event): Promise<void> => {
-    const query = (event.target as HTMLInputElement).value.trim();
+  const show = async (query: string): Promise<void> => {
     latest.current = query;
     const next = query === '' ? undefined : await find(query);
     if (latest.current === query) setFound(next);
   };
+  // The field has the query again when the reader goes back from a hit.
+  const keepQuery = (): void => {
+    if (latest.current !== '') history.replaceState({ ...history.state, query: latest.current }, '');
+  };
   const onSubmit = async (event: Event): Promise<void> => {
     event.preventDefault();
-    const next = await find(latest.current);
+    const query = (event.currentTarget as HTMLElement).querySelector('input')!.value.trim();
+    // The reader has not seen the hits of a query that was restored.
+    if (query === '' || query !== latest.current) return await show(query);
+
+    const next = await find(query);
+    keepQuery();
     if (next.hits[0]) location.href = siteUrl(next.hits[0].url);
     else setFound(next);
   };
@@ -90,12 +99,13 @@ export function Search(): VNode {
   const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void => {
     if (!(currentTarget as HTMLElement).contains(relatedTarget as Node | null)) setFound(undefined);
   };
-  return h('form', { role: 'search', onSubmit, onKeyDown, onFocusOut }, [
+  return h('form', { role: 'search', onSubmit, onKeyDown, onFocusOut, onClick: keepQuery }, [
     h('input', {
       type: 'search',
       placeholder: 'Search',
       'aria-label': 'Search the documentation',
-      onInput,
+      defaultValue: (history.state as { query?: string } | null)?.query,
+      onInput: ({ target }: Event) => show((target as HTMLInputElement).value.trim()),
     }),
     found && hitList(found),
   ]);

@@ -66,6 +66,7 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/\bslow\w* down\b/g, 'throttle'],
   [/\b(shut\w* down|turn\w* off(?= (a|the) (broker|server|node)))\b/g, 'shutdown'],
   [/\b(?<!\b(a|the|its) )(log|sign)s? in\b/g, 'login'],
+  [/\blook(s|ed|ing)? up\b/g, 'find'],
   [/\broll\w* back\b/g, 'abort'],
   [/\b(keep\w* up|fall\w* behind)\b/g, 'lag'],
 ];

@@ -65,9 +65,9 @@ function moveToPackage(link: ReferenceReflection, entry: DeclarationReflection):
 
 /**
  * Call it when the code has been read and the modules have their comments. `introduction` is the opening
- * comment of `index.ts`.
+ * comment of `index.ts`. Returns the names of the exports.
  */
-export function documentPackage(context: Context, introduction: string): void {
+export function documentPackage(context: Context, introduction: string): string[] {
   const entry = context.project.getChildByName(['index']) as DeclarationReflection;
   entry.name = packageName;
   entry.comment = new Comment([{ kind: 'text', text: introduction.replace('@example', '') }]);
@@ -95,6 +95,16 @@ export function documentPackage(context: Context, introduction: string): void {
     const file = context.project.getSymbolIdFromReflection(declared)!.packagePath;
     putInGroup(child, groupsByFile.find(([, pattern]) => pattern.test(file))![0]);
   }
+  return exported.map(String);
+}
+
+/** Lists the exports, each with the reflection that has its page. */
+export function exportsOf(project: ProjectReflection): { name: string; declared: Reflection }[] {
+  const entry = project.getChildByName([packageName]) as DeclarationReflection | undefined;
+  return (entry?.children ?? []).map((child) => ({
+    name: child.name,
+    declared: child.isReference() ? child.getTargetReflectionDeep() : child,
+  }));
 }
 
 /** In each group the exports with an example come first, then the other values, then the types. */

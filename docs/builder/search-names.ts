@@ -11,7 +11,7 @@ import type { SitePage } from './site-page.ts';
 /** By slug: queries whose best answer does not have them as its title. */
 const otherNames: Readonly<Record<string, readonly string[]>> = {
   'requirements/ISR-020': ['acks=all', 'acks=-1'],
-  'guides/embed-the-broker': ['Testcontainers', 'startCluster', 'embedded broker'],
+  'guides/embed-the-broker': ['Testcontainers', 'embedded broker'],
 };
 
 export function searchNames(pages: readonly SitePage[]): NamedPage[] {

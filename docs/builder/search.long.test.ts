@@ -3,8 +3,9 @@
  * browser.
  */
 import { expect, test } from 'vitest';
+import { faultsOfApiPage, faultsOfNames } from './api-checks.ts';
 import { keywordsOf } from './keywords.ts';
-import { pagesAskedFor } from './page-names.ts';
+import { namedHits, pagesAskedFor } from './page-names.ts';
 import { sectionSearch } from './section-search.ts';
 import { sectionsOf } from './sections.ts';
 
@@ -36,6 +37,35 @@ test.each([
   }));
   expect(pagesAskedFor(query, pages)).toMatchObject([{ url: id }]);
 });
+
+const withIdentifiers = [
+  { url: 'errors', title: 'Error codes', names: ['Error codes'] },
+  { url: 'export', title: 'errorCodes', names: [], identifier: 'errorCodes' },
+  { url: 'test', title: 'isr/slow-follower', names: ['isr/slow-follower'], identifier: 'slow-follower' },
+];
+
+test.each([
+  ['errorCodes', ['export', 'errors']],
+  ['errorcodes', ['errors', 'export']],
+  ['error codes', ['errors']],
+  ['slow-follower', ['test']],
+  ['what is a slow follower', []],
+])('%j finds %j by name', (query, urls) =>
+  expect(namedHits(query, withIdentifiers).map(({ url }) => url)).toEqual(urls),
+);
+
+test('the build fails for an export or a test that the search does not find', () => {
+  expect(faultsOfNames(withIdentifiers, ['errorCodes'], ['isr/slow-follower'])).toEqual([]);
+  expect(faultsOfNames(withIdentifiers, ['defineCase'], ['log/slow-follower'])).toHaveLength(2);
+});
+
+test.each([
+  ['an example', '<code>&quot;PRD-002&quot;</code>', 0],
+  ['a union of ids', '<span>&quot;PRD-002&quot;</span> | '.repeat(11), 1],
+  ['a long text', 'word '.repeat(10_000), 1],
+])('the build checks the page of an export with %s', (_, html, count) =>
+  expect(faultsOfApiPage('api/a.html', html)).toHaveLength(count),
+);
 
 test('a chapter is divided at its headings, without empty sections and without the sidebar', () => {
   const html = `<div class="tsd-panel tsd-typography"><h1 id="fetch">Fetch</h1>

@@ -2,7 +2,7 @@
  * TypeDoc with the conventions of this project: module comments with labels, `@requirement` as links, code
  * pages by folder.
  *
- * Shape   `documentCode` converts, validates and renders; it answers where each declaration is documented.
+ * Shape   `documentCode` converts, validates and renders; it returns where each export is documented.
  * Errors  any warning of TypeDoc (a dead link above all) throws after all of them were printed.
  */
 import { existsSync, readFileSync } from 'node:fs';
@@ -20,13 +20,22 @@ import {
   type ProjectReflection,
   type Reflection,
   ReflectionKind,
-  type RouterTarget,
+  RendererEvent,
   StructureRouter,
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
+import { nameLongUnions } from './named-unions.ts';
 import { sidebar } from './navigation.ts';
-import { apiGroups, apiHeading, apiSlug, documentPackage, isOfPackage, orderExports } from './package-api.ts';
+import {
+  apiGroups,
+  apiHeading,
+  apiSlug,
+  documentPackage,
+  exportsOf,
+  isOfPackage,
+  orderExports,
+} from './package-api.ts';
 import { entries, type SitePage } from './site-page.ts';
 
 /**
@@ -55,11 +64,11 @@ const siteTheme = (pages: readonly SitePage[]): typeof DefaultTheme =>
     }
   };
 
-/** A documented declaration: where it is in the clone, where on the site. */
-export interface DocumentedPlace {
-  readonly name: string;
-  readonly line: number;
-  readonly url: string;
+/** The exports of the package. */
+export interface DocumentedExports {
+  /** As the compiler knows them. */
+  readonly names: readonly string[];
+  readonly pages: readonly { readonly name: string; readonly url: string }[];
 }
 
 const label = /^(Shape|Units|Errors|Source|Rules|OURS|Method|Goal|Why|Note)\s+(?=\S)/;
@@ -108,27 +117,6 @@ function linkRequirements(project: ProjectReflection): void {
   }
 }
 
-/** Where each declaration of each file is documented, by path, in the order of lines. */
-function placesOf(app: Application, project: ProjectReflection): Map<string, DocumentedPlace[]> {
-  const places = new Map<string, DocumentedPlace[]>();
-  for (const reflection of project.getReflectionsByKind(
-    ReflectionKind.SomeExport,
-  ) as DeclarationReflection[]) {
-    const source = reflection.sources?.[0];
-    const router = app.renderer.router;
-    if (!source || !router?.hasUrl(reflection as RouterTarget)) continue;
-    const found = places.get(source.fileName) ?? [];
-    found.push({
-      name: reflection.name,
-      line: source.line,
-      url: router.getFullUrl(reflection as RouterTarget),
-    });
-    places.set(source.fileName, found);
-  }
-  for (const found of places.values()) found.sort((a, b) => a.line - b.line);
-  return places;
-}
-
 export interface SiteSources {
   readonly root: string;
   readonly documents: readonly string[];
@@ -150,7 +138,7 @@ export async function documentCode({
   out,
   hasCode,
   onRender,
-}: SiteSources): Promise<Map<string, DocumentedPlace[]>> {
+}: SiteSources): Promise<DocumentedExports> {
   const app = await Application.bootstrapWithPlugins(
     {
       options: join(root, 'typedoc.json'),
@@ -169,21 +157,34 @@ export async function documentCode({
   app.options.setValue('blockTags', [...app.options.getValue('blockTags'), '@requirement']);
   app.renderer.defineRouter('kafka-tck', SiteRouter);
   app.renderer.defineTheme('kafka-tck', siteTheme(pages));
+
+  let names: readonly string[] = [];
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context: Context) => {
     const introduction = moduleComment(readFileSync(join(root, 'index.ts'), 'utf8')) ?? '';
     nameModules(root, context.project);
-    if (hasCode) documentPackage(context, introduction);
+    if (hasCode) names = documentPackage(context, introduction);
+    nameLongUnions(context);
     linkRequirements(context.project);
   });
   const project = await app.convert();
   if (!project) throw new Error('TypeDoc could not read the code: see above.');
   orderExports(project);
   app.validate(project);
+
+  // TypeDoc discards its router when the rendering is over.
+  let exportPages: DocumentedExports['pages'] = [];
+  app.renderer.on(RendererEvent.END, () => {
+    const router = app.renderer.router!;
+    exportPages = exportsOf(project).map(({ name, declared }) => ({
+      name,
+      url: router.getFullUrl(declared),
+    }));
+  });
   onRender();
   await app.generateDocs(project, out);
   const { errorCount, warningCount } = app.logger;
   if (errorCount + warningCount > 0) {
     throw new Error(`The site has ${errorCount} errors and ${warningCount} warnings: see above.`);
   }
-  return placesOf(app, project);
+  return { names, pages: exportPages };
 }

@@ -48,6 +48,11 @@ const expected: Readonly<Record<string, string>> = {
   'how compaction uses its offset map': 'chapters/17-compaction',
   'how to fix GUA-014': 'requirements/GUA-014',
   'guarantees/killed-leader': 'suites/guarantees/killed-leader.case.ts',
+  defineCase: 'api/defineCase',
+  checkModel: 'api/checkModel',
+  startCluster: 'api/startCluster',
+  'slow-follower': '~slow-follower.case.ts',
+  'how is an offset looked up': 'chapters/13-index',
   'What is the purgatory?': 'chapters/03-purgatory',
 };
 
@@ -67,6 +72,10 @@ export async function faultsOfSearch(page: Page): Promise<string[]> {
   }
   await box.fill('QUO-055');
   await box.press('Enter');
+  await page.waitForURL('**/requirements/QUO-055.html');
+  await page.goBack();
+  await box.press('Enter');
+  await page.locator('.hits[data-query="QUO-055"] a').first().click();
   await page.waitForURL('**/requirements/QUO-055.html');
   // TypeDoc hides the page until its sidebar is built, and a hidden field cannot get the focus.
   await box.waitFor();
