@@ -204,7 +204,9 @@ const isName = (code: string): boolean => sourceNamed(code, named) !== undefined
 const dead = [...crawlSite(out), ...unlinkedNames(out, urls, isName)];
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
 const faults = [
-  ...exports.flatMap(({ url }) => faultsOfApiPage(url, readFileSync(join(out, url), 'utf8'))),
+  ...globSync(`${apiSlug}/**/*.html`, { cwd: out }).flatMap((url) =>
+    faultsOfApiPage(url, readFileSync(join(out, url), 'utf8')),
+  ),
   ...faultsOfNames(names, exported.names, [...sourcesOfTests(ledger).keys()]),
 ];
 for (const fault of faults) say(fault);
