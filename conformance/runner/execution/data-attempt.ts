@@ -313,7 +313,7 @@ export class DataAttempt {
   facts(definition: CaseFacts & Pick<CaseDefinition, 'isOpenEnded'> = this.#attempted.definition): DataFacts {
     const { options } = this.#surroundings;
     const { claims, listener } = options;
-    const { readBack, whyUnread, isAvailable, journal, leftOut } = this.data;
+    const { readBack, whyUnread = this.#verdict.reachedLimit, isAvailable, journal, leftOut } = this.data;
     const { outcome } = this.#verdict;
     // Acknowledged data counts under every profile.
     const observations = this.#verdict.observations.filter(
