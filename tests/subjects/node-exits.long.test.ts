@@ -222,6 +222,23 @@ test('a panic on a cluster that no case has used gets an entry too', async () =>
   ).toMatchObject([{ verdict: 'crash', reason: expect.stringContaining('on which no case was running') }]);
 });
 
+test('a panic that no case follows keeps the run from passing', async () => {
+  const subject = await open({ launch });
+  let panicked = Promise.resolve();
+  const settle = () => panicked.then(() => subject.exits.settle());
+  const opened = () => {
+    panicked = panic();
+  };
+  const probe = { isDone: false, runOn: async () => undefined, failed: [], answered: [], leftovers: [] };
+  const { stoppedEarly } = await simRun(
+    { ...subject, exits: { ...subject.exits, settle } },
+    [passing('a', undefined, { since: '99.0' })],
+    { opened },
+    { openReference: undefined, probe },
+  );
+  expect(stoppedEarly).toBe(`node 1 of an unused cluster has ended by itself: ${exit}`);
+});
+
 test('a panic under the version probe is a crash, although its case passes afterwards', async () => {
   const probe = new VersionProbe();
   const definition = passing('a');

@@ -69,10 +69,10 @@ export class LaterExits {
     this.#release(host);
   };
 
-  /** Prints the exits that no attempt has followed. */
-  close(): void {
-    for (const { node, how } of this.#waiting.splice(0))
-      this.#options.listener.note(`Node ${node} of an unused cluster has ended by itself: ${how}`);
+  /** Describes the first exit that no attempt has followed, so that no result has it. */
+  get unreported(): string | undefined {
+    const [exit] = this.#waiting;
+    return exit && withoutSecrets(`node ${exit.node} of an unused cluster has ended by itself: ${exit.how}`);
   }
 
   #release(host: ClusterHost): void {

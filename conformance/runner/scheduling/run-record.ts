@@ -424,11 +424,13 @@ export class RunRecord {
    * restart. If the run was stopped or the subject is gone, it returns how many cases did not run, and why.
    */
   close(): NotRun | undefined {
-    this.laterExits.close();
     this.lateWaits.close();
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#finalizeRestart();
     this.#isClosed = true;
+    if (this.#stoppedEarly !== interrupted)
+      this.#stoppedEarly = this.laterExits.unreported ?? this.#stoppedEarly;
+
     const decided = new Set(this.results.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;
     const reason = this.#goneReason ?? this.#stoppedEarly;
