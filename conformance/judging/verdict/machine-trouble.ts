@@ -1,12 +1,12 @@
 /**
- * A working machine is a precondition of every case. Its trouble explains missing answers, and a full disk
- * also crashes and refused writes.
+ * A working machine is a precondition of every case. Its trouble explains missing answers and a fault that
+ * has missed its moment. A full disk also explains crashes and refused writes.
  *
  * Shape   pure functions.
  */
 import { failedChecks, hasFailed } from '../attempts.ts';
 import type { CaseResult } from '../result.ts';
-import { undecided } from './changed-verdict.ts';
+import { undecided, withVerdict } from './changed-verdict.ts';
 import { silences } from './rule.ts';
 
 export interface Trouble {
@@ -31,7 +31,8 @@ export const explains = ({ kind }: Trouble, ending: string): boolean =>
  */
 export function resultDuring(trouble: Trouble | undefined, result: CaseResult): CaseResult {
   const { verdict, evidence, knownFault } = result;
-  if (!trouble || knownFault || !(hasFailed(result) || verdict === 'inconclusive')) return result;
+  if (!trouble || knownFault) return result;
+  if (!hasFailed(result) && verdict !== 'inconclusive') return unlessMissed(trouble, result);
 
   const failed = failedChecks(result);
   const isExplained =
@@ -47,4 +48,12 @@ export function resultDuring(trouble: Trouble | undefined, result: CaseResult): 
     ...undecided(result, 'machine', trouble.cause),
     evidence: evidence.filter(({ kind }) => kind !== 'history'),
   };
+}
+
+/** Makes a pass inconclusive if a situation that the case wanted did not occur, so that it runs again. */
+function unlessMissed({ cause }: Trouble, result: CaseResult): CaseResult {
+  const missed = result.gaps?.find((gap) => gap.cause === 'not-occurred');
+  if (result.verdict !== 'pass' || missed === undefined) return result;
+  const reason = `${cause}. The case has not tested ${missed.text}`;
+  return withVerdict(result, 'inconclusive', { ending: { cause: 'machine' }, reason });
 }
