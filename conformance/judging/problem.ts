@@ -7,7 +7,7 @@
 
 /** The kinds of problems, from the worst. The worst one that no excuse accepts decides the exit code. */
 export const problemKinds = {
-  interrupted: { code: 130, meaning: 'The run was interrupted. The report has the tests that had finished.' },
+  interrupted: { code: 130, meaning: 'The run was interrupted. The report has what it had found.' },
   data: { code: 1, meaning: 'Data was lost or changed.' },
   'kit-error': { code: 70, meaning: 'ktck has a bug, or one of your own cases threw an error.' },
   violation: { code: 1, meaning: 'The broker violated a MUST requirement.' },
