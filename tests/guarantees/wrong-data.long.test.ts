@@ -17,7 +17,7 @@ import {
   skippedFirstBatch,
   storedRetry,
 } from '../../conformance/mutants/messages/wrong-data.ts';
-import { INVALID_REPLICATION_FACTOR } from '../../spec/protocol/generated/error-codes.ts';
+import { GROUP_ID_NOT_FOUND, INVALID_REPLICATION_FACTOR } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { runCase } from '../support/one-case.ts';
 import { briefSuite, seed, simRun } from '../support/sim-run.ts';
@@ -129,6 +129,20 @@ test.each([
       expect.objectContaining({ req: 'ACK-004', verdict: isLost ? 'fail' : 'pass' }),
     ]),
   });
+});
+
+test.each([
+  ['the group', (body) => ({ ...body, errorCode: GROUP_ID_NOT_FOUND, topics: [] })],
+  [
+    'each partition',
+    (body) => withRows(body, 'topics.partitions', (row) => ({ ...row, errorCode: GROUP_ID_NOT_FOUND })),
+  ],
+])('GROUP_ID_NOT_FOUND for %s after a restart is a loss of its commits', async (_, unknown) => {
+  const { isOn, before } = from('node.stop', 1);
+  const limitations = [{ apis: ['OffsetFetch'], response: (body) => (isOn() ? unknown(body) : body) }];
+  expect(
+    await runCase('guarantees/whole-restart', await openEqualNodes(seed), limitations, before),
+  ).toMatchObject({ exitCode: 1, failed: expect.arrayContaining(['ACK-004']) });
 });
 
 test('a move does not excuse a Fetch that skips records once', async () => {

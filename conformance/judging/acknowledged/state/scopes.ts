@@ -4,6 +4,7 @@
  * Errors  a request that cannot be decoded causes no event.
  */
 
+import { GROUP_ID_NOT_FOUND } from '../../../../spec/protocol/generated/error-codes.ts';
 import { rowsOf } from '../../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
@@ -300,17 +301,19 @@ export class Scopes {
     }
   }
 
-  /** Passes each offset or error of OffsetFetch to its group. */
+  /** Passes each offset or error of OffsetFetch to its group. An unknown group has no offsets. */
   #readFetchedOffsets(reading: Reading): void {
     const { request, response } = reading;
     const batch = rowsOf((response ?? request).groups);
     for (const group of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = this.#groupScope(group.groupId);
-      const rows = response && !group.errorCode ? this.#rowsIn(group) : [];
+      const answer = group.errorCode === GROUP_ID_NOT_FOUND ? withoutOffsets(request, group.groupId) : group;
+      const rows = response && !answer.errorCode ? this.#rowsIn(answer) : [];
       if (rows.length === 0) scope.refused(reading, group.errorCode);
       for (const { topic, name, row } of rows) {
         const wasDeleted = this.topics.states.get(topic)?.wasDeleted ?? false;
-        if (row.errorCode) scope.refused(reading, row.errorCode, name);
+        if (row.errorCode === GROUP_ID_NOT_FOUND) scope.fetched(reading, name, -1, wasDeleted);
+        else if (row.errorCode) scope.refused(reading, row.errorCode, name);
         else scope.fetched(reading, name, Number(row.committedOffset), wasDeleted);
       }
     }
@@ -433,4 +436,17 @@ function bodyIfDecodable(decode: () => { readonly body: Tree }): Tree | undefine
   } catch {
     return undefined;
   }
+}
+
+/** Returns the answer to an OffsetFetch request in which the group has no offset for any partition. */
+function withoutOffsets(request: Tree, groupId: Value | undefined): Tree {
+  const asked = rowsOf(request.groups).find((group) => group.groupId === groupId) ?? request;
+  const topics = rowsOf(asked.topics).map(({ partitionIndexes = [], ...topic }) => ({
+    ...topic,
+    partitions: (partitionIndexes as readonly number[]).map((partitionIndex) => ({
+      partitionIndex,
+      committedOffset: -1n,
+    })),
+  }));
+  return { topics };
 }
