@@ -13,7 +13,10 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../spec/protocol/generated/error-codes.ts';
+import {
+  PREFERRED_LEADER_NOT_AVAILABLE,
+  REQUEST_TIMED_OUT,
+} from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import {
   allProfiles,
@@ -32,6 +35,27 @@ const command = repeating('tests/guarantees/situations.long.test.ts');
 const withLeastMeans = cases.filter(
   ({ needs }) => !needs.includes('links') && !needs.includes('controllers'),
 );
+
+test.each([
+  ['goes on after timeouts', 40, 0],
+  ['leaves the run undecided if it is never acknowledged', Infinity, 1],
+])('the burst of an interrupted catch-up %s', limits, async (_, timeouts, missed) => {
+  let writes = 0;
+  const timeOut = (row) => ({ ...row, errorCode: REQUEST_TIMED_OUT });
+  const response = (body, sent) => {
+    const isOfBurst =
+      sent.body.topicData[0].name.includes('burst-') &&
+      sent.body.topicData[0].partitionData[0].records.length > 10_000;
+    return isOfBurst && ++writes <= timeouts ? withRows(body, 'responses.partitionResponses', timeOut) : body;
+  };
+  const subject = withLimitations(await openEqualNodes(seed), [{ apis: ['Produce'], response }], 3);
+  const axes = { situation: ['interrupted-catch-up'], state: ['plain'], question: ['ends'] };
+  const definition = { ...cases.find(({ id }) => id === 'situations/pause'), axes };
+
+  const [{ verdict, gaps = [] }] = (await simRun(subject, [definition], {}, { claims: isrClaims })).results;
+  expect([verdict, gaps.filter(({ isRequired }) => isRequired).length]).toEqual(['pass', missed]);
+  expect(writes).toBeGreaterThan(64);
+});
 
 test('a default run has each situation, in a case with its needs', () => {
   for (const name of situationNames) {
