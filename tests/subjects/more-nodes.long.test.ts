@@ -46,6 +46,7 @@ test.each([
   ['zk', 'zookeeper-membership/zookeeper-away'],
   ['zk', 'controller-election/deleted-controller'],
   ['kraft', 'membership/after-unregistration'],
+  ['kraft', 'transactions/absent-brokers'],
 ])('in mode %s, %s passes with more brokers', limits, async (mode, caseId) => {
   const cases = suite.filter(({ id }) => id === caseId);
   expect(await faultsOf(mode, cases), command).toEqual([]);

@@ -2,7 +2,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { isolateCoordinator } from '../../testkit/cluster/isolated-coordinator.ts';
 import { requireSingleCuts } from '../../testkit/cluster/lagging-follower.ts';
-import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilAllInSync } from '../../testkit/cluster/replicas.ts';
 import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
@@ -19,7 +19,7 @@ async function withoutFollowers(
   topic: string,
   steps: (leader: number) => Promise<void>,
 ): Promise<void> {
-  const { leader } = await untilInSync(client, topic, cluster.nodes);
+  const { leader } = await untilAllInSync(client, topic);
   const others = cluster.nodes.filter((node) => node !== leader);
   for (const other of others) await cluster.cut(leader, other);
   await steps(leader);

@@ -4,6 +4,7 @@ import { preparation } from '../../driver/waits.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { brokersOf, topicNamed } from '../../testkit/cluster/metadata.ts';
 
+/** Any further broker is in rack a. */
 const racks = ['a', 'a', 'b'];
 const partitions = 6;
 
@@ -17,7 +18,7 @@ export default defineCase({
   async run({ client, cluster, expect, topicName }) {
     for (const [index, node] of cluster.nodes.entries()) {
       await cluster.stop(node, 'clean');
-      await cluster.start(node, { 'broker.rack': racks[index]! });
+      await cluster.start(node, { 'broker.rack': racks[index] ?? 'a' });
     }
     const metadata = async (names: readonly string[]): Promise<MetadataResponse> =>
       await client.call('Metadata', client.version('Metadata', 12), {
@@ -25,7 +26,7 @@ export default defineCase({
       });
     const brokers = await client.eventually(
       async () => brokersOf(await metadata([])),
-      (listed) => listed.filter(({ rack }) => rack !== null).length === racks.length,
+      (listed) => listed.filter(({ rack }) => rack !== null).length === cluster.nodes.length,
     );
     const rackOf = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
     const place = async (name: string, replicationFactor: number) => {
@@ -47,7 +48,7 @@ export default defineCase({
     await client.waitFor(
       preparation('Metadata without the stopped broker'),
       async () => brokersOf(await metadata([])),
-      ({ length }) => length < racks.length,
+      ({ length }) => length < cluster.nodes.length,
     );
     const leading = (await place(topicName('later'), 1)).map(({ leaderId }) => rackOf.get(leaderId));
     expect('TOP-042.2', leading, 'racks of the leaders while rack b is down', 'cluster-state').equals(

@@ -31,7 +31,8 @@ export default defineCase({
     const [first, second, third] = cluster.nodes as [number, number, number];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2' };
-    await client.createTopic(topic, { replicas: [first, third, second], configs });
+    const replicas = [first, third, second];
+    await client.createTopic(topic, { replicas, configs });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
     // Nothing is written to this topic, and the first killed broker follows it.
@@ -41,8 +42,8 @@ export default defineCase({
       replicas: [second, first],
       mayBeElsewhere: true,
     });
-    const { isr } = await eventualIsr(client, topic, cluster.nodes);
-    expect('GUA-064', isr, 'ISR of a new topic', 'cluster-state').equals(sorted(cluster.nodes)).orStop();
+    const { isr } = await eventualIsr(client, topic, replicas);
+    expect('GUA-064', isr, 'ISR of a new topic', 'cluster-state').equals(sorted(replicas)).orStop();
 
     for (let kills = 0; kills < 2; kills++) {
       // A replica that has left the ISR can still be an eligible leader, which Metadata does not show.
@@ -106,7 +107,7 @@ export default defineCase({
       expect('ELE-001', read, 'records at the new leader', 'log').equals(producer.acknowledged);
       evidence('killedLeaders');
       await cluster.start(killed);
-      await untilInSync(client, topic, cluster.nodes, 'ISR-003');
+      await untilInSync(client, topic, replicas, 'ISR-003');
       const back = await eventualPartition(client, topic, (state) => state.offline.length === 0, {
         onlyFor: 'REG-043',
       });

@@ -28,7 +28,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [first, second, third] });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, [first, second, third]);
     const elect = async (): Promise<unknown> => {
       evidence('elections');
       return await errorOfElection(client, topic, 'preferred');
@@ -56,7 +56,7 @@ export default defineCase({
     expect('ELE-021', kept.leader, 'leader after the refused election', 'cluster-state').equals(first);
 
     await hold.release();
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, [first, second, third]);
     const last = await client.eventually(
       elect,
       (errorCode) => errorCode === NONE || errorCode === ELECTION_NOT_NEEDED,

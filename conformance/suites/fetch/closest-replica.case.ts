@@ -7,7 +7,7 @@ import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.t
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { combinedRequests, singleRequests } from '../../testkit/requests/request-fields.ts';
 
-/** Two of the brokers are in the same rack. */
+/** Two of the brokers are in the same rack, and so is any further one. */
 const racks = ['a', 'b', 'a'];
 
 /** Expects the follower in rack b as the preferred replica of each partition, in requests with several. */
@@ -51,12 +51,12 @@ export default defineCase({
     await requireEffectiveCuts(context);
     for (const [index, node] of cluster.nodes.entries()) {
       await cluster.stop(node, 'clean');
-      await cluster.start(node, { 'broker.rack': racks[index]! });
+      await cluster.start(node, { 'broker.rack': racks[index] ?? 'a' });
     }
     await client.waitFor(
       preparation('the racks of all brokers in Metadata'),
       async () => brokersOf(await client.call('Metadata', client.version('Metadata', 12), { topics: [] })),
-      (listed) => listed.filter(({ rack }) => rack !== null).length === racks.length,
+      (listed) => listed.filter(({ rack }) => rack !== null).length === cluster.nodes.length,
     );
     const [leader, follower] = cluster.nodes as [number, number, number];
     const topic = topicName();
@@ -93,7 +93,8 @@ export default defineCase({
 
     await cluster.cut(leader, follower);
     await producer.write(1, 'b');
-    await untilInSync(client, topic, [leader, cluster.nodes[2]!], 'ISR-001');
+    const others = cluster.nodes.filter((node) => node !== follower);
+    await untilInSync(client, topic, others, 'ISR-001');
     const kept = await untilReplica('b', -1);
     expect('FET-035', kept, 'preferred replica and records when the follower is out of sync').equals([
       -1,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilAllInSync } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 const topic = '__consumer_offsets';
@@ -20,7 +20,7 @@ export default defineCase({
     await client.createTopic(topicName());
     const group = await findGroup(context);
     const other = await findGroup(context, 'other');
-    await untilInSync(client, topic, cluster.nodes);
+    await untilAllInSync(client, topic);
     const { leader } = await partitionState(client, topic);
     for (const node of cluster.nodes) if (node !== leader) await cluster.cut(leader, node);
 

@@ -44,10 +44,11 @@ export default defineCase({
     if (context.offers('crash'))
       await Promise.all(cluster.controllers.map((node) => cluster.restart(node, 'kill')));
     for (const controller of cluster.controllers) await cluster.mend(leader, controller);
-    const { isr } = await eventualIsr(client, topic, [leader, follower]);
+    const others = cluster.nodes.filter((node) => node !== slow);
+    const { isr } = await eventualIsr(client, topic, others);
     const after = await client.eventually(read, ({ highWatermark }) => highWatermark === 2n);
     expect('ISR-004', after.highWatermark, 'high watermark without the slow replica').equals(2n);
-    if (isr.length === 2) evidence('proposed');
+    if (isr.length === others.length) evidence('proposed');
     await cluster.mend(leader, slow);
   },
 

@@ -84,7 +84,7 @@ export async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Pr
     async () => (await client.call('Metadata', { topics: [] })).brokers.map(({ nodeId }) => nodeId),
     (ids) => !ids.includes(removedBroker),
   );
-  expect('SNP-009', listed, 'brokers in Metadata', 'cluster-state').equals([broker]);
+  expect('SNP-009', sorted(listed), 'brokers in Metadata', 'cluster-state').equals(sorted(cluster.nodes));
   const name = `${String(id.endOffset).padStart(20, '0')}-${String(id.epoch).padStart(10, '0')}.checkpoint`;
   const files = await cluster.disk(quorum.node).list('__cluster_metadata-0');
   expect('SNP-009', files.find((file) => file.name === name)?.sizeBytes, 'size of its file').equals(

@@ -37,7 +37,7 @@ export default defineCase({
     // The order of the registrations is not that of the ids.
     const { zookeeper } = await joined(context, 905);
     for (const id of [901, 903]) await joined(context, id);
-    const ids = sorted([node, 901, 903, 905]);
+    const ids = sorted([...cluster.nodes, 901, 903, 905]);
     const rows: readonly (readonly [first: readonly number[], before: number])[] = [
       [[node], 1],
       [[901, 905], 1],

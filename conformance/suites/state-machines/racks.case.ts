@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { joined, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfPlacement } from './placing.ts';
 
@@ -21,11 +22,13 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const [node] = cluster.nodes as [number];
     for (const [id, rack] of played.slice(1)) await joined(context, id, rack);
     const { zookeeper } = await joined(context, ...played[0]!);
-    const rackOf = new Map([...played, [node, 'b'] as const]);
-    const order = [901, node, 903, 902, 905, 904];
+    const rackOf = new Map([...played, ...cluster.nodes.map((node) => [node, 'b'] as const)]);
+    // The racks take turns, each with its next broker by id.
+    const byRack = [[901, 902, 904], sorted(cluster.nodes), [903, 905]];
+    const turns = Math.max(...byRack.map(({ length }) => length));
+    const order = Array.from({ length: turns }, (_, turn) => byRack.flatMap((ids) => ids[turn] ?? [])).flat();
 
     await context.eachExample([2, 3, 5], async (factor) => {
       const topic = topicName(String(factor));

@@ -36,11 +36,9 @@ async function commitWithoutFollower(
   const { client, cluster, expect, topicName } = context;
   const [leader, follower] = cluster.nodes.filter((node) => node !== coordinator) as [number, number];
   const topic = topicName('strict');
-  await client.createTopic(topic, {
-    replicas: [leader, coordinator, follower],
-    configs: { 'min.insync.replicas': '3' },
-  });
-  await untilInSync(client, topic, cluster.nodes);
+  const replicas = [leader, coordinator, follower];
+  await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '3' } });
+  await untilInSync(client, topic, replicas);
   await producer.add(topic);
   await producer.write(topic, 'a');
   await cluster.stop(follower, 'clean');
@@ -56,7 +54,7 @@ async function commitWithoutFollower(
   await connection.tryRequest('EndTxn', client.version('EndTxn', classic.EndTxn), body, patience);
   await client.sleep(offerMs);
   await cluster.start(follower);
-  await untilInSync(client, topic, cluster.nodes);
+  await untilInSync(client, topic, replicas);
 
   producer.followCoordinator();
   expect('TXN-041', await endedWith(client, producer, true), 'error code of the repeated EndTxn')

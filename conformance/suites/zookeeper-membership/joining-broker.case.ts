@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventualBrokers } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, indexesOf, liveBrokersOf } from '../../testkit/peers/fake-zk-broker.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
@@ -16,6 +16,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
+    const nodes = sorted(cluster.nodes);
     const topic = topicName();
     const fake = await FakeZkBroker.open(context, joining);
     const { zookeeper } = fake;
@@ -26,7 +27,7 @@ export default defineCase({
     const [first] = seen;
     const leaderAndIsr = seen.find(isApi('LeaderAndIsr'));
     expect('MEM-008', first?.api, 'first request').equals('UpdateMetadata').orStop();
-    expect('MEM-007', liveBrokersOf(first!), 'live brokers in the first request').equals([node, joining]);
+    expect('MEM-007', liveBrokersOf(first!), 'live brokers in the first request').equals([...nodes, joining]);
 
     expect('MEM-008', indexesOf(first, topic), 'partitions in the first UpdateMetadata').equals([0, 1]);
     expect('MEM-008', leaderAndIsr?.api, 'later request').equals('LeaderAndIsr').orStop();
@@ -36,13 +37,13 @@ export default defineCase({
       const listed = await eventualBrokers(client, (found) => found.join() === ids.join());
       expect('MEM-007', listed, what).equals(ids);
     };
-    await expectListed([node, joining], 'brokers in Metadata');
+    await expectListed([...nodes, joining], 'brokers in Metadata');
     await fake.leave();
-    await expectListed([node], 'brokers in Metadata after one has left');
+    await expectListed(nodes, 'brokers in Metadata after one has left');
 
     const idle = await FakeZkBroker.register(context, joining + 1);
-    await expectListed([node, idle.id], 'brokers with one that has no replica');
+    await expectListed([...nodes, idle.id], 'brokers with one that has no replica');
     await idle.leave();
-    await expectListed([node], 'brokers after it has left');
+    await expectListed(nodes, 'brokers after it has left');
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventualBrokers } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { eventualStored, storeAssignment } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
@@ -37,7 +37,7 @@ export default defineCase({
     await fake.register(context);
     const listed = await eventualBrokers(client, (ids) => ids.includes(joining));
     expect('MEM-011', listed, 'brokers in Metadata after a new one has registered', 'cluster-state').equals([
-      node,
+      ...sorted(cluster.nodes),
       joining,
     ]);
     const after = await storedController(zookeeper);

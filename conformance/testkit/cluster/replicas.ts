@@ -164,6 +164,15 @@ export async function untilInSync(
   return await untilPartition(client, topic, isDone, awaited);
 }
 
+/** Waits until all replicas of partition 0 are in the ISR, wherever the cluster has placed them. */
+export const untilAllInSync = async (client: Client, topic: string): Promise<PartitionState> =>
+  await untilPartition(
+    client,
+    topic,
+    (state) => state.replicas.length > 0 && hasIsr(state.replicas)(state),
+    promised('GUA-064', `all replicas of ${topic}-0 in the ISR`),
+  );
+
 /** Waits until one of these brokers leads partition 0, for longer if the subject states a slow failover. */
 export const untilLeader = async (
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
