@@ -29,10 +29,14 @@ const command = repeating('tests/subjects/more-nodes.long.test.ts');
 /** Runs the cases on three brokers, or on five if they ask for three. Returns the results that are wrong. */
 async function faultsOf(mode: string, cases: readonly CaseDefinition[]): Promise<string[]> {
   const claims = claimsOf[mode]!;
-  const inner = await openSimulated(claims, undefined, seed);
-  const call = (name, args) =>
-    inner.call(name, name === 'cluster.start' ? { ...args, nodes: (args.nodes ?? 1) < 3 ? 3 : 5 } : args);
-  const { results } = await simRun({ ...inner, call }, cases, {}, { claims });
+  const results = [];
+  // Each case gets a new simulation, so that its course does not depend on the sample.
+  for (const definition of cases) {
+    const inner = await openSimulated(claims, undefined, seed);
+    const call = (name, args) =>
+      inner.call(name, name === 'cluster.start' ? { ...args, nodes: (args.nodes ?? 1) < 3 ? 3 : 5 } : args);
+    results.push(...(await simRun({ ...inner, call }, [definition], {}, { claims })).results);
+  }
   expect(results.map(({ verdict }) => verdict)).toContain('pass');
   return results
     .filter(({ verdict }) => !['pass', 'inapplicable', 'untestable'].includes(verdict))
