@@ -102,7 +102,5 @@ export async function ignoredSettings(run: CaseRun): Promise<UnmetPrecondition |
 }
 
 const dependsOnSettings = (id: RequirementId, names: readonly string[]): boolean =>
-  // It demands that each topic applies all its settings.
-  id === 'GUA-091' ||
   names.some((name) => isAboutSetting(id, name)) ||
   ['retention', 'compaction'].includes(mechanismOfRequirement(id));
