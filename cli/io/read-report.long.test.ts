@@ -70,13 +70,14 @@ test('diff tells the differences by its exit code, as text and as JSON', () => {
       failures: [expect.objectContaining({ state: 'still failing' })],
     },
   ]);
-  const passed = readReport(good);
+  const passed = JSON.parse(text());
   const cases = passed.cases.map((result) => ({
     ...result,
     verdict: 'pass',
     checks: [],
     ending: undefined,
     endedEarly: undefined,
+    problems: undefined,
   }));
   writeFileSync(join(folder, 'passed.json'), JSON.stringify({ ...passed, cases }));
   const worse = ktck('diff', 'passed.json', 'good');

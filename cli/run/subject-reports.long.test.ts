@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, utimesSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { storedResult } from '../../conformance/reports/result-fields.ts';
 import { headerOf } from '../../conformance/runner/execution/header.ts';
 import { checked } from '../../conformance/runner/testing/made-results.ts';
 import { isSameSubject, noteReportFolder } from './subject-reports.ts';
@@ -30,7 +31,7 @@ function write(folder, second, command, address, holds) {
   const claims = { profiles: ['protocol'], release: '4.3.1' };
   const header = headerOf(subject, [], claims, invocation, { version: '1', commit: 'unknown' });
   const cases = Object.entries(holds).map(([id, held]) => ({
-    case: checked((check) => check(id, held).equals(true), { id: `a/${id.toLowerCase()}` }),
+    case: storedResult(checked((check) => check(id, held).equals(true), { id: `a/${id.toLowerCase()}` })),
   }));
   const events = join(folder, 'events.ndjson');
   mkdirSync(folder, { recursive: true });
