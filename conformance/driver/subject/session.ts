@@ -328,7 +328,7 @@ async function absenceOf({ subject }: Session, node: number): Promise<Gone | und
 }
 
 /** Says how the node's process has ended; `undefined` if it runs or the adapter cannot tell. */
-async function processExitOf(subject: Subject, node: number): Promise<Gone | undefined> {
+export async function processExitOf(subject: Subject, node: number): Promise<Gone | undefined> {
   const alive = await subject.call('node.alive', { node });
   if (!('ok' in alive) || alive.ok.alive) return undefined;
   const { exit } = alive.ok;

@@ -27,6 +27,7 @@ import { CaseSubject } from './case-subject.ts';
 import type { CutOff } from './cut-off.ts';
 import { Examples } from './examples.ts';
 import { withFailedSetup } from './failed-setup.ts';
+import { mayEndNode } from './node-exits.ts';
 
 /** The input of one execution. */
 export interface Execution {
@@ -98,8 +99,12 @@ export class CaseRun {
     const { controllers = [], zookeeper, subject, overdue = {} } = session;
     this.execution = execution;
     this.#gaps = new Gaps(definition.checks);
-    // In ZooKeeper mode a case starts the controllers.
-    this.caseSubject = new CaseSubject(subject, zookeeper === undefined ? [] : controllers, loss);
+    this.caseSubject = new CaseSubject(subject, {
+      // In ZooKeeper mode a case starts the controllers.
+      notStarted: zookeeper === undefined ? [] : controllers,
+      controllers: mayEndNode(definition) ? [] : controllers,
+      loss,
+    });
     const { isStopped, mayBeCutOff } = this.caseSubject;
     this.watched = {
       ...session,

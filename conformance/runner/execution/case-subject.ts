@@ -9,9 +9,10 @@
 
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import { type BoundaryFault, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Answer, OperationName, Subject } from '../../driver/subject/operations.ts';
 import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
 import { lastFaultIn } from '../../judging/acknowledged/state/faults.ts';
+import { ControllerExits } from './controller-exits.ts';
 
 const disturbances: readonly string[] = [
   'node.stop',
@@ -22,6 +23,22 @@ const disturbances: readonly string[] = [
   'remote.set',
   'fault.begin',
 ];
+
+/** What tells a case that its cluster is lost. */
+interface Watching {
+  /** The nodes that the case starts itself. */
+  readonly notStarted?: readonly number[];
+  /** The dedicated controllers that must not end by themselves. */
+  readonly controllers?: readonly number[];
+  readonly loss?: (() => Ending | undefined) | undefined;
+}
+
+/** Returns for how long an operation has paused, or has waited in vain for a response. */
+function waitedMsOf(operation: OperationName, args: object, answer: Answer<OperationName>): number {
+  const { ms = 0, timeoutMs = 0 } = args as { readonly ms?: number; readonly timeoutMs?: number };
+  if (operation === 'time.advance') return ms;
+  return 'ok' in answer && 'timedOut' in answer.ok ? timeoutMs : 0;
+}
 
 /** The subject of one case. */
 export class CaseSubject {
@@ -40,13 +57,18 @@ export class CaseSubject {
   #hasDisturbed = false;
   #hasCut = false;
   #undoneStop: Ending | undefined;
+  readonly #loss: Watching['loss'];
+  readonly #controllerExits: ControllerExits;
 
   /**
-   * Wraps the subject. If `loss` says that a node has ended, or that another case has found the cluster gone,
-   * the next sleep ends this case, which would otherwise retry until its timeouts.
+   * Wraps the subject. If a node has ended, or another case has found the cluster gone, this case ends at its
+   * next sleep, timeout or start of a node. It would otherwise retry until its deadlines, and report what has
+   * only followed from the loss.
    */
-  constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
+  constructor(subject: Subject, { notStarted = [], controllers = [], loss }: Watching = {}) {
     this.#down = new Set(notStarted);
+    this.#loss = loss;
+    this.#controllerExits = new ControllerExits(subject, controllers);
     const call: Subject['call'] = async (operation, args) => {
       if (!this.#isOpen)
         throw new CaseEnded({
@@ -57,6 +79,8 @@ export class CaseSubject {
       if (this.isHalted) throw new CaseEnded({ kind: 'stopped' });
       const lost = operation === 'time.advance' ? loss?.() : undefined;
       if (lost) throw new CaseEnded(lost);
+      this.#controllerExits.noteOperation(operation, args);
+      if (operation === 'node.start') await this.#endAfterLoss();
 
       const node = (args as { readonly node?: number }).node;
       const isControl = operation === 'node.stop' || operation === 'node.start';
@@ -75,6 +99,12 @@ export class CaseSubject {
       // A fault at the disk freezes or ends the node at a moment of its own.
       const begun = operation === 'fault.begin' && 'ok' in answer ? (args as BoundaryFault) : undefined;
       if (begun && boundaryFaults[begun.kind].boundary === 'disk') this.#down.add(begun.node);
+
+      const hasFailedStart = operation === 'node.start' && 'error' in answer;
+      if (hasFailedStart) this.#controllerExits.noteFailedStart(node!);
+      const waitedMs = waitedMsOf(operation, args, answer);
+      if (hasFailedStart || (waitedMs > 0 && this.#controllerExits.noteWait(waitedMs)))
+        await this.#endAfterLoss();
       return answer;
     };
 
@@ -93,6 +123,12 @@ export class CaseSubject {
       diagnostics: () => subject.diagnostics(),
       stop: () => subject.stop(),
     };
+  }
+
+  /** Ends the case if a node has ended by itself, or if another case has found the cluster gone. */
+  async #endAfterLoss(): Promise<void> {
+    const ending = this.#loss?.() ?? (await this.#controllerExits.find(this.isStopped));
+    if (ending) throw new CaseEnded(ending);
   }
 
   /** The time that the case has spent on stopping and starting nodes. */

@@ -26,11 +26,11 @@ const ofImpersonation: readonly Capability[] = ['listen', 'zookeeper', 'migratio
  * Whether a correct node may exit after this operation, which has damaged files, changed the configuration of
  * a node or taken a service away. The case that performs it judges the exit.
  */
-const permitsExit = ({ operation, args }: ControlCall): boolean =>
+export const permitsExit = ({ operation, args }: Pick<ControlCall, 'operation' | 'args'>): boolean =>
   damages.includes(operation) || args.config !== undefined || args.service !== undefined;
 
 /** Whether the case may end a node on purpose, and so judges an exit itself. */
-function mayEndNode({ id, destructive, mayCrash, isOpenEnded, needs = [] }: CaseDefinition): boolean {
+export function mayEndNode({ id, destructive, mayCrash, isOpenEnded, needs = [] }: CaseDefinition): boolean {
   if (mayCrash) return true;
   if (!destructive || isOpenEnded) return false;
   return isOwnCase(id) || needs.some((need) => ofImpersonation.includes(need));
