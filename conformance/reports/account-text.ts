@@ -1,6 +1,7 @@
 /** The account of a result, and its frames' node and time, as text for every format. */
+import type { Consequence } from '../driver/checks/meaning.ts';
 import type { Attempt, CaseResult, Evidence } from '../judging/result.ts';
-import { type Account, accountText, secondsText } from '../judging/timeline/account.ts';
+import { type Account, accountText, harmKeyOf, secondsText } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
 
 const accountsIn = ({ evidence }: Pick<Attempt, 'evidence'>, requirement?: string): Account[] =>
@@ -10,17 +11,21 @@ const accountsIn = ({ evidence }: Pick<Attempt, 'evidence'>, requirement?: strin
 
 /**
  * Finds the events that led to a failure of this requirement, or without one to the worst failure. A failure
- * with a symptom may come from another attempt. Reports of earlier releases name fewer symptoms.
+ * with a symptom may come from another attempt. Reports of earlier releases name fewer symptoms. Of several
+ * accounts of the requirement, it prefers that of this consequence.
  */
 export function accountOf(
   result: Pick<CaseResult, 'evidence' | 'otherAttempts'>,
   requirement?: string,
   symptom?: string,
+  consequence?: Consequence,
 ): Account | undefined {
   const own = accountsIn(result, requirement);
   if (requirement === undefined) return own[0];
 
-  const general = own.find((each) => each.symptom === undefined);
+  const harm = consequence && harmKeyOf(requirement, consequence);
+  const withoutSymptom = own.filter((each) => each.symptom === undefined);
+  const general = withoutSymptom.find(({ harms }) => harm && harms?.includes(harm)) ?? withoutSymptom[0];
   if (symptom === undefined) return general ?? own[0];
   const others = (result.otherAttempts ?? []).flatMap((each) => accountsIn(each, requirement));
   return [...own, ...others].find((each) => each.symptom === symptom) ?? general;

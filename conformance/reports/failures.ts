@@ -16,7 +16,13 @@ import { grouped } from '../driver/grouped.ts';
 import { wrongLog } from '../driver/responses/wrong-response.ts';
 import { unreadableKey } from '../judging/acknowledged/unreadable.ts';
 import { isGone } from '../judging/attempts.ts';
-import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../judging/diagnosis/checks.ts';
+import {
+  consequenceOfCheck,
+  isCutShort,
+  isViolation,
+  readableResponse,
+  triggerOfCheck,
+} from '../judging/diagnosis/checks.ts';
 import { wrongResponse } from '../judging/diagnosis/first-cause.ts';
 import type { ClientCell } from '../judging/report.ts';
 import type { CaseResult, CheckResult, Exchange, Verdict } from '../judging/result.ts';
@@ -238,7 +244,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     isWrongLog: check.key === wrongLog.key,
     difference: check.difference,
     isAfterFault: check.isAfterFault,
-    account: accountLines(result, req, symptomOf(check)),
+    account: accountLines(result, req, symptomOf(check), consequence),
     requirement: req,
     definedBy: isMisplaced(check) ? 'PRD-007' : check.followsFrom,
     trigger,
@@ -247,7 +253,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     call: check.call,
     exchange,
     timeline: timelineOf(result, check),
-    facts: accountOf(result, req, symptomOf(check))?.facts,
+    facts: accountOf(result, req, symptomOf(check), consequence)?.facts,
     ...adviceFor(check),
     alsoViolates: result.checks
       .filter((each) => isViolation(each) && checks.includes(ownCheckFor(each, result)!))
@@ -263,7 +269,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
  */
 function timelineOf(result: CaseResult, check: CheckResult): Account | undefined {
   const { req, exchange, isAfterFault, diag } = check;
-  const account = accountOf(result, req, symptomOf(check));
+  const account = accountOf(result, req, symptomOf(check), consequenceOfCheck(check));
   const explainsMore = account?.lines.some(
     ({ mark, isFault }) => mark === 'contradiction' || (isFault && exchange?.isUnanswered),
   );
@@ -300,7 +306,9 @@ function keyOf(check: CheckResult, consequence: Consequence): string | undefined
   if (req === 'META-002' && difference?.actual === 'closed') return causeTitle('closed', exchange);
   if (req === 'META-002' && check.key === 'undecodable') return causeTitle('undecodable', exchange);
 
-  const title = isCutShort(check) ? causeTitle(diag, exchange) : undefined;
+  // An error that has lasted until a deadline is the same refusal as one that has ended a case at once.
+  const cause = req === readableResponse && diag === 'timed-out' ? 'refused' : diag;
+  const title = isCutShort(check) ? causeTitle(cause, exchange) : undefined;
   return title && isAfterFault ? `${title} after a fault` : title;
 }
 

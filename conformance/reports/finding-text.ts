@@ -38,10 +38,7 @@ export function linesOf(finding: Finding): FindingLines {
   const lackingApi = cells.find(({ lacks }) => lacks)?.lacks?.[0]?.split(' ')[0];
   const observed = [
     ...labelled({ Found: found !== title && found, Seen: frequency && `in ${frequency}` }),
-    // A timeline has the wrong response only if that contradicts an earlier one.
-    ...(exchange && !(timeline && (hasContradiction(timeline) || !exchange.field))
-      ? exchangeLines(exchange)
-      : []),
+    ...(exchange && (!timeline || addsTo(timeline, exchange)) ? exchangeLines(exchange) : []),
     ...(call?.lines ??
       labelled({ Before: call?.before, Sent: call?.request, Received: call?.response, After: call?.after })),
   ];
@@ -68,7 +65,12 @@ export function linesOf(finding: Finding): FindingLines {
   };
 }
 
-const hasContradiction = ({ lines }: Account): boolean => lines.some(({ mark }) => mark === 'contradiction');
+/**
+ * Whether the exchange says more than the timeline. That has the wrong response only if it contradicts an
+ * earlier one, and never the request that has got an error.
+ */
+const addsTo = ({ lines }: Account, { field, error }: Exchange): boolean =>
+  (field ?? error) !== undefined && lines.every(({ mark }) => mark !== 'contradiction');
 
 /** A timeline shows these facts itself. */
 const shownByTimeline: readonly FactName[] = ['restarted', 'controller', 'lastFault'];
@@ -76,11 +78,15 @@ const shownByTimeline: readonly FactName[] = ['restarted', 'controller', 'lastFa
 /** Only the rules for suggestions need these. */
 const unprinted: readonly FactName[] = ['onlyReplicaRestarted'];
 
+/** `endBelowStart` says more than these, and the node was right to lack the deleted record. */
+const ofDeletedRecord: readonly FactName[] = ['lostInRestart', 'recordsDeleted'];
+
 /** Returns the facts of an entry, the most telling first. One that a single exchange explains needs none. */
 export function factSentences({ facts = {}, timeline, suggestion }: Finding): string[] {
   if (!timeline && !suggestion && !facts.exited) return [];
   return factNames
     .filter((name) => !unprinted.includes(name) && !(timeline && shownByTimeline.includes(name)))
+    .filter((name) => !(facts.endBelowStart && ofDeletedRecord.includes(name)))
     .flatMap((name) => facts[name] ?? []);
 }
 

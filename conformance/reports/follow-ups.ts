@@ -1,6 +1,6 @@
 /**
  * Lists a failure under another one if there is evidence that both show the same bug: a failure or a lost
- * topic that explains it in its test, the same contradiction, or the same wrong response.
+ * topic that explains it in its test, the same contradiction, the same refusal, or the same wrong response.
  *
  * Shape   a failure that the baseline lists takes in no new one.
  */
@@ -10,6 +10,7 @@ import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import { type Failure, isLoss, isWrongData, severityOf } from './failures.ts';
 import { representativesIn } from './same-contradiction.ts';
+import { sameRefusalsIn } from './same-error.ts';
 
 /** Its violation explains records that are unreadable for lack of a leader, although those rank higher. */
 const failover: RequirementId = 'GUA-013';
@@ -26,6 +27,7 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
   const byResult = grouped(firsts, ({ result }) => result);
   const byValue = grouped(firsts, wrongValueOf);
   const representativeOf = representativesIn(firsts);
+  const sameRefusalsAs = sameRefusalsIn(firsts);
 
   const inTest = ({ result }: Failure, id: string | undefined): Failure[] =>
     (byResult.get(result) ?? []).filter(({ requirement }) => id !== undefined && requirement === id);
@@ -40,6 +42,7 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
     ...(failure.trigger === 'node-loss' ? inTest(failure, lostTopic) : []),
     ...(byKey.get(failure.definedBy ?? '') ?? []).filter((each) => isNoMilder(each, failure)),
     ...worstWithValue(failure),
+    ...sameRefusalsAs(failure),
   ];
 
   const rootOf = (failure: Failure, seen: readonly string[]): string => {

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { requirements } from '../../spec/requirements/index.ts';
 import { asDataChecks } from '../judging/verdict/data.ts';
+import { joinedRestart } from '../judging/verdict/restart-result.ts';
 import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
 import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
@@ -148,6 +149,31 @@ test('a panic of a background task comes first, under its own words', () => {
   const crash = ended({ kind: 'gone', how: 'crash', message: 'DescribeGroups was not answered' });
   const raced = { ...crash, ending: { ...crash.ending, isRace: true }, evidence: [{ account }] };
   expect(findings(ordinary, raced)[0].title).toBe(panic);
+});
+
+test('a crash is headed by the first exit, and not by one that follows from it', () => {
+  const exitOf = (atMs, who, panic) => [
+    { atMs, who, text: `prints: ${panic}`, isFault: true },
+    { atMs, who, text: 'ended with code 1', isFault: true, isExit: true },
+  ];
+  const first = exitOf(1, 'controller 4', 'FATAL no such partition');
+  const crashes = [first, [...first, ...exitOf(2, 'node 1', 'FATAL cannot register')]].map((lines) => ({
+    ...ended({ kind: 'gone', how: 'crash', message: 'x' }),
+    evidence: [{ account: { reqs: [], about: 'the cluster', lines } }],
+  }));
+  expect(findings(...crashes).map(({ title }) => title)).toEqual(['FATAL no such partition']);
+});
+
+test('an entry shows the timeline of its own check, if another partition has a milder failure', () => {
+  const parts = ['offset', 'lost'].map((consequence) => {
+    const part = differs('ACK-002', consequence, 'kept', { key: 'replaced', consequence });
+    const lines = [{ atMs: 1, who: 'node 1', text: 'x', mark: 'contradiction' }];
+    const account = { reqs: ['ACK-002'], harms: [`ACK-002 ${consequence}`], about: consequence, lines };
+    return { ...part, checks: asDataChecks(part.checks), evidence: [{ path: consequence, account }] };
+  });
+  expect(findings(joinedRestart(parts))).toMatchObject([
+    { found: expect.stringContaining('lost'), timeline: { about: 'lost' } },
+  ]);
 });
 
 test('each entry names the result that shows it', () => {

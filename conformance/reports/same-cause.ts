@@ -47,7 +47,9 @@ function shows(own: CheckResult, finding: CheckResult, result: CaseResult): bool
   if (rankOf(own) > rankOf(finding)) return false;
   if (isSameExchange(own, finding)) return true;
 
-  const [one, other] = [own, finding].map(({ req }) => accountOf(result, req));
+  const [one, other] = [own, finding].map((check) =>
+    accountOf(result, check.req, undefined, consequenceOfCheck(check)),
+  );
   // Published results and those of early releases have no timelines.
   if (other === undefined) return own.consequence === finding.consequence || own.consequence === 'lost';
   if (one?.about !== other.about) return false;

@@ -4,6 +4,7 @@
  * Shape   pure functions. As text it has at most 15 lines, with its title and its note.
  * Units   milliseconds since the case began.
  */
+import type { Consequence } from '../../driver/checks/meaning.ts';
 import { byTime, condensed, type EventKind, type TimelineEvent } from '../acknowledged/state/events.ts';
 import type { FaultEvent } from '../acknowledged/state/faults.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
@@ -20,11 +21,18 @@ export interface AccountLine {
   readonly mark?: Mark;
   /** An injected fault, the end of a process, or an error that it has printed. */
   readonly isFault?: true;
+  /** The end of a process that the runner had not stopped. */
+  readonly isExit?: true;
 }
 
 export interface Account {
   /** The violated requirements that it explains; none for a case that ended without a failed check. */
   readonly reqs: readonly string[];
+  /**
+   * The kinds of the failed checks that it explains, as `harmKeyOf` names them. One requirement may be
+   * violated in several partitions, with another harm in each. Reports of earlier releases lack them.
+   */
+  readonly harms?: readonly string[];
   /** The symptom of the checks that it explains: that of a client, or unreadable records. */
   readonly symptom?: string;
   /** The partition, group or transactional id, or `the cluster`. */
@@ -40,7 +48,13 @@ export interface MarkedEvent extends FaultEvent {
   readonly isConfirmation?: boolean;
   /** It quotes the output of a node. */
   readonly isOutput?: boolean;
+  /** It is the last request before a node has ended by itself. */
+  readonly isBeforeExit?: boolean;
 }
+
+/** Tells apart the failed checks of one test that may each need their own account. */
+export const harmKeyOf = (requirement: string, consequence: Consequence): string =>
+  `${requirement} ${consequence}`;
 
 const mostEvents = 13;
 /** Of the events that are neither marked, nor faults, nor changes of a role or state. */
@@ -78,7 +92,8 @@ export function markedEvents(focus: Focus, faults: readonly FaultEvent[]): Marke
   const isReadLate = ({ kind, node, atMs }: TimelineEvent): boolean =>
     (kind === 'write' || kind === 'read') &&
     stops.some((stop) => stop.node === node && stop.atMs < atMs && atMs < stop.untilMs!);
-  return condensed([...others, ...faults, ...marked.values()], new Set(marked.values())).map((event) =>
+  const kept = new Set([...marked.values(), ...faults]);
+  return condensed([...others, ...kept], kept).map((event) =>
     isReadLate(event) ? { ...event, text: `${event.text} (response sent before the node stopped)` } : event,
   );
 }
@@ -105,13 +120,16 @@ export function chosenEvents(events: readonly MarkedEvent[]): MarkedEvent[] {
   );
   const lastFault = events.findLast(({ kind, atMs }) => kind === 'fault' && atMs <= toMs);
   const lastDeletion = events.findLast(({ isDeletion, atMs }) => isDeletion && atMs <= toMs);
+  const lastNewStart = events.findLast(
+    ({ logStartOffset, atMs }) => logStartOffset !== undefined && atMs <= toMs,
+  );
   const lastBurst = events.findLast(
     ({ offsets = [], atMs }) => atMs <= toMs && offsets.some(([first, last]) => last - first >= leastInBurst),
   );
   const rankOf = (event: MarkedEvent): number => {
-    if (event.mark || event.isConfirmation) return -1;
+    if (event.mark || event.isConfirmation || event.isBeforeExit) return -1;
     if (roles.includes(event) || event === lastFault || event.atMs === lastFault?.untilMs) return 0;
-    if (event === lastBurst || event === lastDeletion) return 1;
+    if (event === lastBurst || event === lastDeletion || event === lastNewStart) return 1;
     // Errors explain a stall, but rarely a contradiction.
     if (event.kind === 'refusal' && contradictedMs === undefined) return routineRank;
     return ranks[event.kind] + ((event.untilMs ?? event.atMs) < fromMs ? routineRank : 0);
@@ -119,7 +137,7 @@ export function chosenEvents(events: readonly MarkedEvent[]): MarkedEvent[] {
   const distanceOf = ({ atMs }: TimelineEvent): number =>
     Math.min(toMs - atMs, Math.abs(atMs - (contradictedMs ?? toMs)));
   const ranked = events
-    .filter(({ atMs, mark, kind }) => atMs <= toMs || mark || kind === 'exit')
+    .filter(({ atMs, mark, kind, isBeforeExit }) => atMs <= toMs || mark || kind === 'exit' || isBeforeExit)
     .filter(
       (event) =>
         contradictedMs === undefined || (event.untilMs ?? event.atMs) >= firstMs || rankOf(event) <= 0,

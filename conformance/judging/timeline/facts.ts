@@ -9,10 +9,11 @@ import type { View } from '../acknowledged/state/partition-roles.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { Scope } from '../acknowledged/state/scope.ts';
 import type { Scopes } from '../acknowledged/state/scopes.ts';
+import { earlyJoin } from './early-join.ts';
 import { lostElection } from './lost-election.ts';
 import type { NodeStates } from './node-states.ts';
 import { replicaHistory } from './replica-history.ts';
-import { deletionFacts, producerEpochFacts, retryFacts } from './special-facts.ts';
+import { deletionFacts, endBelowStart, producerEpochFacts, retryFacts } from './special-facts.ts';
 
 /** In the order in which they are printed. */
 export const factNames = [
@@ -33,9 +34,11 @@ export const factNames = [
   'missedRecord',
   'servesUnreplicated',
   'servesAlone',
+  'endBelowStart',
   'lostInRestart',
   'lostAtSuccessor',
   'skippedAtStart',
+  'joinedEarly',
   'notMember',
   'lostLeaderStays',
   'leaderless',
@@ -100,6 +103,8 @@ export function factsOf(
     if (wrong?.replacement && !facts.lastFault) Object.assign(facts, producerEpochFacts(scope, wrong));
     if (response && response.kind !== 'role') Object.assign(facts, replicaHistory(scope, response, nodes));
     if (checked?.kind === 'read') Object.assign(facts, readFacts(scope, checked, nodes));
+    if (wrong) facts.endBelowStart = endBelowStart(scope, wrong);
+    facts.joinedEarly = earlyJoin(scope, atMs, nodes);
     if (!wrong) Object.assign(facts, stallFacts(scope, atMs, nodes));
     else if (isOfLostRecord(wrong))
       Object.assign(facts, recordFacts(scope, wrong, nodes), electionFacts(scope, wrong, nodes), {
@@ -175,7 +180,7 @@ function membershipFacts(atMs: number, { scopes, nodes, brokers }: Recorded): Po
   const listing = scopes.listings.findLast((each) => each.atMs <= atMs);
   if (!listing || Math.min(atMs, scopes.listedMs) < changedMs + longestRegistrationMs) return {};
 
-  const absent = brokers.find((node) => !listing.brokers.includes(node) && !nodes.isAway(node, atMs));
+  const absent = brokers.find((node) => !listing.brokers.includes(node) && !nodes.isLost(node, atMs));
   return {
     notMember: absent !== undefined && `Node ${absent} runs, but Metadata does not list it as a broker.`,
   };
@@ -241,7 +246,7 @@ export function stallFacts(
   if (!view || roles.describedMs < nodes.lastChangeMs(atMs)) return {};
 
   const { leader, isr } = view;
-  const runs = (node: number): boolean => !nodes.isAway(node, atMs);
+  const runs = (node: number): boolean => !nodes.isLost(node, atMs);
   if (leader < 0) {
     const candidate = isr.find(runs);
     return {
@@ -252,7 +257,9 @@ export function stallFacts(
   }
   if (!runs(leader)) return { lostLeaderStays: `Node ${leader} is lost, and is still named as the leader.` };
 
-  const absent = replicas.find((node) => runs(node) && !isr.includes(node));
+  const absent = replicas.find(
+    (node) => runs(node) && !isr.includes(node) && !nodes.areApart(leader, node, atMs),
+  );
   if (absent === undefined) return {};
 
   // It has dropped all older writes if it was in sync as a follower after them.

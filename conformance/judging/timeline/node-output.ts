@@ -18,7 +18,7 @@ import { asText } from '../../wire/harmless.ts';
 import { byTime, type TimelineEvent } from '../acknowledged/state/events.ts';
 import type { FaultEvent } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
-import { type MarkedEvent, secondsText } from './account.ts';
+import { type AccountLine, type MarkedEvent, secondsText } from './account.ts';
 
 /** A process that has closed its port may take so long to print why, and to end. */
 const [exitMs, exitPollMs] = [5_000, 100];
@@ -97,12 +97,18 @@ const quoteOf = (node: TimelineEvent['node'], atMs: number, text: string): Marke
   isOutput: true,
 });
 
-/** The panic or fatal error that an account quotes. Reports show it, and group crashes by it. */
-export const printedCause = (lines: readonly { readonly text: string }[]): string | undefined =>
-  lines
+/**
+ * Returns the panic or fatal error that an account quotes for the first exit, because later exits may follow
+ * from that one. Reports show it, and group crashes by it.
+ */
+export function printedCause(lines: readonly AccountLine[]): string | undefined {
+  const first = lines.find(({ isExit }) => isExit);
+  return lines
+    .filter(({ who, atMs }) => first === undefined || (who === first.who && atMs <= first.atMs))
     .filter(({ text }) => text.startsWith(quoteLead))
     .map(({ text }) => text.slice(quoteLead.length))
     .findLast((text) => causeOfExit.test(text));
+}
 
 /** The lines as text of about `mostCharacters`, with a remark wherever some are left out. */
 export function outputText(

@@ -13,13 +13,23 @@ export class NodeStates {
   readonly #faults: readonly FaultEvent[];
   readonly #exits: readonly FaultEvent[];
   readonly #brokers: readonly number[];
+  readonly #sessionKeepers: readonly number[];
 
-  /** `exits` are the events of processes that have ended by themselves. */
-  constructor(calls: readonly ControlCall[], exits: readonly FaultEvent[], brokers: readonly number[]) {
+  /**
+   * `exits` are the events of processes that have ended by themselves. `sessionKeepers` are the nodes besides
+   * the brokers at which a broker has its session: dedicated controllers, or ZooKeeper.
+   */
+  constructor(
+    calls: readonly ControlCall[],
+    exits: readonly FaultEvent[],
+    brokers: readonly number[],
+    sessionKeepers: readonly number[],
+  ) {
     this.#calls = calls;
     this.#faults = faultEvents(calls).filter(({ kind }) => kind === 'fault');
     this.#exits = exits.filter(({ endsProcess }) => endsProcess);
     this.#brokers = brokers;
+    this.#sessionKeepers = sessionKeepers;
   }
 
   lastFault(ms: number): FaultEvent | undefined {
@@ -69,6 +79,15 @@ export class NodeStates {
     return (
       this.#isDown(node, ms) || (others.length > 0 && others.every((other) => this.#isCut(node, other, ms)))
     );
+  }
+
+  /**
+   * Whether the broker cannot keep its session: it is stopped, paused, or cut off from all nodes that keep
+   * sessions. A broker that has lost only its links to other brokers may stay a member and a leader.
+   */
+  isLost(node: Node, ms: number): boolean {
+    if (this.#sessionKeepers.length === 0) return this.isAway(node, ms);
+    return this.#isDown(node, ms) || this.#sessionKeepers.every((keeper) => this.#isCut(node, keeper, ms));
   }
 
   /** Whether the node was away at some time in this period. */

@@ -66,6 +66,19 @@ export function producerEpochFacts(
   };
 }
 
+/** States that a write got an offset below the start of the log that DeleteRecords had confirmed. */
+export function endBelowStart(
+  { events, topic }: PartitionScope,
+  { event, offset }: Contradiction,
+): string | undefined {
+  const deletion = events.findLast(
+    ({ logStartOffset, atMs }) => logStartOffset !== undefined && atMs < event.atMs,
+  );
+  if (event.kind !== 'write' || offset === undefined || deletion === undefined) return undefined;
+  if (offset >= deletion.logStartOffset! || topic.recreatedMs < event.atMs) return undefined;
+  return `DeleteRecords had moved the start of the log to offset ${deletion.logStartOffset}, and its end has then gone back to offset ${offset}.`;
+}
+
 /** States what had been deleted in the partition by this time, and who has written after a deletion. */
 export function deletionFacts(
   { topic, roles }: PartitionScope,

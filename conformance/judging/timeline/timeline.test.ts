@@ -224,3 +224,32 @@ test('calls ZooKeeper by its name among the ends of a cut', () => {
   }));
   expect(faultEvents(calls, 4)[0].text).toBe('is cut off from sending to nodes 2, 3 and ZooKeeper');
 });
+
+test('gives each partition its own account, if one response is wrong about both', () => {
+  const script = new Script();
+  const responses = ['a', 'b'].map((topic) => ({ topic, partitions: [{ errorCode: 1 }] }));
+  const topics = ['a', 'b'].map((topic) => ({ topic, partitions: [{ fetchOffset: 0n }] }));
+  const exchanges = [script.exchange(1, 'Fetch', { replicaId: -1, topics }, { responses })];
+  const suspicions = [
+    { requirement: 'FET-001', partition: 'a-0', consequence: 'error', exchanges },
+    { requirement: 'FET-047', partition: 'b-0', consequence: 'stall', exchanges },
+  ] as const;
+
+  expect(timelineOf(script, suspicions, true).accounts.map(({ account }) => account)).toMatchObject([
+    { about: 'partition a-0', harms: ['FET-001 error'] },
+    { about: 'partition b-0', harms: ['FET-047 stall'] },
+  ]);
+});
+
+test.each([
+  ['the other brokers', [2, 3], undefined],
+  ['the controller', [4], 'Node 1 is lost, and is still named as the leader.'],
+])('a leader that is cut off from %s is lost only if it cannot keep its session', async (_, others, fact) => {
+  const script = new Script();
+  for (const to of others) await script.call('link.set', { from: 1, to, isCut: true });
+  const exchanges = [script.leads(1, 't', 0, [1])];
+  const observed = { journal: script.journal, session: { ...script.session, controllers: [4] } };
+
+  const { facts } = timelineOf(observed, [{ consequence: 'stall', exchanges }], true).accounts[0]!.account;
+  expect([facts!.lostLeaderStays, facts!.notRejoined]).toEqual([fact, undefined]);
+});

@@ -13,7 +13,14 @@ import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import { type FaultEvent, faultEvents } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
-import { type Account, chosenEvents, eventText, type MarkedEvent, markedEvents } from './account.ts';
+import {
+  type Account,
+  chosenEvents,
+  eventText,
+  harmKeyOf,
+  type MarkedEvent,
+  markedEvents,
+} from './account.ts';
 import { type Facts, factNames, factsOf, type Recorded } from './facts.ts';
 import { type Focus, focusOf, type Suspicion } from './focus.ts';
 import { exitEvents, outputsOf, outputText, printedErrors } from './node-output.ts';
@@ -30,10 +37,11 @@ export interface Observed {
   readonly session: Pick<Session, 'nodes' | 'controllers' | 'zookeeper'>;
 }
 
-/** A focus, with the requirements of the failures that have it and the symptom of the first one. */
+/** A focus, with the requirements and harms of the failures that have it and the symptom of the first one. */
 interface SharedFocus {
   readonly focus: Focus;
   readonly reqs: string[];
+  readonly harms: string[];
   readonly symptom: string | undefined;
 }
 
@@ -42,11 +50,15 @@ const mostAccounts = 8;
 const [briefOutput, usualOutput, fullOutput] = [8_000, 48_000, 256_000];
 const runPrefix = /ktck-[0-9a-f]{8}-(\w-)*([0-9a-f]{6}-)?/g;
 
-/** `suspicions` has the worst failure first. With `everything` there is an account in any case. */
+/**
+ * `suspicions` has the worst failure first. With `everything` there is an account in any case. For a case
+ * that has found a node gone, `requestBefore` gets the time of the first exit, or infinity if it is unknown.
+ */
 export function timelineOf(
   observed: Observed,
   suspicions: readonly Suspicion[],
   everything: boolean,
+  requestBefore: (exitMs: number) => MarkedEvent[] = () => [],
 ): Timeline {
   const { journal, session } = observed;
   const outputs = outputsOf(journal);
@@ -54,16 +66,22 @@ export function timelineOf(
   const exits = outputs.flatMap((output) => exitEvents(output, faults));
   const brokers = session.nodes.map(({ id }) => id).sort((a, b) => a - b);
   const nameOf = (node: TimelineEvent['node']): string => nodeName(session, node);
-  const nodes = new NodeStates(journal.calls, exits, brokers);
+  const sessionKeepers = session.zookeeper === undefined ? (session.controllers ?? []) : [session.zookeeper];
+  const nodes = new NodeStates(journal.calls, exits, brokers, sessionKeepers);
   const controllers = controllersOf(observed);
   const recorded = { scopes: journal.scopes(), nodes, nameOf, controllers, brokers };
   const treatment = treatmentOf(journal, session);
-  const focuses = distinctFocuses(suspicions, (each) => focusOf(journal, each, treatment, nodes));
+  const beforeExit = requestBefore(Math.min(...exits.map(({ atMs }) => atMs)));
+  const focuses = distinctFocuses(suspicions, (each) => {
+    const focus = focusOf(journal, each, treatment, nodes);
+    return each.requirement ? focus : withoutEarlierResponse(focus, beforeExit[0]);
+  });
 
-  const accounts = focuses.flatMap(({ focus, reqs, symptom }) => {
+  const accounts = focuses.flatMap(({ focus, reqs, harms, symptom }) => {
     const events = markedEvents(focus, [
       ...withControllers(faults, controllers),
       ...exits,
+      ...beforeExit,
       ...errorsAt(focus, outputs, exits),
     ]);
     const chosen = chosenEvents(events);
@@ -73,7 +91,12 @@ export function timelineOf(
     const facts = factsOf(focus.scope, wrong, focus.checked, recorded);
     return [
       {
-        account: { ...accountOf(drawn, reqs, outputs), ...(symptom && { symptom }), facts },
+        account: {
+          ...accountOf(drawn, reqs, outputs),
+          ...(harms.length > 0 && { harms }),
+          ...(symptom && { symptom }),
+          facts,
+        },
         picture: pictureOf(drawn),
       },
     ];
@@ -137,21 +160,40 @@ function distinctFocuses(
   suspicions: readonly Suspicion[],
   focusFor: (suspicion: Suspicion) => Focus,
 ): SharedFocus[] {
-  const found = new Map<unknown, SharedFocus>();
+  const found: SharedFocus[] = [];
   for (const suspicion of suspicions) {
+    const { requirement, consequence, symptom } = suspicion;
     const focus = focusFor(suspicion);
-    const key = focus.contradiction ?? focus.checked?.atMs;
-    if (!found.has(key)) found.set(key, { focus, reqs: [], symptom: suspicion.symptom });
-    if (suspicion.requirement) found.get(key)!.reqs.push(suspicion.requirement);
+    let shared = found.find((each) => isSameFocus(each.focus, focus));
+    if (shared === undefined) {
+      shared = { focus, reqs: [], harms: [], symptom };
+      found.push(shared);
+    }
+    if (requirement && !shared.reqs.includes(requirement)) shared.reqs.push(requirement);
+    if (requirement && consequence) shared.harms.push(harmKeyOf(requirement, consequence));
   }
-  return [...found.values()].slice(0, mostAccounts);
+  return found.slice(0, mostAccounts);
 }
 
-/** Whether it has a fault, a contradiction or a change of state, or events of several nodes. */
+/** One response may be wrong about several partitions, and each has its own account. */
+const isSameFocus = (one: Focus, other: Focus): boolean =>
+  one.scope === other.scope &&
+  (one.contradiction ?? one.checked?.atMs) === (other.contradiction ?? other.checked?.atMs);
+
+/** Drops the last response of a case that has ended at a later request, by finding a node gone. */
+function withoutEarlierResponse(focus: Focus, request: TimelineEvent | undefined): Focus {
+  const isEarlier = request && focus.checked && focus.checked.atMs < request.atMs;
+  return isEarlier ? { ...focus, checked: undefined } : focus;
+}
+
+/** Whether it has a fault, an exit, a contradiction or a change of state, or events of several nodes. */
 const isTelling = (events: readonly MarkedEvent[]): boolean =>
   events.some(
-    ({ kind, mark, node }) =>
-      mark === 'contradiction' || ['fault', 'exit', 'state'].includes(kind) || node !== events[0]!.node,
+    ({ kind, mark, node, isBeforeExit }) =>
+      mark === 'contradiction' ||
+      isBeforeExit ||
+      ['fault', 'exit', 'state'].includes(kind) ||
+      node !== events[0]!.node,
   );
 
 function nodeName({ controllers = [], zookeeper }: Observed['session'], node: TimelineEvent['node']): string {
@@ -194,6 +236,7 @@ function accountOf(
       text: eventText(event),
       ...(event.mark && { mark: event.mark }),
       ...((event.kind === 'fault' || event.kind === 'exit') && { isFault: true as const }),
+      ...(event.kind === 'exit' && event.endsProcess && { isExit: true as const }),
     })),
     ...(notes.length > 0 && { note: notes.join(' ') }),
   };

@@ -9,9 +9,11 @@ import { checkedFrames } from '../../judging/diagnosis/checked-field.ts';
 import { isCutShort } from '../../judging/diagnosis/checks.ts';
 import { failedObservations, wrongResponse } from '../../judging/diagnosis/first-cause.ts';
 import type { Evidence, Verdict } from '../../judging/result.ts';
+import { harmKeyOf, type MarkedEvent } from '../../judging/timeline/account.ts';
 import type { Suspicion } from '../../judging/timeline/focus.ts';
 import { type Timeline, timelineOf } from '../../judging/timeline/timeline.ts';
 import type { FrameStore } from './evidence.ts';
+import { requestBeforeExit } from './request-before-exit.ts';
 import type { JudgedRun } from './run-options.ts';
 
 const withoutFailure: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
@@ -24,7 +26,11 @@ export function timelineEvidence(run: JudgedRun, store: FrameStore, everything: 
   const { verdict, ending } = run.judgement;
   const hasNoFailure = withoutFailure.includes(verdict) || ending?.cause === 'dismissed';
   if (hasNoFailure && !everything) return [];
-  return storedTimeline(timelineOf(run.observed, hasNoFailure ? [{}] : suspicionsOf(run), everything), store);
+
+  const suspicions = hasNoFailure ? [{}] : suspicionsOf(run);
+  const requestBefore = (exitMs: number): MarkedEvent[] =>
+    verdict === 'crash' ? requestBeforeExit(run.executed.frames, exitMs) : [];
+  return storedTimeline(timelineOf(run.observed, suspicions, everything, requestBefore), store);
 }
 
 /** Stores the pictures and the output of the nodes, and returns them as evidence. */
@@ -50,7 +56,10 @@ export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStor
 
 export const isOfTimeline = ({ kind, of }: Evidence): boolean => kind === 'plot' || of !== undefined;
 
-/** The worst failure of each requirement and symptom, the worst first, and then the early end of the case. */
+/**
+ * Returns the worst failure of each requirement and symptom, the worst first, then other harms in other
+ * partitions, and then the early end of the case.
+ */
 function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun): Suspicion[] {
   const counts = ({ passed, requirement }: Observation): boolean =>
     !passed && checks.some(({ req, verdict }) => req === requirement && !withoutFailure.includes(verdict));
@@ -59,9 +68,15 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
   const failed = failedObservations(trace, checks)
     .filter(counts)
     .sort((a, b) => severityOf(a) - severityOf(b));
-  const ofChecks = [...grouped(failed, (each) => symptomOf(each) ?? each.requirement).values()].map(
-    ([worst]) => suspicionOf(worst!),
+  const firstOfEach = (keyOf: (each: Observation) => string): Observation[] =>
+    [...grouped(failed, keyOf).values()].map(([first]) => first!);
+  const worst = firstOfEach((each) => symptomOf(each) ?? each.requirement);
+  // An entry may show a milder failure, which then needs the account of its own partition.
+  const milder = firstOfEach((each) => harmKeyOf(each.requirement, consequenceOfObservation(each))).filter(
+    ({ requirement, partition }) =>
+      !worst.some((each) => each.requirement === requirement && each.partition === partition),
   );
+  const ofChecks = [...worst, ...milder].map(suspicionOf);
   const { ending, after = [] } = trace;
   if (ofChecks.length > 0 && (ending === undefined || ending.kind === 'stopped')) return ofChecks;
   const cutShort = checks.find(isCutShort);

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
@@ -69,7 +70,7 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
     async (record) => {
       const { batches } = await client.eventually(
         async () => await client.fetch(topic, partition, record.offset, { partitionMaxBytes: 1 }),
-        (result) => result.batches.length > 0,
+        ({ errorCode, batches }) => (errorCode === NONE ? batches.length > 0 : !isRetriable(errorCode)),
       );
       expect(
         'FET-016',

@@ -38,6 +38,8 @@ export interface TimelineEvent {
   readonly isOutcome?: boolean;
   /** It deletes the topic. */
   readonly isDeletion?: boolean;
+  /** Of the response to DeleteRecords. */
+  readonly logStartOffset?: number;
   /** Of the acknowledgement of an idempotent write. */
   readonly producerId?: number;
   readonly producerEpoch?: number;

@@ -27,8 +27,18 @@ export interface UnconfirmedWrite {
   readonly firstAttempt: UnconfirmedWrite | undefined;
 }
 
+/** A Fetch that a case has sent in place of a follower, and that the leader has served. */
+interface FollowerFetch {
+  readonly follower: number;
+  readonly atMs: number;
+  readonly offset: number;
+  /** An earlier leader has acknowledged this offset or a later one, with whatever `acks`. */
+  readonly isBehindEarlierLeader: boolean;
+}
+
 const mostViews = 2_000;
 const mostWrites = 1_000;
+const mostFetches = 1_000;
 
 function setBounded<Key>(writes: Map<Key, UnconfirmedWrite>, key: Key, write: UnconfirmedWrite): void {
   writes.set(key, write);
@@ -50,6 +60,10 @@ export class PartitionRoles {
   readonly #firstAttempts = new Map<string, UnconfirmedWrite>();
   /** The first attempts of acknowledged retries, by the time of that acknowledgement. */
   readonly #retried = new Map<number, UnconfirmedWrite>();
+  /** The highest offset that each node has acknowledged. */
+  readonly #highestAcknowledged = new Map<number, number>();
+  /** Oldest first. */
+  readonly #followerFetches: FollowerFetch[] = [];
 
   described(view: View): void {
     const { askedNode, leader, epoch, isr } = view;
@@ -71,7 +85,8 @@ export class PartitionRoles {
     if (key && !firstAttempt) setBounded(this.#firstAttempts, key, write);
   }
 
-  acknowledged({ node, sentMs, atMs, request }: Reading): void {
+  acknowledged({ node, sentMs, atMs, request }: Reading, lastOffset: number): void {
+    this.#highestAcknowledged.set(node, Math.max(lastOffset, this.#highestAcknowledged.get(node) ?? 0));
     this.#presumedLeaders.add(node);
     const firstAttempt = this.#unconfirmed.get(sentMs)?.firstAttempt;
     if (firstAttempt) setBounded(this.#retried, atMs, firstAttempt);
@@ -85,6 +100,18 @@ export class PartitionRoles {
 
   isUnconfirmed({ sentMs }: UnconfirmedWrite): boolean {
     return this.#unconfirmed.has(sentMs);
+  }
+
+  servedFollower({ node, atMs }: Reading, follower: number, offset: number): void {
+    const isBehindEarlierLeader = [...this.#highestAcknowledged].some(
+      ([leader, highest]) => leader !== node && highest >= offset,
+    );
+    const fetch = { follower, atMs, offset, isBehindEarlierLeader };
+    if (this.#followerFetches.push(fetch) > mostFetches) this.#followerFetches.shift();
+  }
+
+  lastFetchOf(follower: number, ms: number): FollowerFetch | undefined {
+    return this.#followerFetches.findLast((each) => each.follower === follower && each.atMs <= ms);
   }
 
   refusedRole({ node }: Request): void {

@@ -191,7 +191,7 @@ export class PartitionScope extends Scope {
     this.hasInvalidBatch ||= !batches.every(isValidBatch) || (reading.version >= 3 && batches.length !== 1);
     if (records.length === 0 || first < 0) return void this.add(reading, outcomeEventOf(reading, 0));
 
-    this.roles.acknowledged(reading);
+    this.roles.acknowledged(reading, first + records.length - 1);
     const batch = batches[0]!;
     const transaction = batch.transactional
       ? (writer?.of(reading, producerOf(batch)) ?? unknownTransaction())
@@ -253,6 +253,7 @@ export class PartitionScope extends Scope {
       caption: range ? `read ${rangeText(...range)}` : `end ${end}`,
     });
 
+    if (follower >= 0) this.roles.servedFollower(reading, follower, from);
     if (follower >= 0 || this.topic.mayConcernDeleted(reading)) return Infinity;
     const { log } = this;
     this.lastRead = event;
@@ -361,6 +362,16 @@ export class PartitionScope extends Scope {
         text: `${text}, after ${before.offset}`,
         about: reading.api,
       });
+  }
+
+  /** Records a successful DeleteRecords as an event. */
+  deletedRecords(reading: Reading, { lowWatermark }: Tree): void {
+    this.add(reading, {
+      kind: 'other',
+      text: `answers DeleteRecords: the log starts at offset ${lowWatermark}`,
+      caption: `start ${lowWatermark}`,
+      logStartOffset: Number(lowWatermark),
+    });
   }
 
   /**

@@ -237,6 +237,7 @@ export class Scopes {
         this.effects.acknowledged(reading, scope);
       } else if (api === 'Fetch') this.effects.served(reading, scope.served(reading, asked.row, row));
       else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
+      else if (api === 'DeleteRecords') scope.deletedRecords(reading, row);
       else scope.add(reading, { ...outcomeEventOf(reading, 0), text: `answers ${api}${resultText(row)}` });
     }
   }
@@ -377,11 +378,9 @@ export class Scopes {
 const transactionalIdOf = (request: Tree): Value | undefined =>
   request.transactionalId || request.v3AndBelowTransactionalId;
 
-/** Describes the result of OffsetForLeaderEpoch or DeleteRecords for a partition. Empty for other APIs. */
-function resultText({ leaderEpoch, endOffset, lowWatermark }: Tree): string {
-  if (endOffset !== undefined) return `: epoch ${leaderEpoch} ends at offset ${endOffset}`;
-  return lowWatermark === undefined ? '' : `: the log starts at offset ${lowWatermark}`;
-}
+/** Describes the result of OffsetForLeaderEpoch for a partition. Empty for other APIs. */
+const resultText = ({ leaderEpoch, endOffset }: Tree): string =>
+  endOffset === undefined ? '' : `: epoch ${leaderEpoch} ends at offset ${endOffset}`;
 
 /** The first error code at any depth. */
 export function firstError(message: Tree = {}): Value | undefined {
