@@ -251,7 +251,9 @@ function isSettled(
   );
 }
 
-/** Returns the verdict of a test, but `inconclusive` if it has passed or was skipped and is still undecided. */
+/**
+ * Returns the verdict of a test, but `inconclusive` if it has passed or was skipped and is still undecided.
+ */
 const verdictToSettle = (result: CaseResult): Verdict =>
   sound.includes(result.verdict) && openProblemsOf(result).some(({ kind }) => kind === 'undecided')
     ? 'inconclusive'

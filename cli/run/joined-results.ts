@@ -7,7 +7,9 @@ import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts
 
 export const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
-/** Whether a later run of the test must be judged together with this result. No pass clears a wrong answer. */
+/**
+ * Whether a later run of the test must be judged together with this result. No pass clears a wrong answer.
+ */
 export const isUnsettled = (result: CaseResult): boolean =>
   hasFailed(result) ||
   result.verdict === 'inconclusive' ||

@@ -173,6 +173,11 @@ test.each([
   ]);
 });
 
+test('a failed disk of another node does not excuse an exit', async () => {
+  const steps = (context) => context.cluster.failDirectory(0, 0).then(() => untilEnded(context));
+  expect(await run(await open({ launch }), [passing('a', steps)])).toMatchObject([{ verdict: 'crash' }]);
+});
+
 test("an exit during a user's own case is a crash", async () =>
   expect(await run(await open({ launch }), [passing('a', untilEnded, { id: 'own/a' })])).toMatchObject([
     { verdict: 'crash' },

@@ -26,8 +26,8 @@ import { stallRuleOf } from './case-stalls.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { CutOff } from './cut-off.ts';
 import { Examples } from './examples.ts';
+import { mayEndNode } from './exit-causes.ts';
 import { withFailedSetup } from './failed-setup.ts';
-import { mayEndNode } from './node-exits.ts';
 
 /** The input of one execution. */
 export interface Execution {

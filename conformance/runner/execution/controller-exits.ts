@@ -10,7 +10,7 @@ import type { Ending } from '../../driver/endings.ts';
 import type { OperationName, Subject } from '../../driver/subject/operations.ts';
 import { goneEnding, processExitOf } from '../../driver/subject/session.ts';
 import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
-import { permitsExit } from './node-exits.ts';
+import { mayCauseExit } from './exit-causes.ts';
 
 /** Most waits end before this, and send no further request to the adapter. */
 const waitedPerQuestionMs = 5_000;
@@ -26,9 +26,9 @@ export class ControllerExits {
     this.#watched = new Set(controllers);
   }
 
-  /** Notes an operation of the case. After one that permits an exit, the case judges exits itself. */
+  /** Notes an operation of the case. After one that may cause an exit, exit-causes.ts judges the exits. */
   noteOperation(operation: OperationName, args: object): void {
-    if (permitsExit({ operation, args } as Pick<ControlCall, 'operation' | 'args'>)) this.#watched.clear();
+    if (mayCauseExit({ operation, args } as Pick<ControlCall, 'operation' | 'args'>)) this.#watched.clear();
   }
 
   /** Notes a failed start, which the case may expect. */

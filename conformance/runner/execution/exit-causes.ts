@@ -20,6 +20,16 @@ const remoteDamages: readonly OperationName[] = ['remote.write', 'remote.remove'
 /** With these a case can act as a node, or change the metadata behind the nodes' backs. */
 const ofImpersonation: readonly Capability[] = ['listen', 'zookeeper', 'migration'];
 
+/** Whether the case may end a correct node by its requests. */
+export const mayEndNode = ({ mayCrash, destructive, isOpenEnded, needs = [] }: CaseDefinition): boolean =>
+  Boolean(mayCrash || (destructive && !isOpenEnded && needs.some((need) => ofImpersonation.includes(need))));
+
+/** Whether the operation damages files, changes the settings of a node or takes a service away. */
+export const mayCauseExit = ({ operation, args }: Pick<ControlCall, 'operation' | 'args'>): boolean =>
+  [...diskDamages, ...remoteDamages].includes(operation) ||
+  args.config !== undefined ||
+  args.service !== undefined;
+
 /** A test that has begun on the cluster. */
 interface Begun {
   readonly definition: CaseDefinition;
@@ -46,10 +56,7 @@ export class ExitCauses {
 
   /** Notes a test, if it can end a node by its requests. */
   noteBegun(definition: CaseDefinition, journal: Journal): void {
-    const { mayCrash, destructive, isOpenEnded, needs = [] } = definition;
-    const mayImpersonate =
-      destructive && !isOpenEnded && needs.some((need) => ofImpersonation.includes(need));
-    if (this.subject.exits && (mayCrash || mayImpersonate)) this.#tests.push({ definition, journal });
+    if (this.subject.exits && mayEndNode(definition)) this.#tests.push({ definition, journal });
   }
 
   /** Returns the exits that were excused since the last call. */

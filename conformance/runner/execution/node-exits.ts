@@ -5,36 +5,9 @@
  * Shape   an exit ends the cases that are running. If none follows, the last attempt on the cluster gets it.
  */
 
-import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
-import type { Capability, NodeExit, OperationName } from '../../driver/subject/operations.ts';
-import type { ClusterWatch, ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
-
-const damages: readonly OperationName[] = [
-  'disk.write',
-  'disk.truncate',
-  'disk.remove',
-  'disk.fail',
-  'remote.write',
-  'remote.remove',
-];
-
-/** With these a case can act as a node, or change the metadata behind the nodes' backs. */
-const ofImpersonation: readonly Capability[] = ['listen', 'zookeeper', 'migration'];
-
-/**
- * Whether a correct node may exit after this operation, which has damaged files, changed the configuration of
- * a node or taken a service away. The case that performs it judges the exit.
- */
-export const permitsExit = ({ operation, args }: Pick<ControlCall, 'operation' | 'args'>): boolean =>
-  damages.includes(operation) || args.config !== undefined || args.service !== undefined;
-
-/** Whether the case may end a node on purpose, and so judges an exit itself. */
-export function mayEndNode({ id, destructive, mayCrash, isOpenEnded, needs = [] }: CaseDefinition): boolean {
-  if (mayCrash) return true;
-  if (!destructive || isOpenEnded) return false;
-  return isOwnCase(id) || needs.some((need) => ofImpersonation.includes(need));
-}
+import type { NodeExit } from '../../driver/subject/operations.ts';
+import type { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
 
 /** Returns the ending of a case for an exit. `when` is added to its message. */
 export const endingOfExit = ({ node, how }: NodeExit, when = ''): Ending => ({
@@ -52,17 +25,12 @@ export class NodeExits {
   readonly #watch: ClusterWatch;
   readonly #onEnd: OnClusterEnd | undefined;
   #exits: NodeExit[] = [];
-  #isPermitted = false;
   #isRefusalJudged = false;
   #isReported = false;
 
   constructor(watch: ClusterWatch, onEnd?: OnClusterEnd) {
     this.#watch = watch;
     this.#onEnd = onEnd;
-  }
-
-  noteBegun(definition: CaseDefinition): void {
-    this.#isPermitted ||= mayEndNode(definition);
   }
 
   /** Notes that a result has a crash of this cluster. Further exits need no entry of their own. */
@@ -100,7 +68,6 @@ export class NodeExits {
     this.#onEnd?.(this.#isReported ? undefined : exit);
 
     this.#exits = [];
-    this.#isPermitted = false;
     this.#isRefusalJudged = false;
     this.#isReported = false;
   }
@@ -109,11 +76,12 @@ export class NodeExits {
     this.#isRefusalJudged ||= this.#watch.calls.some(({ error }) => error === 'START_REFUSED');
   }
 
-  /** Takes the new exits from the adapter, and returns all that no case has permitted, oldest first. */
+  /**
+   * Takes the new exits, whose cause exit-causes.ts has not seen, and returns all unjudged ones, oldest
+   * first.
+   */
   #unexpected(): NodeExit[] {
-    const { subject, calls } = this.#watch;
-    this.#exits.push(...(subject.exits?.take() ?? []));
-    if (this.#exits.length === 0 || this.#isPermitted || calls.some(permitsExit)) return [];
+    this.#exits.push(...(this.#watch.subject.exits?.take() ?? []));
     return this.#exits.filter(({ isAtStart }) => !isAtStart || !this.#isRefusalJudged);
   }
 }
