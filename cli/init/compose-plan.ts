@@ -16,8 +16,9 @@ import {
   likelyBrokers,
   requireNamedPeers,
 } from './compose-brokers.ts';
+import { type Copy, copiesFor } from './compose-copies.ts';
 import { bindsToName } from './compose-listeners.ts';
-import { type Copy, copiesFor, type Mount, volumesOf } from './compose-mounts.ts';
+import { type Mount, volumesOf } from './compose-mounts.ts';
 import { defaultComposePaths } from './compose-paths.ts';
 import { type ComposeProject, readComposeProject, type Service } from './compose-project.ts';
 

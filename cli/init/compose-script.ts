@@ -5,8 +5,9 @@
  *         script waits for `depends_on` itself.
  */
 import { quoted } from '../../conformance/runner/command-line.ts';
+import type { Copy } from './compose-copies.ts';
 import { namesOfHost } from './compose-listeners.ts';
-import { type Copy, shownPath, volumesOf } from './compose-mounts.ts';
+import { shownPath, volumesOf } from './compose-mounts.ts';
 import { overrideName } from './compose-override.ts';
 import { type ComposePlan, ipOf, sharedNetworks } from './compose-plan.ts';
 import type { Service } from './compose-project.ts';
