@@ -12,6 +12,7 @@ import { readReport } from '../../cli/io/read-report.ts';
 import { continuedRun } from '../../cli/run/continued-run.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
+import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { refusingTopics, shiftedLookups } from './gate-draws.ts';
 import { ktck, newFolder, recordedGate, requestFor } from './gate-runs.ts';
@@ -46,6 +47,25 @@ test('a lookup that is listed as too early is newly failing when it skips record
     exitCode: 1,
     text: expect.stringMatching(/0 fixed.*newly failing +LOF-003/s),
   });
+});
+
+test.each([
+  ['skips records', (offset) => offset + 1n],
+  ['finds nothing', () => -1n],
+])('of many lookups that are listed as too early, the last is newly failing when it %s', async (_, wrong) => {
+  const inLookups = (change) =>
+    bug({
+      apis: ['ListOffsets'],
+      response: (body) =>
+        withRows(body, 'topics.partitions', (row) =>
+          row.timestamp >= 0n && row.offset > 0n ? { ...row, offset: change(row.offset) } : row,
+        ),
+    });
+  const lastOffsetFound = 11n;
+  const early = inLookups((offset) => offset - 1n);
+  const mixed = inLookups((offset) => (offset === lastOffsetFound ? wrong(offset) : offset - 1n));
+  const { run } = await recordedGate([early], { select: ['offsets/by-time'], briefly: true });
+  expect((await run([mixed])).exitCode).toBe(1);
 });
 
 test('a loss that is listed at a kill is newly failing at a clean restart', async () => {

@@ -9,7 +9,7 @@ import type { Harm, Trigger } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
 import { consequenceOf, consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
-import { isClusterField } from '../../driver/checks/difference.ts';
+import { isClusterField, isOffsetAhead } from '../../driver/checks/difference.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
@@ -53,13 +53,20 @@ function withFailedConnection(checks: CheckResult[]): CheckResult[] {
   return [...checks, { ...cause, ...own, followUpOf: cause.req, followsFrom: cause.req }];
 }
 
-/** The first twenty, and the first of each name and consequence among the others. */
+/** Returns the first twenty failures, and of the others the first with each name and each possible problem. */
 function shownOf(failed: readonly Observation[], causeOf: Causes['causeOf']): Observation[] {
-  const alike = grouped(
-    failed,
-    (each) =>
-      `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)} ${each.excusedBy} ${causeOf.has(each)}`,
-  );
+  const alike = grouped(failed, (each) => {
+    const { requirement, at, clause, difference, lastFault, excusedBy } = each;
+    const harm = [consequenceOfObservation(each), isOffsetAhead(difference), !difference?.records?.repeated];
+    return JSON.stringify([
+      checkName(requirement, at),
+      clause,
+      harm,
+      lastFault,
+      excusedBy,
+      causeOf.has(each),
+    ]);
+  });
   const firsts = new Set([...alike.values()].map(([first]) => first));
   return failed.filter((each, at) => at < shownFailures || firsts.has(each));
 }

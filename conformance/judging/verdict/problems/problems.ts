@@ -9,6 +9,7 @@
 import { clausesOf } from '../../../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
 import { isAboutData } from '../../../driver/checks/consequences.ts';
+import { isOffsetAhead } from '../../../driver/checks/difference.ts';
 import type { Consequence } from '../../../driver/checks/meaning.ts';
 import { type Gap, isUndecided } from '../../../driver/gaps.ts';
 import { grouped } from '../../../driver/grouped.ts';
@@ -135,13 +136,13 @@ const harms: Readonly<Record<Consequence, Harm>> = {
 /** A consumer begins to read at the offsets in their responses. */
 const positioningApis: readonly (string | undefined)[] = ['ListOffsets', 'OffsetFetch'];
 
-/** Names the harm of a failed check. A consumer that gets too high an offset skips records. */
+/** Names the harm of a failed check. A consumer that gets too high an offset, or none, skips records. */
 function harmOf(check: CheckResult): Harm {
   const { difference, exchange } = check;
   const harm = harms[consequenceOfCheck(check)];
   if (harm === 'wrong-records' && difference?.records?.repeated) return 'repeated';
-  const isAhead = difference?.kind === 'offset' && difference.isAbove === true;
-  return harm !== 'lost' && isAhead && positioningApis.includes(exchange?.api) ? 'skipped' : harm;
+  const skips = isOffsetAhead(difference) && positioningApis.includes(exchange?.api);
+  return harm !== 'lost' && skips ? 'skipped' : harm;
 }
 
 /** Names the fault of a loss. Reports of earlier releases have not recorded it. */
