@@ -77,6 +77,7 @@ export async function runOnClient(
         progress.started(caseName(definition.id, axis));
       },
       judged: report.judged,
+      keepFailure: report.keepFailure,
       note: (line) => progress.note(line),
       keepScenario: report.keepScenario,
       store: report.folder,

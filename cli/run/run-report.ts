@@ -171,24 +171,24 @@ export class RunReport {
   readonly isListed = (attempt: CaseResult): boolean => isListed(attempt, this.#header);
 
   readonly failing = (attempt: CaseResult): void => {
-    this.#keepFailure(attempt);
+    this.keepFailure(attempt);
     const result = settled(attempt, this.#header);
     this.#request.progress.failing(result);
     this.#request.early?.failed(result, this.#header);
   };
 
   readonly failedOnce = (attempt: CaseResult): void => {
-    if (!this.#failing.has(caseName(attempt.caseId, attempt.axes))) this.#keepFailure(attempt);
+    if (!this.#failing.has(caseName(attempt.caseId, attempt.axes))) this.keepFailure(attempt);
     this.#request.progress.tally.awaitsRetry(caseName(attempt.caseId, attempt.axes));
     this.#request.early?.failedOnce(settled(attempt, this.#header));
   };
 
   /** Stores a failure whose test has no result yet, so that no ending of the run loses it. */
-  #keepFailure(attempt: CaseResult): void {
+  readonly keepFailure = (attempt: CaseResult): void => {
     if (this.#finished) return;
     this.#failing.set(caseName(attempt.caseId, attempt.axes), attempt);
     this.folder.failing(attempt);
-  }
+  };
 
   /** Saves the steps of a failed random test. Except in a plain run, it names the first file. */
   readonly keepScenario = (scenario: { readonly model: string }): void => {

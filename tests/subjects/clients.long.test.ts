@@ -14,6 +14,7 @@ import {
 } from '../../conformance/other-subjects/client-cases/fuzz/fault-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { everyNth, isInSample, isThorough, limits, lineOf } from '../support/sim-run.ts';
@@ -260,14 +261,14 @@ test('with a budget, a stall is repeated at once, and stays in the report if the
 
   const stop = new AbortController();
   const progress = new Progress({ columns: 80, isTTY: false, colour: false, write() {} });
-  progress.started = () => setImmediate(() => stop.abort());
+  progress.started = () => setImmediate(() => stop.abort(timeIsUp));
   const { report } = await run(adapter, names, { ...settings, progress, signal: stop.signal });
   expect(report.cases.filter(({ verdict }) => verdict !== 'pass')).toMatchObject([
     { verdict: 'inconclusive', ending: { cause: 'not-repeated' } },
   ]);
 });
 
-test('a warning that waits for its retry stays in the report if the budget ends first', limits, async () => {
+test('a warning that waits for its retry stays in the report of an interrupted run', limits, async () => {
   const stop = new AbortController();
   const progress = new Progress({ columns: 80, isTTY: false, colour: false, write() {} });
   const notes = [];

@@ -41,6 +41,8 @@ export interface ClientRunOptions
   /** The run may end before its last case, so a retry does not wait for the others. */
   readonly hasBudget?: boolean;
   readonly note: (line: string) => void;
+  /** Gets the result so far of a test that awaits its retry, so that no ending of the run loses it. */
+  readonly keepFailure: (soFar: CaseResult) => void;
   readonly keepScenario: (scenario: { readonly model: string }) => void;
 }
 
@@ -104,6 +106,9 @@ class ClientRun {
     if (isFinal) return await this.#result(planned, first);
 
     const facts = { own: await this.#result(planned, withoutSilence(first)), mayDiffer: true };
+    const soFar: CaseResult = { ...resultOf([facts]), surface: 'client' };
+    this.#options.keepFailure(soFar);
+
     const { isNoticeable, totalMs } = first.testBed.delay;
     const isDue = this.#options.hasBudget && !isNoticeable;
     const retry = async (): Promise<CaseResult> => {
@@ -116,7 +121,7 @@ class ClientRun {
       const again = await this.#attempt(planned, first);
       return resultOf(isUnfinished(again) ? [facts] : [facts, { own: await this.#result(planned, again) }]);
     };
-    return isDue && !this.#options.signal?.aborted ? await retry() : { retry, soFar: resultOf([facts]) };
+    return isDue && !this.#options.signal?.aborted ? await retry() : { retry, soFar };
   }
 
   /**
