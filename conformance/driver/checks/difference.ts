@@ -93,7 +93,9 @@ export function differenceOf(
   };
 }
 
-/** Whether an offset is too high, or is missing. A consumer without an offset begins at the end of the log. */
+/**
+ * Whether an offset is too high, or is missing. A consumer without an offset begins at the end of the log.
+ */
 export const isOffsetAhead = (difference: Difference | undefined): boolean =>
   difference?.kind === 'offset' && (difference.isAbove === true || difference.actual === '-1');
 

@@ -53,7 +53,9 @@ function withFailedConnection(checks: CheckResult[]): CheckResult[] {
   return [...checks, { ...cause, ...own, followUpOf: cause.req, followsFrom: cause.req }];
 }
 
-/** Returns the first twenty failures, and of the others the first with each name and each possible problem. */
+/**
+ * Returns the first twenty failures, and of the others the first with each name and each possible problem.
+ */
 function shownOf(failed: readonly Observation[], causeOf: Causes['causeOf']): Observation[] {
   const alike = grouped(failed, (each) => {
     const { requirement, at, clause, difference, lastFault, excusedBy } = each;

@@ -11,11 +11,11 @@ export default defineCase({
   id: 'controller/made-again',
   why: `A topic created again under the same name must not contain the old records or be found by the old id.`,
   checks: ['TOP-023'],
-  apis: { Metadata: 12, CreateTopics: 0, DeleteTopics: 0 },
+  apis: { CreateTopics: 0, DeleteTopics: 0 },
   minEvidence: { recordsAcknowledged: 3 },
 
   async run(context) {
-    const { client, expect, evidence, topicName } = context;
+    const { client, expect, evidence, topicName, canCheck } = context;
     const name = topicName();
     await client.createTopic(name);
     const oldId = await client.topicId(name);
@@ -26,6 +26,16 @@ export default defineCase({
     await client.deleteTopic(name);
     await waitForDeletion(client, name);
     await client.createTopic(name);
+
+    const listLogEnd = async (): Promise<void> => {
+      const listed = await client.listOffset(name, 0, -1n);
+      expect('TOP-023.1', [listed.errorCode, listed.offset], 'log end of the new topic', ['error']).equals([
+        NONE,
+        0n,
+      ]);
+    };
+    if (!canCheck({ Metadata: 12 })) return await listLogEnd();
+
     const version = client.version('Metadata', 12);
     const [byName] = topicsOf(await client.call('Metadata', version, { topics: [{ name }] }));
     // A missing topic has the zero id, which also differs from the old one.
@@ -36,13 +46,6 @@ export default defineCase({
     const describeOldId = async (): Promise<void> => {
       const [byId] = topicsOf(await client.call('Metadata', version, asked));
       expect('TOP-023.2', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
-    };
-    const listLogEnd = async (): Promise<void> => {
-      const listed = await client.listOffset(name, 0, -1n);
-      expect('TOP-023.1', [listed.errorCode, listed.offset], 'log end of the new topic', ['error']).equals([
-        NONE,
-        0n,
-      ]);
     };
     const fetchOldId = async (): Promise<void> => {
       if ((client.versions('Fetch')?.max ?? 0) < 13) return;
