@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { caseName, restartTest } from '../conformance/judging/result.ts';
+import { storedReport } from '../conformance/reports/result-fields.ts';
 import { runInProcess } from '../tests/support/in-process.ts';
 import { readReport } from './io/read-report.ts';
 
@@ -43,6 +44,8 @@ const verdicts = (path: string): string[] =>
     .sort();
 
 const withoutRestart = (cases) => cases.filter(({ caseId }) => caseId !== restartTest);
+
+const writeReport = (file, report) => writeFileSync(file, JSON.stringify(storedReport(report)));
 
 test('three shards are the whole', async () => {
   const whole = await run('whole');
@@ -93,7 +96,7 @@ test('completes a report with the cases that it lacks', async () => {
   };
   const partly = [withoutRestart(cases).at(-1).caseId];
   const leftOut = { reason: '--budget 1s', cases: [], partly, requirements: [] };
-  writeFileSync(file, JSON.stringify({ ...report, cases, summary: { ...report.summary, leftOut } }));
+  writeReport(file, { ...report, cases, summary: { ...report.summary, leftOut } });
 
   const continued = await ktck('run', 'builtin:reference', '--continue', 'complete', '--out', 'complete');
   expect(continued.status, continued.stderr).toBe(0);
@@ -116,10 +119,7 @@ test('decides an open attempt, and replaces a failure only if its case has chang
   const file = join(folder, 'replaced/report.json');
   const report = readReport(file);
   const continued = (verdict, more) => {
-    writeFileSync(
-      file,
-      JSON.stringify({ ...report, cases: [{ ...report.cases[0], verdict, reason: 'gone', ...more }] }),
-    );
+    writeReport(file, { ...report, cases: [{ ...report.cases[0], verdict, reason: 'gone', ...more }] });
     return ktck('run', ...flags, '--continue', 'replaced');
   };
   expect((await continued('inconclusive')).status).toBe(0);
@@ -144,7 +144,7 @@ test('continues within a budget, first with the cases that have not run, and kee
   const file = join(folder, 'parts/report.json');
   const report = readReport(file);
   const cases = [{ ...report.cases.find(({ caseId }) => caseId !== fresh), verdict: 'inconclusive' }];
-  writeFileSync(file, JSON.stringify({ ...report, cases }));
+  writeReport(file, { ...report, cases });
   expect((await ktck('run', ...flags, '--continue', 'parts', '--budget', '1s')).status).toBe(2);
   expect(verdicts('parts')).toEqual([`${tried} inconclusive`]);
   expect((await ktck('run', ...flags, '--continue', 'parts', '--budget', '1h')).status).toBe(0);
