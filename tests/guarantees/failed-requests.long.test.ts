@@ -151,7 +151,7 @@ describe('a valid request that fails leaves the requirement of its case undecide
   test('a refused LeaveGroup that prepares a state', async () => {
     const stub = refusing('LeaveGroup', 'UNKNOWN_SERVER_ERROR');
     const results = await resultsWith([stub], ({ id }) => id === 'groups/changed-protocols');
-    expect([results[0].verdict, violated(results)], lineOf(results[0])).toEqual(['inconclusive', []]);
+    expect([results[0].verdict, violated(results)], lineOf(results[0])).toEqual(['fail', ['PIPE-011']]);
   });
 
   test.each(['UNKNOWN_SERVER_ERROR', 'KAFKA_STORAGE_ERROR'])(

@@ -73,7 +73,8 @@ export function refusingTopics(error: keyof typeof errorCodes, requests = Infini
 const siblings: readonly (readonly [Defect, Defect])[] = [
   [
     { name: 'lookups-too-early', cases: lookingUp, make: () => ({ limitations: [shiftedLookups(-1n)] }) },
-    { name: 'lookups-skip-records', cases: lookingUp, make: () => ({ limitations: [shiftedLookups(1n)] }) },
+    // With a shift of 1, the two defects together would be a correct broker.
+    { name: 'lookups-skip-records', cases: lookingUp, make: () => ({ limitations: [shiftedLookups(2n)] }) },
   ],
   [
     { name: 'loses-disk-at-a-kill', cases: writing, make: () => ({ losesDiskAfter: 'kill' }) },

@@ -37,7 +37,8 @@ async function play(rounds, api, change) {
 }
 
 test('commits that were dropped under load are found although a disk was wiped', async () => {
-  const drop = (row, { groupId }) => (/-rounds-\d+-é/.test(groupId) ? { ...row, committedOffset: -1n } : row);
+  const drop = (row, { groupId }) =>
+    /-rounds-\d+-group$/.test(groupId) ? { ...row, committedOffset: -1n } : row;
   const { result, faults, again } = await play([{ busy: 10 }, { how: 'wipe' }], 'OffsetFetch', drop);
   expect([faults.wipe, failedIn(result), failedIn(await again())]).toEqual([1, ['ACK-004'], ['ACK-004']]);
 });

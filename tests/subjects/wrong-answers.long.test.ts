@@ -141,7 +141,7 @@ describe('a broker that refuses to create or delete topics', () => {
 
   test('gives one reason with the error code', async () => {
     const result = await resultOf({ CreateTopics: refusing('topics') }, creates);
-    expect(lineOf(result)).toBe(`metadata/x: inconclusive: ${noTopic}: UNKNOWN_SERVER_ERROR (-1)`);
+    expect(lineOf(result)).toBe(`metadata/x: fail: ${noTopic}: UNKNOWN_SERVER_ERROR (-1)`);
   });
 
   test('has only existing topics named as left behind', async () => {

@@ -8,6 +8,7 @@ import type { NpmStart } from '../../conformance/judging/report.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
+import { storedReport } from '../../conformance/reports/result-fields.ts';
 import { statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
@@ -136,7 +137,7 @@ describe('a run', () => {
   test('reads the report of an earlier release, which has another name for the rule', async () => {
     const { report } = await start();
     const earlier = join(out, 'earlier.json');
-    writeFileSync(earlier, JSON.stringify(report).replace('"npmStart":', '"quickRun":'));
+    writeFileSync(earlier, JSON.stringify(storedReport(report)).replace('"npmStart":', '"quickRun":'));
     expect(readReport(earlier)).toEqual(report);
   });
 
