@@ -18,6 +18,8 @@ export interface Defect {
   readonly changesApis?: boolean;
   /** Many tests see it, and it ends none. */
   readonly isPassive?: boolean;
+  /** It hits the first requests of a run, and so hits other tests if the run is divided. */
+  readonly isAtStart?: boolean;
 }
 
 export interface GateDraw {
@@ -66,7 +68,7 @@ export function refusingTopics(error: keyof typeof errorCodes, requests = Infini
         : undefined;
     return { limitations: [{ apis: ['CreateTopics'], answer }] };
   };
-  return { name: `${error} for ${requests} topics`, cases: writing, make };
+  return { name: `${error} for ${requests} topics`, cases: writing, make, isAtStart: requests < Infinity };
 }
 
 /** Each pair has the same requirement or outcome in the same tests. */

@@ -153,15 +153,18 @@ const sameInEveryCommand: Law = async (trial) => {
   const baseline = hasBaseline ? await trial.baselineOf(await trial.run([second])) : undefined;
   const whole = await trial.run([first], { baseline });
 
+  const codes: Record<string, number> = { 'merge --baseline': (await trial.merge([whole], baseline)).code };
+  // More tests of a divided run meet a defect at its start, so it may show no fix where the whole run does.
+  const comparable = (part: Judged): number =>
+    first.isAtStart && isGreen(part) && isGreen(whole) ? whole.code : part.code;
+
   const parts: Judged[] = [];
   for (let index = 1; index <= shards; index++)
     parts.push(await trial.run([first], { baseline, shard: { index, count: shards } }));
+  codes['merged shards'] = comparable(await trial.merge(parts));
   const begun = await trial.run([first], { baseline, requests });
-  const codes: Record<string, number> = {
-    'merged shards': (await trial.merge(parts)).code,
-    continuation: (await trial.run([first], { baseline, continues: begun })).code,
-    'merge --baseline': (await trial.merge([whole], baseline)).code,
-  };
+  codes.continuation = comparable(await trial.run([first], { baseline, continues: begun }));
+
   // A run without the baseline does not repeat a listed test that passes, so it cannot show a fix.
   if (baseline && whole.code !== 3)
     codes['merge --baseline without a baseline in the run'] = (
