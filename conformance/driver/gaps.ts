@@ -21,7 +21,7 @@ export interface Gap {
   readonly text: string;
   /** The requirements that the test cannot meet without this part. */
   readonly requirements: readonly string[];
-  /** Of a wrong answer: the violated sentence of its requirement, and what it means for an application. */
+  /** The clause that a wrong answer violates, and what that answer means for an application. */
   readonly clause?: number;
   readonly consequence?: Consequence;
   /** The id of the bug that was avoided. */

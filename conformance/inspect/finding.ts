@@ -25,9 +25,9 @@ export interface Finding {
   readonly actual?: string;
   /** The file whose error causes this finding. */
   readonly follows?: string;
-  /** Of a note: a check could not finish, or the state is normal in rare cases and otherwise a loss. */
+  /** Marks a note about a check that could not finish, or about a state that is usually a loss. */
   readonly isUndecided?: true;
-  /** Of a check that could not finish: what it has left out. */
+  /** The part of the data that a check has left out because it could not finish. */
   readonly unchecked?: string;
 }
 

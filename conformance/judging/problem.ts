@@ -70,11 +70,11 @@ export interface Identity {
   readonly clause?: number;
   readonly harm?: Harm;
   /**
-   * Of lost data: the last fault before the loss was seen, such as `kill`. It is `none` without a fault, and
+   * The last fault before a loss was seen, such as `kill`. It is `none` without a fault, and
    * `random` in a test that draws its faults.
    */
   readonly fault?: string;
-  /** Of a valid request that has failed or has left a test undecided. */
+  /** The API and the error of a valid request that has failed or has left a test undecided. */
   readonly api?: string;
   readonly error?: string;
 }
@@ -83,7 +83,7 @@ export interface Identity {
 export interface Explanation {
   readonly requirement?: string;
   readonly api?: string;
-  /** Of a row that has this in place of a requirement. */
+  /** The outcome that the row accepts, if it names no requirement. */
   readonly outcome?: Outcome;
   readonly reason: string;
   readonly issue?: string;
@@ -103,7 +103,7 @@ export interface Problem extends Identity {
   readonly seenAt?: string;
   /** What was seen, for people, where no failed check says it. */
   readonly text?: string;
-  /** Of a problem that is `fixed`: the row that lists it. */
+  /** The baseline row that lists the problem, if its kind is `fixed`. */
   readonly row?: Explanation;
   readonly excuse?: Acceptance;
 }

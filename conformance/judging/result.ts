@@ -101,7 +101,7 @@ export interface CheckResult {
   readonly followUpOf?: string;
   /** Whether the case had stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
-  /** Of lost data after a fault: the kind of the last fault before the loss was seen, such as `kill`. */
+  /** The kind of the last fault before a loss was seen, such as `kill`. */
   readonly lastFault?: string;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string;
@@ -257,7 +257,7 @@ export interface CaseResult {
   readonly gaps?: readonly Gap[];
   /** An election or a stall during the attempt that the case had not caused. */
   readonly disturbance?: string;
-  /** Those of this attempt, oldest first. */
+  /** The events that were excused during this attempt, oldest first. */
   readonly excusedEvents?: readonly ExcusedEvent[];
   /**
    * The round of faults, from 1, with which the attempt has gone on after a failure in the attempt before it.

@@ -31,7 +31,7 @@ export interface StoredResult extends CaseResult {
   readonly baselineRow?: string;
   /** What the baseline says about each problem that it accepts. */
   readonly explanations?: readonly Explanation[];
-  /** Of a test that has seen a wrong answer: the verdict of its own checks. */
+  /** The verdict of the test's own checks, if it has seen a wrong answer. */
   readonly ownVerdict?: Verdict;
   readonly otherAttempts?: readonly StoredAttempt[];
   readonly replaces?: StoredAttempt;
@@ -106,5 +106,5 @@ export const listedRowOf = (result: CaseResult): Explanation | undefined =>
     .filter(isOwnProblem)
     .flatMap(({ excuse }) => (excuse?.by === 'baseline' ? excuse.row : []))[0];
 
-/** Names a row with its reason, as in `PRD-002: not implemented yet`. */
+/** Names a row with its reason, as in `PRD-002: acks is ignored`. */
 export const rowText = (row: Explanation): string => `${idOfRow(row)}: ${row.reason}`;

@@ -30,7 +30,7 @@ export interface ReadBack {
   readonly faults: readonly string[];
   /** Faults that were performed and found nothing to remove, such as a power loss without unsynced data. */
   readonly withoutEffect?: readonly string[];
-  /** Those of `faults` that have met no record which the cluster had to keep. */
+  /** The faults that put no record at risk which the cluster had to keep. */
   readonly withoutRisk?: readonly string[];
 }
 

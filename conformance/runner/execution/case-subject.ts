@@ -33,7 +33,7 @@ interface Watching {
   readonly loss?: (() => Ending | undefined) | undefined;
 }
 
-/** Returns for how long an operation has paused, or has waited in vain for a response. */
+/** Returns how long an operation has slept, or has waited before it timed out. */
 function waitedMsOf(operation: OperationName, args: object, answer: Answer<OperationName>): number {
   const { ms = 0, timeoutMs = 0 } = args as { readonly ms?: number; readonly timeoutMs?: number };
   if (operation === 'time.advance') return ms;

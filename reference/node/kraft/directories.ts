@@ -22,7 +22,7 @@ export interface DirectoryOptions {
   /** log.dirs, as paths below the root of the disk. */
   readonly directories: readonly string[];
   readonly clusterId?: string | undefined;
-  /** Of a node that is also a controller of a quorum. */
+  /** The network of the controller, if this node is also a controller of a quorum. */
   readonly controllerNetwork?: NodePorts['network'] | undefined;
 }
 

@@ -501,7 +501,7 @@ export class LogManager {
   }
 }
 
-/** Of two logs of one partition, returns the one that a move has replaced by the other, if any. */
+/** Returns the log that a move has replaced, if one of these two logs of a partition replaces the other. */
 function replacedOf(one: PartitionLog, other: PartitionLog): PartitionLog | undefined {
   const unmarked = [one, other].filter((log) => log.logDir.guard(() => isSuccessor(log)) === false);
   const isDecided = unmarked.length === 1 && !one.offline && !other.offline && one.topicId === other.topicId;

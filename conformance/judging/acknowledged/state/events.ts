@@ -38,7 +38,7 @@ export interface TimelineEvent {
   readonly isOutcome?: boolean;
   /** It deletes the topic. */
   readonly isDeletion?: boolean;
-  /** Of the response to DeleteRecords. */
+  /** The log start offset that a DeleteRecords response has returned. */
   readonly logStartOffset?: number;
   /** Of the acknowledgement of an idempotent write. */
   readonly producerId?: number;
