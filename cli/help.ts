@@ -2,4 +2,4 @@
 import { asTyped } from '../conformance/runner/command-line.ts';
 
 /** Replaces `ktck` at the start of each example by the words that start it here. */
-export const helpText = (text: string): string => text.replace(/^ {2}ktck /gm, `  ${asTyped('ktck ')}`);
+export const helpText = (text: string): string => text.replace(/^ {2}ktck /gm, () => `  ${asTyped('ktck ')}`);

@@ -92,7 +92,7 @@ describe('ktck check', () => {
     [64, 'cannot be written', [clean, '--out', join(folder, 'no/such/file')]],
     [64, 'to which nothing is written', [clean, '--out', join(clean, 'findings.txt')]],
     [64, 'holds 2 nodes of a cluster', [cluster]],
-    [64, `ktck check '${cluster}/`, [cluster]],
+    [64, `ktck -- check '${cluster}/`, [cluster]],
 
     [65, 'no such file', [join(folder, 'absent')]],
     [65, 'It has no Kafka files', [nothing]],

@@ -10,7 +10,7 @@ import type { Stop } from '../../conformance/inspect/partition-view.ts';
 import { inspectionText } from '../../conformance/inspect/report-text.ts';
 import { inspectionSarif } from '../../conformance/inspect/sarif.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { runCommand } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { inspected, refuseInside } from '../inspect.ts';
@@ -112,7 +112,7 @@ function refuseCluster(directory: string): void {
     /^(node|broker|controller)[-_]?\d+$/.test(name) && existsSync(join(directory, name, 'meta.properties'));
   const nodes = namesIn(directory).filter(isNode);
   if (nodes.length < 2) return;
-  const commands = nodes.map((name) => `\n  ktck check ${quoted(join(directory, name))}`).join('');
+  const commands = nodes.map((name) => `\n  ${runCommand(['check', join(directory, name)])}`).join('');
   throw new CommandError(
     exitCodes.usage,
     `${directory} holds ${nodes.length} nodes of a cluster. Check each of them:${commands}`,

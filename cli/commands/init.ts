@@ -4,9 +4,8 @@
  *
  * Errors  `CommandError` 64 if the file exists already.
  */
-import { constants, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -239,16 +238,17 @@ function isCommonJs(): boolean {
   return project !== undefined && !/"type"\s*:\s*"module"/.test(readFileSync(project, 'utf8'));
 }
 
-/** Copies an example of the package to a new file. It refuses to replace one. */
+/**
+ * Writes an example of the package to a new file, with its command as the user types it. It refuses to replace
+ * a file.
+ */
 function copy(example: string, file: string): void {
   const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';
+  const text = readFileSync(new URL(`${folder}${example}`, import.meta.url), 'utf8');
   try {
     mkdirSync(dirname(file), { recursive: true });
-    copyFileSync(
-      fileURLToPath(new URL(`${folder}${example}`, import.meta.url)),
-      file,
-      constants.COPYFILE_EXCL,
-    );
+    // A copy would keep the mode of a read-only installation.
+    writeFileSync(file, text.replace(/(?<=\s)ktck run (?=['-])/g, asTyped), { flag: 'wx' });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const why = code === 'EEXIST' ? 'exists already' : `cannot be written: ${message}`;

@@ -1,17 +1,23 @@
 /**
  * Commands as a reader can type them: `npm run ktck -- …` in a clone, `npx ktck …` where the package is
- * installed.
+ * installed, and `bin/ktck` of the archive as it was called.
  *
- * Shape   pure functions of the command line that started the run.
+ * Shape   functions of the command line that started the run.
  */
 import { publicAddress } from '../driver/security/public-address.ts';
 
 /** A clone runs the sources, the package a bundle. */
 const isClone = import.meta.url.endsWith('.ts');
 
+/** The words that start ktck. Only a shell script knows how it was called, so `bin/ktck` passes that on. */
+function ownName(): string {
+  const calledAs = process.env.KTCK_CALLED_AS;
+  if (calledAs) return quoted(calledAs);
+  return isClone ? 'npm run ktck --' : 'npx ktck';
+}
+
 /** Replaces the leading `ktck` of a command with the words that start it in this installation. */
-export const asTyped = (command: string): string =>
-  command.replace(/^ktck /, isClone ? 'npm run ktck -- ' : 'npx ktck ');
+export const asTyped = (command: string): string => command.replace(/^ktck(?= )/, ownName);
 
 /** The command line of a whole run. */
 export const runCommand = (argv: readonly string[]): string => asTyped(`ktck ${argv.map(quoted).join(' ')}`);

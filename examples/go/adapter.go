@@ -2,7 +2,7 @@
 
 // Tests a log and a checksum with ktck, without a broker:
 //
-//	npx ktck run 'stdio:go run adapter.go'
+//	ktck run 'stdio:go run adapter.go'
 //
 // Replace the first part by your library, and list in operations what it has. ktck writes one JSON line for
 // each operation to standard input, and reads one line with the answer. Log to standard error.

@@ -1,6 +1,6 @@
 """Tests a partitioner, an offset index, a time index and a record codec with ktck, without a broker.
 
-    npx ktck run 'stdio:python3 adapter.py'
+    ktck run 'stdio:python3 adapter.py'
 
 Replace the functions of the first part by calls to your library, and list in OPERATIONS what it has.
 ktck writes one JSON line for each operation to standard input, and reads one line with the answer.

@@ -1,6 +1,6 @@
 """Tests the leader election and the votes of a controller with ktck, without a cluster.
 
-    npx ktck run 'stdio:python3 controller.py'
+    ktck run 'stdio:python3 controller.py'
 
 Each operation gets `config`, `state` and `input`, and returns the next `state` and the `response`.
 Replace the functions by calls to your controller. int64 values are decimal strings.

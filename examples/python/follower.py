@@ -1,4 +1,4 @@
-"""The truncation of a follower. Test it with: npx ktck run 'stdio:python3 follower.py'"""
+"""The truncation of a follower. Test it with: ktck run 'stdio:python3 follower.py'"""
 import json
 import sys
 

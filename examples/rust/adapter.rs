@@ -1,6 +1,6 @@
 //! Tests an offset index, a time index and a checksum with ktck, without a broker:
 //!
-//!     npx ktck run 'stdio:rustc -O adapter.rs && exec ./adapter'
+//!     ktck run 'stdio:rustc -O adapter.rs && exec ./adapter'
 //!
 //! Replace the first part by your library, and list in OPERATIONS what it has. ktck writes one JSON line for
 //! each operation to standard input, and reads one line with the answer. int64 values are decimal strings,

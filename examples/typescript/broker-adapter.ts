@@ -2,7 +2,7 @@
  * Connects ktck with a broker that neither `tcp:` nor `exec:` can reach or start, for example one in a cloud
  * or a test of its own.
  *
- *     npx ktck run my-broker:9092 --adapter ./broker-adapter.ts
+ *     ktck run my-broker:9092 --adapter ./broker-adapter.ts
  *
  * This example connects to a running broker. Start yours in `cluster.start`, and add 'lifecycle' to the
  * capabilities; with handlers for `node.stop` and `node.start` ktck also tests what it keeps after a kill.

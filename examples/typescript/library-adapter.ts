@@ -1,7 +1,7 @@
 /**
  * Tests a codec that is a JavaScript module, without a broker.
  *
- *     npx ktck run --adapter ./library-adapter.ts
+ *     ktck run --adapter ./library-adapter.ts
  *
  * Replace the functions by calls to your library. `ktck doctor` lists the operations.
  */

@@ -102,7 +102,7 @@ process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 /** Runs the command of the example's first comment in the folder with this text. */
 function run(example: Example, text: string): Report {
   writeFileSync(join(folder, basename(example.file)), text);
-  const [, address] = /npx ktck run '(stdio:[^']+)'/.exec(text) ?? [];
+  const [, address] = /ktck run '(stdio:[^']+)'/.exec(text) ?? [];
   if (address === undefined) throw new Error(`${example.file} does not say how it is run`);
   const words = [join(root, 'cli/ktck.ts'), 'run', address, '--out', 'report'];
   const ended = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
