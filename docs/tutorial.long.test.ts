@@ -1,7 +1,7 @@
 /**
  * Goal    the commands and edits of the tutorial work as they are printed, and give the printed results.
- * Method  its steps run in a project whose `npx ktck` is this clone, with `--quick` narrowed to one case.
- *         tests/package covers step 1, and guides/run-in-ci.long.test.ts the workflow of step 7.
+ * Method  its steps run in a project whose `ktck` is this clone, with `--quick` narrowed to one case.
+ *         tests/package covers step 1.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,16 +25,13 @@ function project(quickCase: string) {
   const startNode = join(cwd, 'start-node');
   mkdirSync(join(cwd, 'bin'));
   writeScript(
-    join(cwd, 'bin/npx'),
-    `shift\ncase " $* " in *" --quick "*) set -- "$@" --select '${quickCase}';; esac
+    join(cwd, 'bin/ktck'),
+    `export KTCK_CALLED_AS=ktck\ncase " $* " in *" --quick "*) set -- "$@" --select '${quickCase}';; esac
 exec "${process.execPath}" "${join(clone, 'cli/ktck.ts')}" "$@"`,
   );
   const env = { ...process.env, NO_COLOR: '1', PATH: `${join(cwd, 'bin')}${delimiter}${process.env.PATH}` };
 
-  /**
-   * Runs a block of commands, requires this exit code, and returns the output as a user of the package sees
-   * it.
-   */
+  /** Runs a block of commands, requires this exit code, and returns the output. */
   async function run(commands: string, exitCode = 0): Promise<string> {
     const [code, output] = await new Promise<[unknown, string]>((resolve) =>
       execFile('sh', ['-ec', commands], { cwd, env }, (error, stdout, stderr) =>
@@ -42,7 +39,7 @@ exec "${process.execPath}" "${join(clone, 'cli/ktck.ts')}" "$@"`,
       ),
     );
     expect(code, `${commands}${output}`).toBe(exitCode);
-    return output.replaceAll('npm run ktck --', 'npx ktck');
+    return output;
   }
 
   /** Applies a diff of one line to `start-node`. */
@@ -124,6 +121,6 @@ test.each([
   'ktck reference refuses %s, which would run without a bug',
   { timeout: 60_000 },
   async (flags, message) => {
-    expect(await project('').run(`npx ktck reference ${flags}`, 64)).toContain(message);
+    expect(await project('').run(`ktck reference ${flags}`, 64)).toContain(message);
   },
 );

@@ -11,7 +11,7 @@ const introduction = `# Commands
 
 <!-- Generated from the help of ktck by npm run update. -->
 
-This page has the help of each command, as \`ktck COMMAND --help --all\` prints it. Type \`ktck\` as \`npx ktck\` in a project that has [installed the package](tutorial.md#1-install-the-kit), and as \`npm run ktck --\` in a clone.
+This page has the help of each command, as \`ktck COMMAND --help --all\` prints it. With [the archive](tutorial.md#1-install-the-kit) you type \`ktck\` as it stands here. Type it as \`npx ktck\` in a project that has installed the npm package, and as \`npm run ktck --\` in a clone.
 
 If you repeat a flag that selects or lists things, such as \`--select\`, all its values count. If you repeat any other flag, its last value counts. The [exit codes from 64 on](verdicts.md#exit-codes) mean the same in all commands.`;
 

@@ -26,6 +26,7 @@ const programs = [
   'tests/crash/crash-points.ts',
   'tests/bad-input/inspections.ts',
   'docs/build.ts',
+  'tools/archive.ts',
 ];
 
 describe.each(everyNth(3, programs))('%s', (program) => {

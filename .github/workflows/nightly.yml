@@ -26,6 +26,10 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.27'
+          cache: false
       - name: All tests with KTCK_SEED=${{ env.KTCK_SEED }}
         run: npm test -- --project='*' --shard=${{ matrix.shard }}/8
   mutants:

@@ -31,4 +31,10 @@ jobs:
         with:
           node-version: 26
           cache: npm
+      # The test of the archive runs the example for go test.
+      - uses: actions/setup-go@v6
+        if: startsWith(matrix.script, 'test:long')
+        with:
+          go-version: '1.27'
+          cache: false
       - run: npm run ${{ matrix.script }}

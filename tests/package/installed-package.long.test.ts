@@ -1,16 +1,36 @@
 /**
- * Tests the packed package outside the clone: types, `startCluster()` and every command.
+ * Tests the packed package outside the clone: types, `startCluster()` and every command. Then tests the
+ * archive that is made of it.
  * `npm run test:external -- --only package` covers the installation from a git address.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ownRuntime } from '../../tools/archive/runtime.ts';
 import { packClone, tryPackage } from './installed-package.ts';
+import { tryArchive } from './unpacked-archive.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-tarball-'));
+let tarball: string;
+beforeAll(() => {
+  tarball = packClone(folder);
+}, 1_800_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('the tarball installs, starts a cluster and runs every command', { timeout: 1_800_000 }, () => {
-  expect(tryPackage(packClone(folder), ['--engine-strict'])).toBeGreaterThan(0);
+  expect(tryPackage(tarball, ['--engine-strict'])).toBeGreaterThan(0);
+});
+
+const lacksGo = spawnSync('go', ['version']).status !== 0;
+
+test.skipIf(lacksGo)('where Go is installed, the archive tests a Go project without Node.js', () => {
+  tryArchive(tarball, folder);
+});
+
+test('no archive is made with the licence of another program, or without one', () => {
+  writeFileSync(join(folder, 'other'), 'MIT License');
+  for (const name of ['other', 'absent', '.'])
+    expect(() => ownRuntime(join(folder, name))).toThrow('--node-license FILE');
 });

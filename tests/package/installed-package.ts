@@ -140,10 +140,11 @@ function checkFixturesAlone(dist: string): void {
       throw new Error(`only index.${format} may load the reference broker, not fixtures.${format}`);
 }
 
-/** With the commands of the guide. */
+/** Runs the commands of the guide, with the npm package in the place of the archive. */
 function runClusterExample(folder: string): void {
   const guide = readFileSync(join(clone, 'docs/guides/cluster-setups.md'), 'utf8');
-  run(folder, 'sh', ['-ec', /^cp -R node_modules[^`]*/m.exec(guide)![0]]);
+  const commands = /^cp -R ~[^`]*/m.exec(guide)![0].replace(/~\/[^/]+/, 'node_modules/kafka-tck');
+  run(folder, 'sh', ['-ec', commands.replace(/^ktck /m, 'npx ktck ')]);
 }
 
 function compileAndRun(folder: string): void {
