@@ -11,6 +11,7 @@ import { endAfterTimeout, preparation, promised } from '../driver/waits.ts';
 import type { Question, Scene, Situation } from './scene.ts';
 import { durableLogs, untilFailedOver } from './steps/failover.ts';
 import { moveLeaders } from './steps/moves.ts';
+import type { KnownLog } from './workload/known-log.ts';
 import { endTransactions, openTransactions } from './workload/progress.ts';
 import { describe, ledBy } from './workload/requests.ts';
 import { afterLoss, undisturbed } from './workload/rules.ts';
@@ -67,12 +68,21 @@ export async function play(
     await endTransactions(workload, 'commit');
     if (isHealthy(workload)) await scene.ask('atEnd');
     await awaitStalled(workload);
-    await scene.audit(workload.intact);
+    await scene.audit(workload.intact.filter((log) => needsLastAudit(scene, log)));
   } finally {
     // A failure stands even if a broker does not come back.
     await scene.repair().catch(() => undefined);
     for (const { close } of scene.questions.values()) await close?.().catch(() => undefined);
   }
+}
+
+/**
+ * Whether a log is audited once more at the end. A later step leaves out those that the victim has served as
+ * their leader, and that have only grown since. The runner reads their new records back.
+ */
+function needsLastAudit({ workload, options }: Scene, { state, wasAsked }: KnownLog): boolean {
+  const hasOnlyGrown = state.cleanup === 'nothing' && state.producers !== 'transactional';
+  return !(options.isLaterStep && workload.movesLeaders && wasAsked && hasOnlyGrown);
 }
 
 /** Retires the partitions that need a complete ISR, and reports that their checks are left out. */
@@ -149,6 +159,7 @@ async function makeAndRecover(scene: Scene, { needs, make }: Situation): Promise
   await prepareForFailover(scene);
   await scene.ask('anyTime');
   scene.hasBegun = true;
+  scene.formerlyLed = await ledBy(scene.brokers, workload.intact, scene.victim);
   if (needs.length > 0 && workload.logs[0]!.state.replicas > 1) workload.rules = afterLoss();
   await make(scene);
   await recover(scene);
@@ -171,6 +182,8 @@ async function recover(scene: Scene): Promise<void> {
     endAfterTimeout(preparation('all replicas in sync'), 'after the fault');
   });
   for (const log of workload.logs) log.divergesAt = undefined;
+  if (isHealthy(workload)) await scene.askAroundFirstWrite(scene.formerlyLed);
+  scene.formerlyLed = [];
 
   // A follower learns the log start offset from a response of its leader, which these records bring about.
   let stalled = workload.intact.filter(({ state }) => !state.isIdle);
@@ -212,6 +225,7 @@ export async function awaitStalled(workload: Workload): Promise<void> {
 async function askVictimAsLeader(scene: Scene, mayKill: boolean): Promise<void> {
   const { workload, brokers, victim } = scene;
   const moved = await moveLeaders(workload, () => victim);
+  await scene.askAroundFirstWrite(moved);
   if (moved.length > 0) return await scene.askSettled(moved);
 
   const [first] = durableLogs(scene);

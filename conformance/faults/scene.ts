@@ -9,11 +9,14 @@ import { splitClause, type WithClause } from '../../spec/requirements/clauses.ts
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Capability } from '../driver/subject/operations.ts';
 import type { Brokers } from '../testkit/cluster/brokers.ts';
-import { auditLog } from './questions/audit.ts';
+import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
+import { askLeader, auditLog } from './questions/audit.ts';
 import type { Derivation } from './questions/derived-answers.ts';
 import type { Judge } from './workload/judge.ts';
-import { type ByLog, type Logs, ledBy } from './workload/requests.ts';
-import type { Workload } from './workload/workload.ts';
+import type { KnownLog } from './workload/known-log.ts';
+import { type ByLog, describe, type Logs, ledBy } from './workload/requests.ts';
+import { needsIsr } from './workload/topics.ts';
+import { isEmpty, type Workload } from './workload/workload.ts';
 import { isUnanswered } from './workload/writers.ts';
 
 /** A row of `situations.ts`. */
@@ -63,10 +66,15 @@ export interface SceneOptions {
   readonly isShort?: boolean;
   /** The questions are also asked before the first fault of the workload. */
   readonly asksBefore?: boolean;
-  /** Where leaders move on request, only the victim is asked for what follows from its batches. */
-  readonly asksOnlyVictim?: boolean;
+  /**
+   * An earlier step has asked all questions, so this one asks fewer leaders for what follows from their
+   * batches: only the victim, where leaders move on request.
+   */
+  readonly isLaterStep?: boolean;
   /** No broker is killed only to make another one the leader. */
   readonly keepsLeaders?: boolean;
+  /** Draws the order of changes. Without it, the same history gets the same order. */
+  readonly random?: (bound: number) => number;
 }
 
 export type Loss = 'kill' | 'power' | 'stop' | 'pause' | 'isolate';
@@ -74,6 +82,7 @@ export type Loss = 'kill' | 'power' | 'stop' | 'pause' | 'isolate';
 const returns = { kill: 'start', power: 'start', stop: 'start', pause: 'resume', isolate: 'rejoin' } as const;
 /** For a state that a broker reaches with its next metadata or its next Fetch. */
 const soonMs = 6_000;
+const firstWriteMs = 2_000;
 
 export class Scene {
   readonly workload: Workload;
@@ -85,6 +94,8 @@ export class Scene {
   /** The questions that have compared a response since the situation began. */
   readonly answered = new Set<string>();
   hasBegun = false;
+  /** The logs that the victim led before the situation, until their next leaders have been asked. */
+  formerlyLed: Logs = [];
   /** The second situation of a pair, until it begins. */
   next: Situation | undefined;
   missed: string | undefined;
@@ -189,8 +200,8 @@ export class Scene {
    */
   async askSettled(logs: Logs = this.workload.available): Promise<void> {
     const { brokers, workload, options, victim } = this;
-    const derivations = [...this.questions.values()].flatMap(({ atLeader = [] }) => atLeader);
-    if (!options.asksOnlyVictim || !workload.movesLeaders) await this.audit(logs, derivations);
+    const derivations = this.#derivations;
+    if (!options.isLaterStep || !workload.movesLeaders) await this.audit(logs, derivations);
     else if (brokers.isWhole) await this.audit(await ledBy(brokers, logs, victim), derivations);
     else await this.audit(logs);
 
@@ -202,15 +213,30 @@ export class Scene {
   }
 
   /**
-   * Checks each log that is not retired at its leader, and notes which questions the derivations have
-   * answered.
+   * Asks the new leader of one of these logs for what follows from its batches, before its first write and
+   * after it. Each call takes another log.
    */
+  async askAroundFirstWrite(logs: Logs): Promise<void> {
+    const { workload } = this;
+    const busy = logs.filter(({ state, isRetired, isStalled }) => !state.isIdle && !isRetired && !isStalled);
+    const log = busy[workload.audits % busy.length];
+    if (log === undefined || this.#derivations.length === 0) return;
+
+    await workload.attempt('first write', async () => {
+      this.#noteAnswered(await askLeader(workload, log, this.#derivations));
+      if (!log.isRetired && isEmpty(await workload.plain.tryWriteAll([log], firstWriteMs)))
+        this.#noteAnswered(await askLeader(workload, log, this.#derivations));
+    });
+  }
+
+  /** Checks each log that is not retired at its leader. */
   async audit(logs: Logs, derivations: readonly Derivation[] = []): Promise<void> {
     this.workload.audits += 1;
+    const views = await this.#viewsOfLeaders(logs);
     for (const log of logs) {
-      const compared = log.isRetired ? [] : await auditLog(this.workload, log, derivations);
-      for (const [name, { atLeader }] of this.questions)
-        if (this.hasBegun && atLeader?.some((each) => compared.includes(each))) this.answered.add(name);
+      if (log.isRetired) continue;
+      const asked = this.#hasTurn(log) ? derivations : [];
+      this.#noteAnswered(await auditLog(this.workload, log, asked, views.get(log)));
     }
   }
 
@@ -247,6 +273,36 @@ export class Scene {
       expected,
       isAnswered(values) ? {} : { consequence: 'stall' },
     );
+  }
+
+  /** Returns the view of each log from the one running broker that names itself as its leader. */
+  async #viewsOfLeaders(logs: Logs): Promise<ByLog<PartitionView | undefined>> {
+    const { brokers } = this;
+    const views = new Map<KnownLog, PartitionView | undefined>();
+    for (const node of logs.length > brokers.running.length ? brokers.running : [])
+      for (const [log, view] of await describe(brokers, logs, node))
+        if (view.leader === node) views.set(log, views.has(log) ? undefined : view);
+    return views;
+  }
+
+  /**
+   * Whether this audit asks for what follows from the log's batches. In a later step the states that differ
+   * only in their replication take turns, because their leaders store and search alike.
+   */
+  #hasTurn({ state }: KnownLog): boolean {
+    if (!this.options.isLaterStep || !needsIsr(state)) return true;
+    const alike = [...new Set(this.workload.logs.map((log) => log.state))].filter(needsIsr);
+    return state === alike[this.workload.audits % alike.length];
+  }
+
+  get #derivations(): Derivation[] {
+    return [...this.questions.values()].flatMap(({ atLeader = [] }) => atLeader);
+  }
+
+  /** Notes the questions to which these derivations belong as answered, once the situation has begun. */
+  #noteAnswered(compared: readonly Derivation[]): void {
+    for (const [name, { atLeader }] of this.questions)
+      if (this.hasBegun && atLeader?.some((each) => compared.includes(each))) this.answered.add(name);
   }
 
   /** Runs one question so that its ending stops no other, and notes whether it has compared a response. */

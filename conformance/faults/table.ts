@@ -116,7 +116,7 @@ export async function playCells(
   const { isController } = stepOf(situation) ?? {};
   const roles = await fillStates(workload, wantedStates(context, offered), { isController });
 
-  const scene = new Scene(workload, { ...roles, asksBefore: true });
+  const scene = new Scene(workload, { ...roles, asksBefore: true, random: context.random });
   await playAndReport(context, scene, rows, (name) => name === (question ?? name));
 
   // The files of a failure stay, for --keep-data. The first topic stays for the final read of the runner.
@@ -144,7 +144,8 @@ async function playStep(
   const scene = new Scene(workload, {
     ...roles,
     asksBefore: true,
-    asksOnlyVictim: own !== 'all',
+    random: context.random,
+    isLaterStep: own !== 'all',
     isShort: returns === 'after its session',
   });
   await playAndReport(context, scene, rows, isAsked);

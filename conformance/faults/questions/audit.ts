@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { endAfterTimeout, promised } from '../../driver/waits.ts';
+import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { type Snapshot, snapshotOf } from '../workload/snapshot.ts';
@@ -19,19 +20,23 @@ import { type Comparison, type Derivation, derivedAnswers, requirementOf } from 
 
 /** After this time a write decides whether records are lost, or whether the high watermark is late. */
 const quietMs = 2_000;
+/** Enough for the followers of a new leader to fetch from it. */
+const catchUpMs = 600;
 
 /**
  * Reads the partition from its leader, and checks its start, records, timestamps, transactions and derived
  * answers. Returns the derivations that have compared something. It may write a record. It ends the work if
- * the log cannot be read, or fails a check without having caught up.
+ * the log cannot be read, or fails a check without having caught up. `view` saves the first search for the
+ * leader.
  */
 export async function auditLog(
   workload: Workload,
   log: KnownLog,
   derivations: readonly Derivation[],
+  view?: PartitionView,
 ): Promise<Derivation[]> {
   const stableFrom = workload.stableFrom(log);
-  const snapshot = await awaitCaughtUpSnapshot(workload, log, stableFrom);
+  const snapshot = await awaitCaughtUpSnapshot(workload, log, stableFrom, view);
   if (log.isRetired) return [];
   if (typeof snapshot === 'string') {
     await workload.requireTopics();
@@ -47,6 +52,22 @@ export async function auditLog(
   checkLastStableOffset(log, snapshot, stableFrom);
   // The other partitions would each wait as long.
   if (!hasCaughtUp(log, snapshot, stableFrom) && log.isRetired) throw new CaseEnded({ kind: 'stopped' });
+  return await checkDerived(workload, log, snapshot, derivations);
+}
+
+/**
+ * Runs the derivations at the log's leader, and returns those that have compared something. It writes
+ * nothing, and leaves a leader that has not caught up soon to the next audit.
+ */
+export async function askLeader(
+  workload: Workload,
+  log: KnownLog,
+  derivations: readonly Derivation[],
+): Promise<Derivation[]> {
+  const isReady = (found: Snapshot | string): boolean => hasCaughtUp(log, found, workload.stableFrom(log));
+  const snapshot = await workload.brokers.lastWithin(catchUpMs, async () => await snapshotOf(log), isReady);
+  if (typeof snapshot === 'string' || !isReady(snapshot)) return [];
+  log.wasAsked = false;
   return await checkDerived(workload, log, snapshot, derivations);
 }
 
@@ -94,9 +115,13 @@ async function awaitCaughtUpSnapshot(
   { judge, plain, hasLostRecords }: Workload,
   log: KnownLog,
   stableFrom: bigint | undefined,
+  view: PartitionView | undefined,
 ): Promise<Snapshot | string> {
   const read = async (): Promise<Snapshot | string> => await snapshotOf(log);
   const isDone = (found: Snapshot | string): boolean => log.isRetired || hasCaughtUp(log, found, stableFrom);
+  const first = view && (await snapshotOf(log, view));
+  if (first !== undefined && isDone(first)) return first;
+
   const early = await judge.client.within(quietMs, read, isDone, { intervalMs: 200 });
   // A long wait would only delay the report of a loss in another partition.
   log.isRetired ||= hasLostRecords && !isDone(early);

@@ -5,8 +5,8 @@ import { nameOf } from '../workload/writers.ts';
 import { type Asked, larger, served } from './derived-answers.ts';
 
 /**
- * Checks that OffsetForLeaderEpoch ends an earlier epoch between its last batch and the next one, and the
- * current epoch at the high watermark or above.
+ * Checks that OffsetForLeaderEpoch ends an earlier epoch between its last batch and the next one, if the
+ * leader has written one, and the current epoch at the high watermark or above.
  */
 export async function epochEnds({
   log,
@@ -21,19 +21,20 @@ export async function epochEnds({
   if (!partition.brokers.client.versions('OffsetForLeaderEpoch') || leaderEpoch < 0) return;
 
   const changes = batches
-    .slice(1)
-    .map((next, at) => ({ last: batches[at]!, next }))
+    .map((last, at) => ({ last, next: batches[at + 1] }))
     // Deleted records can return without their epochs.
-    .filter(({ last }) => lastOffset(last) >= log.startAtMost)
-    .filter(({ last, next }) => last.partitionLeaderEpoch !== next.partitionLeaderEpoch);
+    .filter(({ last }) => lastOffset(last) >= log.startAtMost && last.partitionLeaderEpoch >= 0)
+    .filter(({ last, next }) => last.partitionLeaderEpoch < (next?.partitionLeaderEpoch ?? leaderEpoch));
   for (const { last, next } of new Set([...sample(changes, 2), ...changes.slice(-3)])) {
     const epoch = last.partitionLeaderEpoch;
     const row = await partition.endOfEpoch(leader, epoch, -1);
     const isBetween =
-      row !== undefined && row.endOffset > lastOffset(last) && row.endOffset <= next.baseOffset;
+      row !== undefined &&
+      row.endOffset > lastOffset(last) &&
+      (next === undefined || row.endOffset <= next.baseOffset);
     const expected = [
       row?.leaderEpoch === undefined ? undefined : epoch,
-      isBetween ? row.endOffset : next.baseOffset,
+      isBetween ? row.endOffset : (next?.baseOffset ?? end),
     ];
     compare(
       row,

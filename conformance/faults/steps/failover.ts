@@ -120,7 +120,11 @@ export async function hold(scene: Scene): Promise<void> {
   await workload.attempt('failover', async () => {
     await untilFailedOver(scene);
     if ((await scene.overlap()) && !(await mayHold(scene))) return;
-    const busy = workload.available.filter(({ state }) => !state.isIdle);
+    const { available } = workload;
+    await scene.askAroundFirstWrite(available.filter((log) => scene.formerlyLed.includes(log)));
+    scene.formerlyLed = [];
+
+    const busy = available.filter(({ state }) => !state.isIdle);
     await workload.fill(busy, 1);
     if (options.isShort) return;
     await advance(workload, busy, scene.hasCoordinators);

@@ -1,5 +1,6 @@
 /** Reads a whole partition from its leader. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import { batchesOf, type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
@@ -69,12 +70,20 @@ async function startOf(log: KnownLog, leader: number): Promise<bigint | undefine
   return startAtMost;
 }
 
-/** Reads the whole partition from its leader. If no leader serves all of it, it returns the reason. */
-export async function snapshotOf(log: KnownLog): Promise<Snapshot | string> {
+/** Returns the partition as its leader describes it, if Metadata names one. */
+async function viewOfLeader(log: KnownLog): Promise<PartitionView | undefined> {
   const { partition } = log;
   const last = partition.brokers.running.find((node) => node === log.lastLeader?.leader);
   const named = await partition.led(last);
-  const view = named === undefined || named.leader === last ? named : await partition.led(named.leader);
+  return named === undefined || named.leader === last ? named : await partition.led(named.leader);
+}
+
+/**
+ * Reads the whole partition from its leader, which `known` may name. If no leader serves all of it, it
+ * returns the reason.
+ */
+export async function snapshotOf(log: KnownLog, known?: PartitionView): Promise<Snapshot | string> {
+  const view = known ?? (await viewOfLeader(log));
   if (view === undefined) return 'Metadata names no leader';
 
   const { leader, leaderEpoch, replicas } = view;

@@ -34,6 +34,7 @@ export const elsewhere = [
 
 /** With three brokers, all of so many keys have other coordinators only if a broker coordinates nothing. */
 const mostKeys = 40;
+const mostKeysOfOneBroker = 12;
 
 export class Coordinator {
   readonly brokers: Brokers;
@@ -49,8 +50,8 @@ export class Coordinator {
   }
 
   /**
-   * Draws new keys until this broker coordinates one, and returns that coordinator. After `mostKeys` it takes
-   * any.
+   * Draws new keys until this broker coordinates one, and returns that coordinator. It takes any after
+   * `mostKeys`, or as soon as one broker seems to coordinate all keys.
    */
   static async on(
     node: number,
@@ -59,10 +60,12 @@ export class Coordinator {
     topicName: CaseContext['topicName'],
     name: string,
   ): Promise<Coordinator> {
+    const seen = new Set<number>();
     for (let attempt = 1; ; attempt++) {
       const key = `${topicName()}-${name}-${attempt}`;
       const coordinator = new Coordinator(brokers, kind, kind === 'group' ? groupIdFor(key) : key);
-      if ((await coordinator.node()) === node || attempt === mostKeys) return coordinator;
+      seen.add(await coordinator.node());
+      if (seen.has(node) || attempt >= (seen.size === 1 ? mostKeysOfOneBroker : mostKeys)) return coordinator;
     }
   }
 
