@@ -35,7 +35,7 @@ export const undisturbed: Rules = {
 };
 
 /** The workload can show that these requirements are violated, but not that they are met. */
-export const mayViolate: readonly RequirementId[] = ['IDM-004'];
+export const mayViolate: readonly RequirementId[] = ['IDM-004', 'QTA-023'];
 
 /** Returns the requirements that apply after the restart of a partition's only replica. */
 export const afterRestart = (keepsAcknowledged: RequirementId): Rules => ({

@@ -1,0 +1,284 @@
+/**
+ * The administrative changes that a broker misses while it is away.
+ *
+ * Shape   a row has one or two changes of one resource. Each is requested once, and adds what the brokers
+ *         are asked about afterwards. A new partition joins the workload, so that all other questions are
+ *         asked about it too.
+ */
+import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
+import { allBrokers, BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { assigned, aTopic } from '../../testkit/admin/topics.ts';
+import { askController, isListed, type View, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { batchesOf, Partition } from '../../testkit/cluster/partition-requests.ts';
+import { byName, component, ofClient, set, type Values } from '../../testkit/security/quotas.ts';
+import type { Scene } from '../scene.ts';
+import { reassign } from '../steps/moves.ts';
+import type { State } from '../workload/state.ts';
+import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
+
+/** A request that each broker must come to answer in the same way. */
+export interface Query {
+  readonly requirement: 'GUA-010' | 'TOP-010.2' | 'QTA-023';
+  read(node: number): Promise<unknown>;
+  /** The answer, if it follows from what the cluster has confirmed. */
+  readonly expected?: unknown;
+}
+
+export interface NamedTopic {
+  readonly name: string;
+  readonly state: State;
+}
+
+/** One series of changes. The topic `passing` does not exist before it. */
+export interface Series {
+  readonly scene: Scene;
+  readonly topics: Readonly<Record<'deleted' | 'recreated' | 'grown' | 'passing', NamedTopic>>;
+  /** By what they ask about. */
+  readonly queries: Map<string, Query>;
+  /** The requests that undo the changes outside of topics, by what they have changed. */
+  readonly undo: Map<string, () => Promise<unknown>>;
+}
+
+type Change = (series: Series) => Promise<unknown>;
+type Settings = Readonly<Record<string, string | null>>;
+
+export const topicShape = { partitions: 1, replicationFactor: 3 };
+const minimumIsr = 'min.insync.replicas';
+
+export const changesOfTopics: readonly (readonly Change[])[] = [
+  [(series) => deleteTopic(series, series.topics.deleted)],
+  [(series) => deleteTopic(series, series.topics.recreated), createAgain],
+  [
+    (series) => createTopic(series, series.topics.passing),
+    (series) => deleteTopic(series, series.topics.passing),
+  ],
+  [addPartition, reorderReplicas],
+  [
+    (series) => configureTopic(series, { 'retention.ms': '987654000', 'delete.retention.ms': '987654000' }),
+    (series) => configureTopic(series, { 'delete.retention.ms': null }),
+  ],
+];
+
+/** They need a cluster that no other case uses. No client notices their values. */
+export const changesOfCluster: readonly (readonly Change[])[] = [
+  ['900000000000', '800000000000'].map(
+    (bytes) => (series) => setDefault(series, 'log.retention.bytes', bytes),
+  ),
+  [repeatMinimumIsr, repeatMinimumIsr],
+  [
+    (series) => setQuotas(series, { producer_byte_rate: 1e9, consumer_byte_rate: 1e9 }),
+    (series) => setQuotas(series, { consumer_byte_rate: null }),
+  ],
+];
+
+/** Reduces a topic's Metadata to its id and its number of partitions, or to `unknown`. */
+const outlineOf = ({ errorCode, topicId: id, partitions }: View): unknown =>
+  errorCode === UNKNOWN_TOPIC_OR_PARTITION ? 'unknown' : { id, partitions: partitions.length };
+
+/** Adds the query for a topic's Metadata, in place of an earlier one. */
+function askForTopic({ scene, queries }: Series, { name, state }: NamedTopic, expected?: unknown): void {
+  const read = async (node: number): Promise<unknown> => {
+    const view = await viewOf(scene.brokers, name, node);
+    return view && outlineOf(view);
+  };
+  queries.set(`the topic *-${state.name}`, { requirement: 'GUA-010', read, expected });
+  queries.delete(`the number of batches of the topic *-${state.name}`);
+}
+
+/** The replicas of a new partition, among which is the broker that misses its creation. */
+const replicasFor = ({ victim, brokers, away }: Scene): number[] =>
+  [...new Set([victim, ...brokers.running, ...away])].slice(0, 3);
+
+async function deleteTopic(series: Series, topic: NamedTopic): Promise<void> {
+  const { workload, brokers } = series.scene;
+  if (!workload.offers('DeleteTopics') || !workload.topics.created.includes(topic.name)) return;
+  for (const log of workload.logs) log.isRetired ||= log.partition.topic === topic.name;
+
+  const isDeleted = (await workload.topics.delete([topic.name])).length > 0;
+  askForTopic(series, topic, isDeleted ? 'unknown' : undefined);
+  if (!isDeleted) return;
+  series.queries.set(`the number of batches of the topic *-${topic.state.name}`, {
+    requirement: 'TOP-010.2',
+    read: async (node) => batchesOf(await new Partition(brokers, topic.name).fetch(node, 0n)).length,
+    expected: 0,
+  });
+}
+
+/**
+ * Creates a topic, if possible with a replica on the victim. Returns whether the cluster has confirmed it.
+ */
+async function createTopic(series: Series, topic: NamedTopic): Promise<boolean> {
+  const { workload, brokers } = series.scene;
+  const settings = await workload.topics.configsOf(topic.state, topicShape);
+  const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
+  askForTopic(series, topic);
+
+  const placed = assigned(topic.name, [[0, replicasFor(series.scene)]]);
+  for (const form of [placed, aTopic(topic.name, { replicationFactor: 3 })]) {
+    const body = { topics: [{ ...form, configs }], timeoutMs, validateOnly: false };
+    const response = await askController(brokers, 'CreateTopics', 7, body);
+    if (response?.topics[0]?.errorCode !== NONE) continue;
+    workload.topics.created.push(topic.name);
+    return true;
+  }
+  return false;
+}
+
+/**
+ * Creates a deleted topic again. The running brokers must first have forgotten it, so that none takes records
+ * for the old one.
+ */
+async function createAgain(series: Series): Promise<void> {
+  const { workload, brokers } = series.scene;
+  const topic = series.topics.recreated;
+  if (workload.topics.created.includes(topic.name)) return;
+
+  for (const node of brokers.running) {
+    const isGone = async (): Promise<boolean> =>
+      (await viewOf(brokers, topic.name, node))?.partitions.length === 0 &&
+      (await new Partition(brokers, topic.name).fetch(node, 0n))?.errorCode !== NONE;
+    if (!(await brokers.lastWithin(timeoutMs, isGone, Boolean))) return;
+  }
+  await addToWorkload(series, topic, 0, async () => await createTopic(series, topic));
+}
+
+async function addPartition(series: Series): Promise<void> {
+  const { scene, topics } = series;
+  if (!scene.workload.offers('CreatePartitions')) return;
+  const grown = { name: topics.grown.name, count: 2, assignments: [{ brokerIds: replicasFor(scene) }] };
+  askForTopic(series, topics.grown);
+
+  await addToWorkload(series, topics.grown, 1, async () => {
+    const body = { topics: [grown], timeoutMs, validateOnly: false };
+    return (await askController(scene.brokers, 'CreatePartitions', 3, body))?.results[0]?.errorCode === NONE;
+  });
+}
+
+/**
+ * Creates a partition with `create`, checks that its ISR has no absent broker, and writes to it. It is left
+ * out of the workload unless it has three replicas and a running leader.
+ */
+async function addToWorkload(
+  series: Series,
+  { name, state }: NamedTopic,
+  index: number,
+  create: () => Promise<boolean>,
+): Promise<void> {
+  const { workload, brokers, judge, away } = series.scene;
+  const before: (View | undefined)[] = [];
+  for (const node of brokers.running) before.push(await viewOf(brokers, series.topics.grown.name, node));
+  const unlisted = away.filter((id) => before.every((view) => view && !isListed(view, id)));
+  if (!(await create())) return;
+
+  const view = await brokers.within(timeoutMs, async () => {
+    const found = await viewOf(brokers, name);
+    return (found?.partitions[index]?.leader ?? -1) >= 0 ? found : undefined;
+  });
+  const partition = view?.partitions[index];
+  if (view === undefined || partition?.replicas.length !== 3) return;
+
+  const absent = partition.isr.filter((id) => unlisted.includes(id));
+  const what = 'the absent brokers in the ISR of a new partition';
+  if (unlisted.length > 0) judge.advise('ISR-010.2', what, absent, [], 'cluster-state');
+  if (!brokers.running.includes(partition.leader)) return;
+
+  askForTopic(series, { name, state }, outlineOf(view));
+  const label = index === 0 ? `${state.name} (new)` : state.name;
+  const log = workload.add({ state: { ...state, name: label }, name }, partition);
+  log.mayBeUnknown = true;
+  await workload.fill([log], 5);
+}
+
+/** Reverses the replicas of a partition with a reassignment. */
+async function reorderReplicas({ scene: { workload, brokers }, topics, queries }: Series): Promise<void> {
+  if (!workload.offers('AlterPartitionReassignments')) return;
+  const { name, state } = topics.grown;
+  const read = async (node?: number): Promise<readonly number[] | undefined> =>
+    (await viewOf(brokers, name, node))?.partitions[0]?.replicas;
+
+  const reversed = (await read())?.toReversed();
+  if (reversed && (await reassign(brokers, new Map([[{ partition: { topic: name, index: 0 } }, reversed]]))))
+    queries.set(`the replicas of the topic *-${state.name}`, { requirement: 'GUA-010', read });
+}
+
+/** Sets the settings of a resource, or removes those with `null`. Returns whether that was confirmed. */
+async function alter({ brokers }: Scene, type: number, name: string, settings: Settings): Promise<boolean> {
+  const configs = Object.entries(settings).map(([key, value]) => ({
+    name: key,
+    configOperation: value === null ? DELETE : SET,
+    value,
+  }));
+  const resources = [{ resourceType: type, resourceName: name, configs }];
+  const response = await askController(brokers, 'IncrementalAlterConfigs', 1, { resources });
+  return response?.responses[0]?.errorCode === NONE;
+}
+
+/** Returns the value of a setting as this broker describes it: `null` if it lists none. */
+async function valueAt(
+  { brokers }: Scene,
+  node: number,
+  ...[resourceType, resourceName, key]: [type: number, name: string, key: string]
+): Promise<string | null | undefined> {
+  const resources = [{ resourceType, resourceName, configurationKeys: [key] }];
+  const [result] = (await brokers.call(node, 'DescribeConfigs', { resources }, 4))?.results ?? [];
+  if (result?.errorCode !== NONE) return undefined;
+  return result.configs.find(({ name }) => name === key)?.value ?? null;
+}
+
+const hasSettings = ({ workload }: Scene): boolean =>
+  workload.offers('IncrementalAlterConfigs', 'DescribeConfigs');
+
+async function configureTopic({ scene, topics, queries }: Series, settings: Settings): Promise<void> {
+  const { name, state } = topics.grown;
+  if (!hasSettings(scene) || !(await alter(scene, TOPIC, name, settings))) return;
+  for (const key of Object.keys(settings))
+    queries.set(`${key} of the topic *-${state.name}`, {
+      requirement: 'GUA-010',
+      read: async (node) => await valueAt(scene, node, TOPIC, name, key),
+    });
+}
+
+/** Sets a default of all brokers, unless the subject does not describe the former one. */
+async function setDefault({ scene, queries, undo }: Series, key: string, value: string): Promise<void> {
+  if (!hasSettings(scene)) return;
+  const read = async (node: number) => await valueAt(scene, node, BROKER, allBrokers, key);
+  if (!undo.has(key)) {
+    const before = await read(scene.brokers.running[0]!);
+    if (before === undefined) return;
+    undo.set(key, async () => await alter(scene, BROKER, allBrokers, { [key]: before }));
+  }
+  if (await alter(scene, BROKER, allBrokers, { [key]: value }))
+    queries.set(`the default ${key} of all brokers`, { requirement: 'GUA-010', read });
+}
+
+/**
+ * Makes the value of min.insync.replicas that is in effect the default of all brokers. Even that changes each
+ * partition with eligible leader replicas, and another value would change what internal topics guarantee.
+ */
+async function repeatMinimumIsr(series: Series): Promise<void> {
+  const { scene } = series;
+  const [node] = scene.brokers.running as [number];
+  if (!hasSettings(scene) || scene.brokers.avoidsKnownBug('FAULT-27', `a change of ${minimumIsr}`)) return;
+  const value = await valueAt(scene, node, BROKER, String(node), minimumIsr);
+  if (value) await setDefault(series, minimumIsr, value);
+}
+
+/** Sets quotas of a client id that no client has, or removes those with `null`. */
+async function setQuotas({ scene, topics, queries, undo }: Series, values: Values): Promise<void> {
+  const { workload, brokers } = scene;
+  if (!workload.offers('AlterClientQuotas', 'DescribeClientQuotas')) return;
+  const clientId = topics.passing.name;
+  const send = async (changed: Values): Promise<boolean> => {
+    const body = { entries: [set(ofClient(clientId), changed)], validateOnly: false };
+    return (await askController(brokers, 'AlterClientQuotas', 1, body))?.entries[0]?.errorCode === NONE;
+  };
+  const read = async (node: number): Promise<unknown> => {
+    const body = { components: [component('client-id', byName, clientId)], strict: true };
+    const response = await brokers.call(node, 'DescribeClientQuotas', body, 1);
+    return response?.entries?.flatMap((entry) => entry.values.map(({ key }) => key)).sort();
+  };
+
+  if (!(await send(values))) return;
+  undo.set(clientId, async () => await send({ producer_byte_rate: null, consumer_byte_rate: null }));
+  queries.set('the quotas of a client id', { requirement: 'QTA-023', read });
+}
