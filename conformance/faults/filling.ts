@@ -1,7 +1,7 @@
 /** Creates the topics of the states, gives the brokers their roles, and writes the first records. */
 
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
-import { controllerAmong } from './steps/faults.ts';
+import { controllerAmong } from './steps/controllers.ts';
 import { advance, openTransactions } from './workload/progress.ts';
 import type { State } from './workload/state.ts';
 import type { StateTopic, TopicShape } from './workload/topics.ts';

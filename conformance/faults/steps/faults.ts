@@ -6,18 +6,15 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
-import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { Scene } from '../scene.ts';
 import { addBurstLog, noteMissedCatchUp, writeBurst } from '../workload/burst.ts';
 import { describe, type Logs, ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
-import type { Workload } from '../workload/workload.ts';
+import { awayMs, changeController, controllerAmong } from './controllers.ts';
 import { areLedSoon, durableLogs, expectHandOver, hold, mayHold } from './failover.ts';
 import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, strand, writeOnce } from './unreplicated.ts';
 
-/** Longer than voters wait for their leader, and shorter than a session. */
-const awayMs = 2_500;
 const lateMs = 700;
 /** Longer than a short timeout for the transfer of a snapshot. */
 const transferMs = 6_000;
@@ -290,23 +287,24 @@ export async function loseController(scene: Scene): Promise<void> {
 
 /**
  * Kills the victim together with the controllers, or else the broker that is the controller, and holds the
- * fault.
+ * fault. The controller then changes several times before the victim returns.
  */
 export async function killWithController(scene: Scene): Promise<void> {
   if (scene.judge.cluster.controllers.length === 0)
     scene.victim = (await controllerAmong(scene.workload, scene.brokers.running)) ?? scene.victim;
   await withoutControllers(scene, 'kill', async () => await loseWithRequests(scene, 'kill', scene.victim));
   await hold(scene);
+  await changeController(scene);
 }
 
 /**
- * Kills the active controller, and holds the situation. With fewer than three controllers, it kills all and
- * starts them again at once.
+ * Changes the controller in each way, and holds the situation. Of three or more controllers, the last active
+ * one stays away meanwhile.
  */
 export async function replaceController(scene: Scene): Promise<void> {
   const { cluster, client } = scene.judge;
-  if (cluster.controllers.length < 3) await withoutControllers(scene, 'kill');
-  else {
+  await changeController(scene);
+  if (cluster.controllers.length >= 3) {
     const active = (await controllerAmong(scene.workload, cluster.controllers)) ?? cluster.controllers[0]!;
     scene.afterRepair.push(async () => await cluster.start(active));
     await cluster.stop(active, 'kill');
@@ -314,21 +312,6 @@ export async function replaceController(scene: Scene): Promise<void> {
   await writeOnce(scene);
   await client.sleep(awayMs);
   await hold(scene);
-}
-
-/**
- * Finds the active controller among these nodes. It prefers DescribeQuorum, because in KRaft mode Metadata
- * names any broker.
- */
-export async function controllerAmong(
-  workload: Workload,
-  nodes: readonly number[],
-): Promise<number | undefined> {
-  const { brokers } = workload;
-  const id = workload.offers('DescribeQuorum')
-    ? (await brokers.call(undefined, 'DescribeQuorum', ofMetadataLog, 1))?.topics[0]?.partitions[0]?.leaderId
-    : (await brokers.call(undefined, 'Metadata', { topics: [] }, 12))?.controllerId;
-  return nodes.find((node) => node === id);
 }
 
 /** Moves leaders while the victim learns of it late: through a slow link, or else because it is paused. */
