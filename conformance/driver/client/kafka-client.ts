@@ -98,7 +98,8 @@ export class KafkaClient implements Client {
       other?.client.restrictions,
     );
     this.#connections.beforeEachSend = (request) => this.#requireTopicIds(request);
-    this.#router = other ? other.client.#router : new Router(session, this.#connections);
+    const isSteady = (): boolean => responsesOf(transcript)?.isSteady ?? false;
+    this.#router = other ? other.client.#router : new Router(session, this.#connections, isSteady);
     this.#topics = new CaseTopics(this, session, this.#connections, this.#router);
     this.waits = other?.client.waits ?? new CaseWaits(clockOf(session.subject, session.deadlines));
   }

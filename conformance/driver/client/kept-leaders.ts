@@ -25,14 +25,14 @@ export async function untilNamed<Value>(
   return value;
 }
 
-const keyOf = ({ topic, partition }: NamedPartition): string => `${topic}/${partition}`;
+export const keyOfPartition = ({ topic, partition }: NamedPartition): string => `${topic}/${partition}`;
 
 export class KeptLeaders {
   readonly #leaders = new Map<string, number | undefined>();
 
   /** Reads the leaders until they are the kept ones. If these are not named again, it keeps the new ones. */
   async find(partitions: readonly NamedPartition[], read: () => Promise<Leaders>): Promise<Leaders> {
-    const kept = partitions.map((each) => this.#leaders.get(keyOf(each)));
+    const kept = partitions.map((each) => this.#leaders.get(keyOfPartition(each)));
     const isOther = (leader: number | undefined, at: number): boolean =>
       leader !== undefined && kept[at] !== undefined && leader !== kept[at];
 
@@ -42,7 +42,8 @@ export class KeptLeaders {
   }
 
   keep(partitions: readonly NamedPartition[], leaders: Leaders): void {
-    for (const [at, partition] of partitions.entries()) this.#leaders.set(keyOf(partition), leaders[at]);
+    for (const [at, partition] of partitions.entries())
+      this.#leaders.set(keyOfPartition(partition), leaders[at]);
   }
 
   forget(): void {

@@ -2,7 +2,8 @@
  * Sends each request of a case to the broker that serves it (destinations.ts), so that a case holds on any
  * number of brokers.
  *
- * Shape   a request about partitions without a leader goes to the first running broker.
+ * Shape   a request about partitions without a leader goes to the first running broker. While the case has
+ *         changed nothing in the cluster, the leader of a partition is kept until it refuses a request.
  * Errors  the case is untestable if one request, fetch session or connection needs partitions that the
  *         subject has put on different brokers by its own choice.
  */
@@ -14,6 +15,7 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { untestable } from '../endings.ts';
+import { firstErrorOf } from '../responses/wrong-response.ts';
 import { versionUpTo } from '../subject/ranges.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import { runningLeadersOf } from '../topics/leaders.ts';
@@ -21,7 +23,7 @@ import type { Reply } from './client.ts';
 import type { Connections } from './connections.ts';
 import { Coordinators, type Exchange } from './coordinators.ts';
 import { destinationOf, hasError, type NamedPartition } from './destinations.ts';
-import { KeptLeaders } from './kept-leaders.ts';
+import { KeptLeaders, keyOfPartition } from './kept-leaders.ts';
 
 const notLeader: ReadonlySet<unknown> = new Set([NOT_LEADER_OR_FOLLOWER]);
 const notController: ReadonlySet<unknown> = new Set([NOT_CONTROLLER]);
@@ -42,11 +44,16 @@ export class Router {
   /** The leaders of the other topics when they were created, by partition. */
   readonly #firstLeaders = new Map<string, readonly (number | undefined)[]>();
   readonly #keptLeaders = new KeptLeaders();
+  /** By partition, the node that has served the last request about it alone. */
+  readonly #serving = new Map<string, number | undefined>();
+  readonly #isSteady: () => boolean;
   readonly #topicsInSessions = new Set<string>();
   #nodeOfSessions: number | undefined;
   #wasRefused = false;
 
-  constructor(session: Session, connections: Connections) {
+  /** `isSteady` says whether the case has done nothing that can move a leader. */
+  constructor(session: Session, connections: Connections, isSteady: () => boolean) {
+    this.#isSteady = isSteady;
     this.#session = session;
     this.#connections = connections;
     this.coordinators = new Coordinators(session, connections);
@@ -120,6 +127,7 @@ export class Router {
   forget(): void {
     this.coordinators.forget();
     this.#keptLeaders.forget();
+    this.#serving.clear();
     this.#nodeOfSessions = undefined;
   }
 
@@ -132,6 +140,7 @@ export class Router {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     // Where several nodes can lead it, a further topic joins the first one.
     this.#keptLeaders.keep(named, this.#firstLeaders.size > 0 ? [this.usualNode] : []);
+    this.#serving.clear();
     const leaders = await this.#leadersOf(named);
     this.#firstLeaders.set(topic, leaders);
     if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
@@ -189,6 +198,7 @@ export class Router {
 
   /** Replaces the known topic ids with the names of their topics. */
   #withTopicNames(partitions: readonly NamedPartition[]): NamedPartition[] {
+    if (!partitions.some(({ isId }) => isId)) return [...partitions];
     const names = new Map([...this.topicIds].map(([name, id]) => [id, name]));
     return partitions.map((each) =>
       each.isId && names.has(each.topic) ? { ...each, isId: false, topic: names.get(each.topic)! } : each,
@@ -211,16 +221,23 @@ export class Router {
 
   /**
    * Sends the request to the leader, and a second time if the leader of its only partition has just changed.
-   * It repeats nothing for a topic that the case has placed itself.
+   * It repeats nothing where the case may have moved the leader of a topic that it has placed itself.
    */
   async #toLeader(partitions: readonly NamedPartition[], body: Tree, exchange: Exchange): Promise<Reply> {
-    const leader = await this.leaderOf(partitions);
+    // With several partitions, some of a Produce may have been stored, so it cannot be repeated.
+    const [only] = partitions.length === 1 ? this.#withTopicNames(partitions) : [];
+    if (!only) return await exchange(await this.leaderOf(partitions), body);
+
+    const key = keyOfPartition(only);
+    const kept = this.#isSteady() ? this.#serving.get(key) : undefined;
+    const leader = kept ?? (await this.leaderOf(partitions));
     const reply = await exchange(leader, body);
-    // With several partitions, some of a Produce may have been stored.
-    if (reply.kind !== 'answer' || partitions.length > 1 || !hasError(reply.body, notLeader)) return reply;
+    const isServed = reply.kind === 'answer' && !firstErrorOf(reply.body);
+    this.#serving.set(key, isServed ? leader : undefined);
+    if (isServed || reply.kind !== 'answer' || !hasError(reply.body, notLeader)) return reply;
+
     const next = await this.leaderOf(partitions);
-    return next === undefined || next === leader || this.placedByCase.has(partitions[0]!.topic)
-      ? reply
-      : await exchange(next, body);
+    const mayRepeat = kept !== undefined || !this.placedByCase.has(only.topic);
+    return next !== undefined && next !== leader && mayRepeat ? await exchange(next, body) : reply;
   }
 }
