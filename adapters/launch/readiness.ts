@@ -15,6 +15,7 @@ import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 
 const pollMs = 50;
+const longestPollMs = 250;
 const answerTimeoutMs = 2_000;
 /** A node may register its handlers after it has begun to listen. */
 const withoutMetadataMs = 1_000;
@@ -70,9 +71,13 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
         : `is running, but did not answer on ${where} within ${limit}`;
       return withOutput(`${node.name} ${why}.`, node);
     }
-    await sleep(pollMs);
+    await pauseSince(deadline - timeoutMs);
   }
 }
+
+/** Pauses between two polls, the longer the older the wait is. A killed node may wait for its old session. */
+const pauseSince = (beganMs: number): Promise<void> =>
+  sleep(Math.min(longestPollMs, Math.max(pollMs, (performance.now() - beganMs) / 4)));
 
 async function requireRunning(node: OwnNode, where: string): Promise<void> {
   const how = await node.end();
@@ -102,7 +107,7 @@ export async function untilServing(
       const why = `is running, but did not answer on ${where} (KTCK_LISTEN) within ${timeoutMs / 1000} s (readyTimeoutMs)`;
       return withOutput(`${node.name} ${why}.`, node);
     }
-    await sleep(pollMs);
+    await pauseSince(deadline - timeoutMs);
   }
 }
 

@@ -10,6 +10,7 @@ import { splitClause } from '../../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import { show } from '../../driver/checks/values.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import type { Unexpected } from '../../driver/endings.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
@@ -42,6 +43,9 @@ export interface Comparison extends Meaning {
 
 /** `max.message.bytes` of the second topic. */
 export const secondTopicLimitBytes = 4_096;
+
+/** The longest pause between two attempts. */
+const mostIntervals = 15;
 
 const ignore = (): void => undefined;
 
@@ -83,6 +87,10 @@ export class RoundSession extends ConcurrentClient {
   readonly #findings: () => number;
   #findingsBeforeFaults = Infinity;
   readonly #producerIds = new Set<bigint>();
+  /** The nodes that have just refused a connection. */
+  readonly #refusing = new Set<number>();
+  /** By phase and node, the number of refused connections. */
+  readonly #refusals = new Map<string, number>();
   #names = 0;
   #records = 0;
   readonly #reported = new Set<string>();
@@ -129,6 +137,26 @@ export class RoundSession extends ConcurrentClient {
   override async disconnect(node: number): Promise<void> {
     this.stops++;
     await super.disconnect(node);
+  }
+
+  /**
+   * Opens a connection, unless the node has refused one a moment ago. That moment
+   * grows with each refusal in a phase, so that the clients together poll a stopped node as one would.
+   */
+  protected override async connect(node: number, timeoutMs: number): Promise<Connection | undefined> {
+    if (this.#refusing.has(node)) return undefined;
+    const connection = await super.connect(node, timeoutMs);
+    if (connection || this.#refusing.has(node) || this.judge.client.clock !== 'real') return connection;
+
+    const key = `${this.phase} ${node}`;
+    const refusals = (this.#refusals.get(key) ?? 0) + 1;
+    this.#refusals.set(key, refusals);
+    this.#refusing.add(node);
+    this.spawn(async () => {
+      await this.sleep(this.intervalMs * Math.min(refusals, mostIntervals));
+      this.#refusing.delete(node);
+    });
+    return undefined;
   }
 
   async nowMs(): Promise<number> {
@@ -201,7 +229,7 @@ export class RoundSession extends ConcurrentClient {
     const { phase, intervalMs } = this;
     return this.spawn(async () => {
       for (let pausedMs = 0; this.phase === phase && (await attempt()) !== true;) {
-        const pauseMs = intervalMs * Math.min(2 + Math.floor(pausedMs / 500), 15);
+        const pauseMs = intervalMs * Math.min(2 + Math.floor(pausedMs / (5 * intervalMs)), mostIntervals);
         await this.sleep(pauseMs);
         pausedMs += pauseMs;
       }

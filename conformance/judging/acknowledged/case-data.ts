@@ -64,6 +64,7 @@ export class CaseData {
   #unserved = 0;
   /** The read waits only for one failover. */
   #isBrief = false;
+  #reader: Reader | undefined;
 
   /** Each read may create a control topic, whose name `controlName` returns. */
   constructor(session: Session, journal: Journal, demands: Demands, controlName: (number: number) => string) {
@@ -147,29 +148,33 @@ export class CaseData {
    * read finds the data unavailable, it stops there and sets `isFinal`.
    */
   async readBeforeRestart(value: string): Promise<void> {
-    // A write could cover a loss, and a restart could repair what cannot be read now.
-    await this.readWithoutFault();
-    this.isFinal = !this.isAvailable;
-    if (this.isFinal) return;
+    await this.#withReader(async () => {
+      // A write could cover a loss, and a restart could repair what cannot be read now.
+      await this.readWithoutFault();
+      this.isFinal = !this.isAvailable;
+      if (this.isFinal) return;
 
-    await this.#withRead(async (read) => await read.writeEverywhere(value));
-
-    await this.#withRead(async (read) => {
-      await read.untilServed().catch(withoutResult);
-      const { topics, partitions, groups } = read.open;
-      const { length: findings } = this.acknowledged.findings;
-
-      for (const scope of this.acknowledged.partitions) {
-        scope.isUnreadable ||= findings > 0 || partitions.has(scope);
-        scope.log.requireServed(read.beganMs, read.wallMs);
-      }
-
-      const unknown = [...topics].filter(({ wasDescribed }) => !wasDescribed);
-      for (const topic of unknown) topic.acknowledged = undefined;
-      for (const offset of [...groups].flatMap(({ offsets }) => offsets)) offset.forget();
-      this.#unserved = unknown.length + groups.size;
-      if (!read.isDone) this.leftOut.push('the data that the broker did not return even before the restart');
+      await this.#withRead(async (read) => await read.writeEverywhere(value));
+      await this.#withRead(async (read) => await this.#requireServed(read));
     });
+  }
+
+  /** Reads what the cluster serves, and from then on requires that and nothing else. */
+  async #requireServed(read: FinalRead): Promise<void> {
+    await read.untilServed().catch(withoutResult);
+    const { topics, partitions, groups } = read.open;
+    const { length: findings } = this.acknowledged.findings;
+
+    for (const scope of this.acknowledged.partitions) {
+      scope.isUnreadable ||= findings > 0 || partitions.has(scope);
+      scope.log.requireServed(read.beganMs, read.wallMs);
+    }
+
+    const unknown = [...topics].filter(({ wasDescribed }) => !wasDescribed);
+    for (const topic of unknown) topic.acknowledged = undefined;
+    for (const offset of [...groups].flatMap(({ offsets }) => offsets)) offset.forget();
+    this.#unserved = unknown.length + groups.size;
+    if (!read.isDone) this.leftOut.push('the data that the broker did not return even before the restart');
   }
 
   /**
@@ -287,16 +292,25 @@ export class CaseData {
     });
   }
 
-  /**
-   * Runs `work` with a new `FinalRead` and its own client, which it closes afterwards. Failures of the
-   * subject are ignored. The first call sets `hasReadAll`.
-   */
+  /** Runs `work` with a new `FinalRead`. Failures of the subject are ignored. The first call sets `hasReadAll`. */
   async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
+    await this.#withReader(async (reader) => {
+      this.#controlNames.push(this.#controlName(this.#controlNames.length));
+      const read = new FinalRead(reader, this.journal, this.acknowledged, this.#controlNames.at(-1)!);
+      await work(read).catch(withoutResult);
+      this.hasReadAll ??= read.hasReadAll;
+    });
+  }
+
+  /** Runs `work` with a client that all reads within it share, and closes its connections afterwards. */
+  async #withReader(work: (reader: Reader) => Promise<void>): Promise<void> {
+    if (this.#reader) return await work(this.#reader);
+
     const reader = new Reader(this.#session);
-    this.#controlNames.push(this.#controlName(this.#controlNames.length));
-    const read = new FinalRead(reader, this.journal, this.acknowledged, this.#controlNames.at(-1)!);
-    await work(read).catch(withoutResult);
-    this.hasReadAll ??= read.hasReadAll;
+    this.#reader = reader;
+    await work(reader).finally(() => {
+      this.#reader = undefined;
+    });
     await reader.client.dispose().catch(withoutResult);
   }
 

@@ -66,7 +66,7 @@ export class ConcurrentClient {
     this.#throwIfEnded();
     const idle = this.#idle.get(node) ?? [];
     this.#idle.set(node, idle);
-    const connection = idle.pop() ?? (await this.#connect(node, timeoutMs));
+    const connection = idle.pop() ?? (await this.connect(node, timeoutMs));
     if (connection === undefined) return undefined;
     await connection.send(api, version, body as Tree);
     const reply = await this.#receive(connection, timeoutMs);
@@ -105,7 +105,7 @@ export class ConcurrentClient {
   }
 
   /** Opens a connection. Returns `undefined` if that fails, or if its ApiVersions request does. */
-  async #connect(node: number, timeoutMs: number): Promise<Connection | undefined> {
+  protected async connect(node: number, timeoutMs: number): Promise<Connection | undefined> {
     const connection = await this.#client.connect(node).catch(withoutConnection);
     if (connection === undefined || !this.asksForVersions) return connection;
 
