@@ -1,10 +1,10 @@
 /**
- * Lists the processes of this machine on Linux. Starting `ps` for that would take the runner ten times as
- * long, because a fork copies the page tables of its heap.
+ * Lists this process and those that are younger, on Linux. Starting `ps` for that would take the runner ten
+ * times as long, because a fork copies the page tables of its heap.
  *
  * Errors  none: without /proc the list is empty.
  * Source  proc(5): /proc/PID/stat has the state in field 3, the parent in 4, the group in 5, CPU times in
- *         ticks of 10 ms in 14 to 17, the number of threads in 20, and resident pages in 24.
+ *         ticks of 10 ms in 14 to 17, the number of threads in 20, the start in 22, and resident pages in 24.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -23,12 +23,20 @@ export interface MeasuredProcess extends ProcessRow {
   /** With that of its children that have ended. */
   readonly cpuMs: number;
   readonly bytes: number;
+  readonly startTicks: number;
 }
 
+/** The processes that began before this one. The runner has started none of them, so it reads each once. */
+let older = new Set<string>();
+
 export function processTable(): MeasuredProcess[] {
-  return emptyOnError(() => readdirSync('/proc'))
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((pid) => emptyOnError(() => [processOf(Number(pid))]));
+  const pids = new Set(emptyOnError(() => readdirSync('/proc')).filter((name) => /^\d+$/.test(name)));
+  older = older.intersection(pids);
+  const rows = [...pids.difference(older)].flatMap((pid) => emptyOnError(() => [processOf(Number(pid))]));
+
+  const ownTicks = rows.find(({ pid }) => pid === process.pid)?.startTicks ?? 0;
+  for (const { pid, startTicks } of rows) if (startTicks < ownTicks) older.add(String(pid));
+  return rows.filter(({ startTicks }) => startTicks >= ownTicks);
 }
 
 function processOf(pid: number): MeasuredProcess {
@@ -43,6 +51,7 @@ function processOf(pid: number): MeasuredProcess {
     state: `${fields[0]}${field(20) > 1 ? 'l' : ''}`,
     cpuMs: (field(14) + field(15) + field(16) + field(17)) * tickMs,
     bytes: field(24) * pageBytes,
+    startTicks: field(22),
   };
 }
 

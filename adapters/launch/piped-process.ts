@@ -26,8 +26,8 @@ export interface PipedProcess {
 /** File descriptors. */
 type Pipe = Record<'read' | 'write', number>;
 
-/** Enough for nine processes. Each call of `mkfifo` blocks the runner. */
-const pipesAtOnce = 27;
+/** Enough for 27 processes. Each call of `mkfifo` blocks the runner. */
+const pipesAtOnce = 81;
 const sparePipes: Pipe[] = [];
 
 /**
