@@ -8,6 +8,7 @@
  * Errors  `STILL_ANSWERS` and `ANSWERS_AGAIN`, which make the case inconclusive.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { intercepting } from '../../conformance/driver/subject/intercepting.ts';
 import type { OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
 
 /** ApiVersions v0 as a whole frame: key 18, version 0, correlation id 1, client id "ktck". */
@@ -68,7 +69,8 @@ export function withCheckedFaults(
     if (operation === 'node.stop') stopped.add(node);
     return answer;
   };
-  return { ...subject, call };
+  const changing = ['cluster.start', 'cluster.stop', 'node.stop', 'node.pause'] as const;
+  return intercepting(subject, [...changing, ...rechecking], call);
 }
 
 /** An adapter may throw for a node that it has stopped. */

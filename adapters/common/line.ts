@@ -11,6 +11,7 @@
 import type { Socket } from 'node:net';
 import { setImmediate as immediate } from 'node:timers/promises';
 import { usualFrameBytes } from '../../conformance/driver/subject/operations.ts';
+import { write } from '../../reference/hosts/node/ports/socket-io.ts';
 import type { Frames } from './login.ts';
 import { Refused } from './subject.ts';
 
@@ -54,7 +55,7 @@ export class Line implements Channel {
   }
 
   send(bytes: Uint8Array): void {
-    if (!this.#closed && this.#socket.writable) this.#socket.write(bytes);
+    if (!this.#closed && this.#socket.writable) write(this.#socket, bytes);
   }
 
   async receive(
@@ -108,7 +109,7 @@ export class Line implements Channel {
     this.#pieces.push(chunk);
     this.#held += chunk.byteLength;
     if (this.#held < this.#wanted) return;
-    this.#cut(Buffer.concat(this.#pieces, this.#held));
+    this.#cut(this.#pieces.length === 1 ? chunk : Buffer.concat(this.#pieces, this.#held));
     if (!this.#hasRoom) this.#socket.pause();
     this.#wake?.();
   }
@@ -131,16 +132,16 @@ export class Line implements Channel {
       at += this.#wanted;
       this.#wanted = lengthBytes;
     }
-    // A view would keep the frames before it in memory.
-    this.#pieces = [at === 0 ? whole : Buffer.from(whole.subarray(at))];
     this.#held = whole.byteLength - at;
+    // A view would keep the frames before it in memory.
+    this.#pieces = this.#held === 0 ? [] : [at === 0 ? whole : Buffer.from(whole.subarray(at))];
   }
 
   /** Takes the oldest frame. Reading goes on when all are taken. */
   #next(): Buffer | undefined {
     const frame = this.#frames.shift();
     this.#bytes -= frame?.byteLength ?? 0;
-    if (this.#frames.length === 0 && this.#hasRoom) this.#socket.resume();
+    if (this.#frames.length === 0 && this.#socket.isPaused() && this.#hasRoom) this.#socket.resume();
     return frame;
   }
 

@@ -16,6 +16,7 @@ import { harmless } from '../../conformance/wire/harmless.ts';
 import type { RequestOf } from '../../conformance/wire/messages.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
+import { write } from '../../reference/hosts/node/ports/socket-io.ts';
 import type { LosesResponse } from './lost-writes.ts';
 
 const host = '127.0.0.1';
@@ -166,7 +167,7 @@ export class Stream {
       else if (content === 'close') this.#target.destroySoon();
       else {
         this.#heldBytes -= content.byteLength;
-        this.#target.write(content);
+        write(this.#target, content);
         this.#delivered(content);
       }
     }
@@ -375,7 +376,7 @@ export class Links {
       const awaitsResponse = requests.lastUsedMs > responses.lastUsedMs;
       if (isRequest === awaitsResponse) return false;
       const message = isRequest ? 'request' : 'response';
-      return [...this.filters].some((passes) => !passes(message, { sender, receiver: node }));
+      return this.filters.values().some((passes) => !passes(message, { sender, receiver: node }));
     };
 
     const pass = (source: Socket, target: Socket): Stream => {

@@ -3,6 +3,7 @@
  *
  * Errors  `cluster.start` throws `SubjectUnavailable` until the cluster is proven empty.
  */
+import { intercepting } from '../../conformance/driver/subject/intercepting.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -16,7 +17,7 @@ import { answerTo, type Question } from '../common/question.ts';
 export function withEmptyCluster(subject: Subject, options: CheckOptions): Subject {
   let isChecked = false;
   const call: Subject['call'] = async (operation, args) => {
-    if (operation !== 'cluster.start' || isChecked) return await subject.call(operation, args);
+    if (isChecked) return await subject.call(operation, args);
 
     const started = await subject.call('cluster.start', { config: {} });
     if (!('ok' in started)) return started;
@@ -28,7 +29,7 @@ export function withEmptyCluster(subject: Subject, options: CheckOptions): Subje
     await subject.call('cluster.stop', {});
     return await subject.call(operation, args);
   };
-  return { ...subject, call };
+  return intercepting(subject, ['cluster.start'], call);
 }
 
 async function ask(subject: Subject, node: number, timeoutMs: number, question: Question): Promise<Tree> {

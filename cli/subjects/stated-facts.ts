@@ -7,6 +7,7 @@ import { withLimits } from '../../adapters/common/limits.ts';
 import { withRemoteTier } from '../../adapters/common/stated-remote-tier.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
+import { intercepting } from '../../conformance/driver/subject/intercepting.ts';
 import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
 import { knownAsOf } from './releases.ts';
 import type { SubjectFile } from './subject-keys.ts';
@@ -55,9 +56,8 @@ export function described(subject: Subject, file: SubjectFile): Subject {
 /** Asks only for clusters of these sizes. */
 function withSizes(subject: Subject, sizes: readonly number[]): Subject {
   const call: Subject['call'] = async (operation, args) => {
-    if (operation !== 'cluster.start') return await subject.call(operation, args);
     const nodes = sizeFor((args as { readonly nodes?: number }).nodes ?? 1, sizes);
     return await subject.call(operation, { ...args, nodes });
   };
-  return { ...subject, call };
+  return intercepting(subject, ['cluster.start'], call);
 }

@@ -7,7 +7,6 @@
  */
 import { apis, type ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
-import { compareReleases } from './releases.ts';
 
 /** A range of versions, both ends included. */
 export interface VersionRange {
@@ -26,7 +25,7 @@ export const apiNameOf = (key: number): string | undefined => byKey.get(key)?.na
  * old ones (KIP-896).
  */
 export const knownRelease = (release: string): ReleaseName =>
-  compareReleases(release, '4.0') < 0 ? '3.9.2' : newestRelease;
+  (Number.parseInt(release, 10) || 0) < 4 ? '3.9.2' : newestRelease;
 
 /** The versions that the specification defines for this release. */
 export function specifiedRange(api: string, release: string): VersionRange | undefined {

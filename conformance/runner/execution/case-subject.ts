@@ -24,6 +24,14 @@ const disturbances: readonly string[] = [
   'fault.begin',
 ];
 
+const waits: readonly OperationName[] = ['wire.receive', 'wire.accept', 'time.advance'];
+
+const alreadyEnded: Ending = {
+  kind: 'inconclusive',
+  cause: 'dismissed',
+  reason: 'the case has already ended',
+};
+
 /** What tells a case that its cluster is lost. */
 interface Watching {
   /** The nodes that the case starts itself. */
@@ -47,6 +55,7 @@ export class CaseSubject {
   isHalted = false;
   /** The kind of the last fault that the case has asked for. */
   lastFault: string | undefined;
+  readonly #inner: Subject;
   #isOpen = true;
   /**
    * Nodes that the runner has not started, that it stopped or paused, or is stopping or starting at this
@@ -69,44 +78,7 @@ export class CaseSubject {
     this.#down = new Set(notStarted);
     this.#loss = loss;
     this.#controllerExits = new ControllerExits(subject, controllers);
-    const call: Subject['call'] = async (operation, args) => {
-      if (!this.#isOpen)
-        throw new CaseEnded({
-          kind: 'inconclusive',
-          cause: 'dismissed',
-          reason: 'the case has already ended',
-        });
-      if (this.isHalted) throw new CaseEnded({ kind: 'stopped' });
-      const lost = operation === 'time.advance' ? loss?.() : undefined;
-      if (lost) throw new CaseEnded(lost);
-      this.#controllerExits.noteOperation(operation, args);
-      if (operation === 'node.start') await this.#endAfterLoss();
-
-      const node = (args as { readonly node?: number }).node;
-      const isControl = operation === 'node.stop' || operation === 'node.start';
-      if (isControl || operation === 'node.pause') this.#down.add(node!);
-      this.#hasDisturbed ||= disturbances.includes(operation);
-      this.lastFault = lastFaultIn([{ operation, args } as ControlCall]) ?? this.lastFault;
-      this.#hasCut ||= disturbances.includes(operation) && !isControl && operation !== 'node.pause';
-
-      const beganMs = performance.now();
-      const answer = await subject.call(operation, args);
-      if (isControl) this.#restartMs += performance.now() - beganMs;
-      if ('error' in answer && answer.error.code === 'ANSWERS_AGAIN')
-        this.#undoneStop = { kind: 'inconclusive', cause: 'not-reached', reason: answer.error.message };
-      // Also after a failed start: from now on it is the subject's fault that the node is down.
-      if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
-      // A fault at the disk freezes or ends the node at a moment of its own.
-      const begun = operation === 'fault.begin' && 'ok' in answer ? (args as BoundaryFault) : undefined;
-      if (begun && boundaryFaults[begun.kind].boundary === 'disk') this.#down.add(begun.node);
-
-      const hasFailedStart = operation === 'node.start' && 'error' in answer;
-      if (hasFailedStart) this.#controllerExits.noteFailedStart(node!);
-      const waitedMs = waitedMsOf(operation, args, answer);
-      if (hasFailedStart || (waitedMs > 0 && this.#controllerExits.noteWait(waitedMs)))
-        await this.#endAfterLoss();
-      return answer;
-    };
+    this.#inner = subject;
 
     this.subject = {
       name: subject.name,
@@ -119,11 +91,60 @@ export class CaseSubject {
       ...(subject.stopsAllNodes && { stopsAllNodes: true }),
       ...(subject.waits && { waits: subject.waits }),
       ...(subject.outputs && { outputs: subject.outputs }),
-      call,
+      call: this.#call,
       diagnostics: () => subject.diagnostics(),
       stop: () => subject.stop(),
     };
   }
+
+  /** Rejects the operation if the case has ended, and otherwise passes it on. */
+  readonly #call: Subject['call'] = (operation, args) => {
+    if (!this.#isOpen) return Promise.reject(new CaseEnded(alreadyEnded));
+    if (this.isHalted) return Promise.reject(new CaseEnded({ kind: 'stopped' }));
+    if (operation === 'wire.send') return this.#inner.call(operation, args);
+    return waits.includes(operation) ? this.#wait(operation, args) : this.#control(operation, args);
+  };
+
+  /** Sleeps, or waits for a frame or a connection, and ends the case if its cluster is lost. */
+  readonly #wait: Subject['call'] = async (operation, args) => {
+    const lost = operation === 'time.advance' ? this.#loss?.() : undefined;
+    if (lost) throw new CaseEnded(lost);
+
+    const answer = await this.#inner.call(operation, args);
+    const waitedMs = waitedMsOf(operation, args, answer);
+    if (waitedMs > 0 && this.#controllerExits.noteWait(waitedMs)) await this.#endAfterLoss();
+    return answer;
+  };
+
+  /** Performs any other operation, and notes what it does to the nodes. */
+  readonly #control: Subject['call'] = async (operation, args) => {
+    this.#controllerExits.noteOperation(operation, args);
+    if (operation === 'node.start') await this.#endAfterLoss();
+
+    const node = (args as { readonly node?: number }).node;
+    const isControl = operation === 'node.stop' || operation === 'node.start';
+    if (isControl || operation === 'node.pause') this.#down.add(node!);
+    this.#hasDisturbed ||= disturbances.includes(operation);
+    this.lastFault = lastFaultIn([{ operation, args } as ControlCall]) ?? this.lastFault;
+    this.#hasCut ||= disturbances.includes(operation) && !isControl && operation !== 'node.pause';
+
+    const beganMs = performance.now();
+    const answer = await this.#inner.call(operation, args);
+    if (isControl) this.#restartMs += performance.now() - beganMs;
+    if ('error' in answer && answer.error.code === 'ANSWERS_AGAIN')
+      this.#undoneStop = { kind: 'inconclusive', cause: 'not-reached', reason: answer.error.message };
+    // Also after a failed start: from now on it is the subject's fault that the node is down.
+    if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
+    // A fault at the disk freezes or ends the node at a moment of its own.
+    const begun = operation === 'fault.begin' && 'ok' in answer ? (args as BoundaryFault) : undefined;
+    if (begun && boundaryFaults[begun.kind].boundary === 'disk') this.#down.add(begun.node);
+
+    if (operation === 'node.start' && 'error' in answer) {
+      this.#controllerExits.noteFailedStart(node!);
+      await this.#endAfterLoss();
+    }
+    return answer;
+  };
 
   /** Ends the case if a node has ended by itself, or if another case has found the cluster gone. */
   async #endAfterLoss(): Promise<void> {

@@ -7,7 +7,13 @@
  *         driver/security/remove-security-changes.ts.
  */
 import { entryOf } from '../../driver/map-entries.ts';
-import { prefixOf, type Subject } from '../../driver/subject/operations.ts';
+import {
+  type Answer,
+  type OperationName,
+  type Operations,
+  prefixOf,
+  type Subject,
+} from '../../driver/subject/operations.ts';
 import { fromBase64 } from '../../driver/subject/perform.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { type Change, changesIn, mayHaveApplied, type Resource, resourceText } from './setting-changes.ts';
@@ -92,11 +98,27 @@ export class ChangedSettings {
     return session && { ...session, subject: this.#inner };
   }
 
-  readonly #call: Subject['call'] = async (operation, args) => {
-    const { node, connection: id, bytes } = args as { node: number; connection: number; bytes: string };
+  /** Passes a request on at once, unless it changes settings, and a response, unless it may refuse that. */
+  readonly #call: Subject['call'] = (operation, args) => {
+    const { connection: id, bytes } = args as { connection: number; bytes: string };
     const connection = this.#connections.get(id);
-    if (operation === 'wire.send' && connection) await this.#noteRequest(connection, bytes);
     if (operation === 'wire.close') this.#connections.delete(id);
+
+    const isRequest = operation === 'wire.send' && connection !== undefined;
+    const changes = isRequest ? changesIn(bytes, prefixOf(this.#inner.limits)) : [];
+    const isWatched = operation === 'wire.open' || changes.length > 0 || connection?.unanswered[0];
+    return isWatched ? this.#callAndNote(operation, args, changes) : this.#inner.call(operation, args);
+  };
+
+  /** Performs the operation, and notes the connection that it opens, its changes, or their refusal. */
+  async #callAndNote<Name extends OperationName>(
+    operation: Name,
+    args: Operations[Name]['args'],
+    changes: readonly Change[],
+  ): Promise<Answer<Name>> {
+    const { node, connection: id } = args as { node: number; connection: number };
+    const connection = this.#connections.get(id);
+    if (connection && changes.length > 0) await this.#noteChanges(connection, changes);
 
     const answer = await this.#inner.call(operation, args);
     if (!('ok' in answer)) return answer;
@@ -105,11 +127,11 @@ export class ChangedSettings {
       this.#connections.set(ok.connection, { node, unanswered: [] });
     if (connection?.unanswered[0] && ok.frame) this.#noteResponse(connection, fromBase64(ok.frame));
     return answer;
-  };
+  }
 
   /** Notes the changes in a request, after it has read the former settings of their resources. */
-  async #noteRequest(connection: Connection, bytes: string): Promise<void> {
-    for (const change of changesIn(bytes, prefixOf(this.#inner.limits))) {
+  async #noteChanges(connection: Connection, changes: readonly Change[]): Promise<void> {
+    for (const change of changes) {
       const { resource } = change;
       const session = this.#session;
       if (!session) return;

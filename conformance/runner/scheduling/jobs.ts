@@ -95,15 +95,11 @@ export class Job {
   watching(subject: Subject): Subject {
     if (subject.clock === 'virtual' || this.#isReleased) return subject;
     this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();
-    const call: Subject['call'] = async (operation, args) => {
-      const pause = pauses.includes(operation) ? 1 : 0;
+    const call: Subject['call'] = (operation, args) => {
       this.#hasCalled = true;
-      this.#pausing += pause;
-      try {
-        return await subject.call(operation, args);
-      } finally {
-        this.#pausing -= pause;
-      }
+      if (!pauses.includes(operation)) return subject.call(operation, args);
+      this.#pausing++;
+      return subject.call(operation, args).finally(() => this.#pausing--);
     };
     return { ...subject, call };
   }

@@ -7,8 +7,10 @@
  *         in another cohort. So are those that keep the others waiting.
  * Units   real milliseconds.
  */
+
 import { CaseEnded } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
+import { intercepting } from '../../driver/subject/intercepting.ts';
 import type { OperationName, Subject } from '../../driver/subject/operations.ts';
 
 /** Operations that every case on the cluster would notice, each with the one that undoes it. */
@@ -106,7 +108,7 @@ export class FaultBarrier {
       })) as never;
     };
 
-    const subject = { ...this.#subject, call };
+    const subject = intercepting(this.#subject, ['time.advance', ...barriers] as OperationName[], call);
     const awaitEnd = async (): Promise<void> =>
       await new Promise((resolve) => {
         this.#awaitingEnd.push(resolve);

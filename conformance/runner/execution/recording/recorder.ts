@@ -144,5 +144,7 @@ const dataOf = (session: Session): SessionData =>
 function sizeOf(value: unknown): number {
   if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 8;
-  return Object.values(value).reduce<number>((sum, inner) => sum + sizeOf(inner), 0);
+  let size = 0;
+  for (const key in value) size += sizeOf((value as Record<string, unknown>)[key]);
+  return size;
 }

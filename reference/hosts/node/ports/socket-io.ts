@@ -78,3 +78,9 @@ export function writeDirectly(socket: Socket, bytes: Uint8Array): number {
     return 0;
   }
 }
+
+/** Writes all bytes: directly, and through the stream only those that the kernel does not take at once. */
+export function write(socket: Socket, bytes: Uint8Array): void {
+  const taken = writeDirectly(socket, bytes);
+  if (taken < bytes.byteLength) socket.write(bytes.subarray(taken));
+}
