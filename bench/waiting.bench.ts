@@ -7,21 +7,23 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, existsSync, mkdirSync, rmSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { ownUsage } from '../cli/run/own-load.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
 import { publish } from './lib/page.ts';
 import { table } from './lib/report.ts';
+import type { RunnerCost } from './lib/runner-cost.ts';
 
 const help = `Times everyday commands in fresh clones of HEAD and of another commit. Nothing else should run.
 
   npm run bench -- waiting 9abf902b                          installation, list, explain, start and test
   npm run bench -- waiting 9abf902b --only start --turns 5   one of them, or ci; the default is 3 turns
   npm run bench -- waiting 9abf902b --subject FILE           also ktck run --quick and a whole run on this subject, with
-                                                             their CPU time (--only quick, --only run); may be repeated
+                                                             their CPU time, requests and connections (--only quick,
+                                                             --only run); may be repeated
   npm run bench -- waiting 9abf902b --write                  puts the rows into docs/generated/bench.md
 
 The output of each command and the report of each run stay in out/waiting. To compare the verdicts of two runs:
@@ -50,6 +52,7 @@ interface Work {
 }
 
 const root = join(import.meta.dirname, '..');
+const costCounter = import.meta.resolve('./lib/runner-cost.ts');
 const ktck = [process.execPath, 'cli/ktck.ts'];
 
 const commands: Readonly<Record<string, Work>> = {
@@ -72,7 +75,10 @@ const commands: Readonly<Record<string, Work>> = {
 /** Returns the two runs on the subject of this file. */
 function runsOn(file: string): [name: string, Work][] {
   const subject = basename(dirname(resolve(file)));
-  const run = { argv: [...ktck, 'run', '--subject', resolve(file)], isRun: true };
+  // Each clone tests its own version of a subject of the project.
+  const inClone = relative(root, file);
+  const path = inClone.startsWith('..') ? resolve(file) : inClone;
+  const run = { argv: [...ktck, 'run', '--subject', path], isRun: true };
   return [
     [`quick/${subject}`, { ...run, title: `\`--quick\` on ${subject}`, argv: [...run.argv, '--quick'] }],
     [`run/${subject}`, { ...run, title: `a whole run on ${subject}` }],
@@ -100,29 +106,37 @@ function cloneOf(revision: string, cwd: string): string {
   return cwd;
 }
 
-/**
- * The time until the end, and then the time until the milestone, or the CPU time of a run with its nodes. The
- * output is kept beside `out`, the folder for a report.
- */
-async function timesOf(work: Work, cwd: string, out: string): Promise<number[]> {
+/** Runs the work, and returns its figures by the titles of their rows. The output is kept beside `out`. */
+async function figuresOf(work: Work, cwd: string, out: string): Promise<Record<string, number>> {
   const { title, argv, isRun, without = [], milestone } = work;
   for (const folder of without) rmSync(join(cwd, folder), { recursive: true, force: true });
-  const args = [...argv.slice(1), ...(isRun ? ['--out', out] : [])];
+  const args = isRun ? ['--import', costCounter, ...argv.slice(1), '--out', out] : argv.slice(1);
+  const env = { ...process.env, KTCK_COST_FILE: `${out}.cost.json` };
+
   const [beganMs, cpuBeforeMs] = [performance.now(), ownUsage().cpuMs];
   const elapsed = (): number => (performance.now() - beganMs) / 1000;
-  const child = spawn(argv[0]!, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(argv[0]!, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const log = `${out}.log`;
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (bytes: Buffer) => appendFileSync(log, bytes));
-  let reached: number | undefined;
+  let reached = Number.NaN;
   child.stdout.on('data', (bytes: Buffer) => {
-    if (milestone && bytes.includes(milestone.text)) reached ??= elapsed();
+    if (milestone && Number.isNaN(reached) && bytes.includes(milestone.text)) reached = elapsed();
   });
   const [status] = await once(child, 'close');
   process.stderr.write(`  ${basename(cwd)}: ${elapsed().toFixed(2)} s, exit code ${status}\n`);
   if (!(isRun ? [0, 1, 2] : [0]).includes(status))
     throw new Error(`${title} failed. Its output is in ${log}.`);
-  return [elapsed(), isRun ? (ownUsage().cpuMs - cpuBeforeMs) / 1000 : (reached ?? Number.NaN)];
+
+  if (!isRun) return { [title]: elapsed(), ...(milestone && { [milestone.title]: reached }) };
+  const cost: RunnerCost = JSON.parse(readFileSync(env.KTCK_COST_FILE, 'utf8'));
+  return {
+    [title]: elapsed(),
+    '… its CPU time, with the nodes': (ownUsage().cpuMs - cpuBeforeMs) / 1000,
+    '… the CPU time of the runner': cost.cpuSeconds,
+    '… its requests': cost.requests,
+    '… its connections': cost.connections,
+  };
 }
 
 async function rowsOf(name: string, clones: readonly string[]): Promise<string[][]> {
@@ -132,16 +146,18 @@ async function rowsOf(name: string, clones: readonly string[]): Promise<string[]
   mkdirSync(outputs, { recursive: true });
   if (!work.without)
     for (const cwd of clones) execFileSync(process.execPath, ['scripts/launch.cjs', '--version'], { cwd });
-  const times = clones.map((): number[][] => []);
+
+  const figures = clones.map((): Record<string, number>[] => []);
   for (let turn = 1; turn <= turns; turn++) {
     process.stderr.write(`${work.title}: turn ${turn} of ${turns}\n`);
     for (const [at, cwd] of clones.entries())
-      times[at]!.push(await timesOf(work, cwd, join(outputs, `${basename(cwd)}-${turn}`)));
+      figures[at]!.push(await figuresOf(work, cwd, join(outputs, `${basename(cwd)}-${turn}`)));
   }
-  const second = work.isRun ? { title: '… its CPU time, with the nodes' } : work.milestone;
-  return [work, second ?? []].flat().map(({ title }, column) => {
-    const [before, now] = times.map((own) => median(own.map((each) => each[column]!))) as [number, number];
-    return [title, String(turns), before.toFixed(2), now.toFixed(2), (now / before).toFixed(2)];
+
+  const shown = (figure: number): string => (figure < 1_000 ? figure.toFixed(2) : figure.toFixed(0));
+  return Object.keys(figures[0]![0]!).map((title) => {
+    const [before, now] = figures.map((own) => median(own.map((each) => each[title]!))) as [number, number];
+    return [title, String(turns), shown(before), shown(now), (now / before).toFixed(2)];
   });
 }
 
@@ -150,7 +166,7 @@ const clones = [cloneOf(commit, join(path, 'before')), cloneOf('HEAD', join(path
 const rows: string[][] = [];
 for (const name of names) rows.push(...(await rowsOf(name, clones)));
 await remove();
-const text = `Each command is timed from the start to the end of its process, in fresh clones of two commits that take turns. The figures are medians, in seconds.
+const text = `Each command is timed from the start to the end of its process, in fresh clones of two commits that take turns. The figures are medians, and the times are in seconds. The connections include the polls of starting nodes, and those of the proxies between nodes.
 
 ${table(['work', 'turns', `commit ${commit}`, 'the commit below', 'ratio'], rows)}`;
 publish('waiting', [{ title: 'Everyday commands', text, isPartial: true }], flags.write);

@@ -75,6 +75,7 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, head
   const counted = {
     ...summarise(results, leftovers, strict, run),
     ...(clients && { clients }),
+    ...(outcome.work && { work: outcome.work }),
     ...(outcome.faults && { faults: outcome.faults }),
     ...(outcome.faultLimits?.length ? { faultLimits: outcome.faultLimits } : {}),
   };
@@ -111,8 +112,8 @@ export function copyReport(
   report: Report,
   options: Parameters<typeof writeReport>[2],
 ): SubjectRun {
-  const { faults, faultLimits } = report.summary;
-  const outcome = { ...merged([{ report }]), ...(faults && { faults }), faultLimits };
+  const { faults, faultLimits, work } = report.summary;
+  const outcome = { ...merged([{ report }]), ...(faults && { faults }), faultLimits, work };
   return writeReport(path, { ...outcome, header: report.header }, options);
 }
 

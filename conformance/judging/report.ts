@@ -15,7 +15,7 @@ import type { Cause } from '../driver/endings.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
 import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
 import type { Baseline } from './baseline.ts';
-import type { CaseResult, Exchange, Verdict } from './result.ts';
+import type { CaseResult, Exchange, Verdict, Work } from './result.ts';
 import type { Account } from './timeline/account.ts';
 
 /** Facts that are known before the first case runs. */
@@ -209,6 +209,8 @@ export interface Summary {
   readonly faults?: Readonly<Record<string, number>>;
   /** Sentences about the faults that the machine or the setup of the subject has left out. */
   readonly faultLimits?: readonly string[];
+  /** The work of all tests, and of the starts and checks of their clusters. Absent after a merge. */
+  readonly work?: Work;
   /** Absent if every selected case ran. */
   readonly notRun?: NotRun;
   /** Present if the run had a time limit and could not do everything in it. */

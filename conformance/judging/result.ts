@@ -141,6 +141,14 @@ export interface ExcusedEvent {
   readonly cause: string;
 }
 
+/** The work that the runner has asked of the subject. */
+export interface Work {
+  readonly requests: number;
+  /** Includes those that were refused. */
+  readonly connections: number;
+  readonly nodeStarts: number;
+}
+
 export type { ReadBack };
 
 /** One run of a case. */
@@ -279,6 +287,8 @@ export interface CaseResult {
   readonly faults?: readonly string[];
   /** What the cluster has done in response to its faults, in all attempts. Only a test of a broker has it. */
   readonly shown?: readonly Shown[];
+  /** The sum of all its attempts, without the start of its cluster. Only a test of a broker has it. */
+  readonly work?: Work;
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];

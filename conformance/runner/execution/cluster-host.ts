@@ -31,6 +31,7 @@ import { withControllerFirst } from './controller-first.ts';
 import { ExitCauses } from './exit-causes.ts';
 import { NodeExits } from './node-exits.ts';
 import type { VersionProbe } from './version-probe.ts';
+import { countedIn, noWork, type WorkCounter } from './work.ts';
 
 type Config = Readonly<Record<string, string>>;
 
@@ -40,6 +41,8 @@ export interface HostOptions {
   readonly timeoutScale: number;
   readonly claims: Claims;
   readonly probe?: VersionProbe | undefined;
+  /** Counts all that is asked of the subject. */
+  readonly work?: WorkCounter;
   /** Is called when the use of a cluster ends, with the exit of a node that no case has reported. */
   readonly onClusterEnd?: (host: ClusterHost, exit: NodeExit | undefined) => void;
   /** Gets the sentences about settings that stay changed. */
@@ -75,7 +78,8 @@ export class ClusterHost {
   #recognition: Recognition | undefined;
 
   constructor(subject: Subject, options: HostOptions) {
-    this.exitCauses = new ExitCauses(subject, () => this.watch.calls, options.timeoutScale);
+    const counted = countedIn(options.work ?? noWork(), subject);
+    this.exitCauses = new ExitCauses(counted, () => this.watch.calls, options.timeoutScale);
     this.watch = new ClusterWatch(this.exitCauses.subject);
     this.settings = new ChangedSettings(this.watch.subject, () => this.#session);
     this.subject = this.settings.subject;

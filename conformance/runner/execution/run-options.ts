@@ -73,6 +73,8 @@ export interface RunOptions {
   readonly jobs: number;
   /** Whether the machine can take more work at the moment; by default it cannot. */
   readonly hasRoom?: () => boolean;
+  /** Whether the memory suffices for more nodes, however busy the processors are; by default it does not. */
+  readonly hasMemory?: () => boolean;
   /** For the order of the cases. */
   readonly durations?: Durations;
   readonly seed: number;

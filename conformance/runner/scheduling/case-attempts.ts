@@ -25,6 +25,7 @@ import { firstUnansweredApi, LastRequests, RequestKinds } from '../execution/req
 import type { RunOptions } from '../execution/run-options.ts';
 import { type StepAttempt, StepSequence } from '../execution/step-sequence.ts';
 import { judgeExecution } from '../execution/unusable-answers.ts';
+import { countedIn, noWork } from '../execution/work.ts';
 import type { AxisValues } from '../plan.ts';
 import { Job, type Jobs } from './jobs.ts';
 import { isOverdue } from './overdue-states.ts';
@@ -256,7 +257,8 @@ export class CaseAttempts {
     // The topics of earlier attempts may still exist.
     const prefix = attempt === 1 ? this.#parts.prefix : `${this.#parts.prefix}${attempt}-`;
     const naming = { prefix, tidy: host.keepsTopics };
-    const subject = place instanceof Job ? place.watching(host.subject) : place.subject;
+    const work = entryOf(this.#parts.record.workOfTests, caseName(definition.id, axis), noWork);
+    const subject = countedIn(work, place instanceof Job ? place.watching(host.subject) : place.subject);
     const recorder = new Recorder(
       { ...host.session, subject, answered: [...host.answered], ...given },
       naming,
@@ -274,7 +276,7 @@ export class CaseAttempts {
       options,
       prefix,
       cutOff,
-      subject: place instanceof Job ? subject : host.subject,
+      subject: place instanceof Job ? subject : countedIn(work, host.subject),
       awaitOthers: place instanceof Job ? undefined : place.awaitEnd,
     });
 

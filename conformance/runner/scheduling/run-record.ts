@@ -27,6 +27,7 @@ import {
 import { caseResult, refusedResult } from '../case-result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import type { VersionProbe } from '../execution/version-probe.ts';
+import { noWork, type WorkCounter } from '../execution/work.ts';
 import type { AxisValues, Refusal } from '../plan.ts';
 import { LateWaits } from './late-waits.ts';
 import { LaterExits } from './later-exits.ts';
@@ -56,6 +57,10 @@ export class RunRecord {
   readonly leftovers = new Set<string>();
   /** The number of tests of each case that has begun. */
   readonly testsOfCase = new Map<string, number>();
+  /** The work of the whole run. */
+  readonly work = noWork();
+  /** The work of each test that has begun, by its name. */
+  readonly workOfTests = new Map<string, WorkCounter>();
   readonly overdue: OverdueStates;
   readonly lateWaits: LateWaits;
   readonly laterExits: LaterExits;
@@ -298,8 +303,9 @@ export class RunRecord {
   /** Stores a final result, tells the listener, and stops the run after a failure with `--fail-fast`. */
   #finalize(own: CaseResult): void {
     const testsOfCase = this.testsOfCase.get(own.caseId);
-    const result = { ...own, ...(testsOfCase && { testsOfCase }) };
-    const name = nameOf(result);
+    const name = nameOf(own);
+    const work = this.workOfTests.get(name);
+    const result = { ...own, ...(testsOfCase && { testsOfCase }), ...(work && { work: { ...work } }) };
     this.#attempts.delete(name);
     this.#complete.delete(name);
     this.results.push(result);

@@ -13,7 +13,7 @@ import { grouped } from '../../driver/grouped.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/report.ts';
-import type { CaseResult } from '../../judging/result.ts';
+import type { CaseResult, Work } from '../../judging/result.ts';
 import { type FaultsByKind, faultsByKind } from '../../judging/timeline/fault-counts.ts';
 import { formFor, lackOf } from '../case-needs.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
@@ -61,6 +61,7 @@ export interface RunOutcome {
   readonly unfinished?: readonly string[];
   readonly openWaits?: readonly OpenWait[];
   readonly leftOut?: LeftOut;
+  readonly work?: Work | undefined;
   readonly faults?: FaultsByKind;
   readonly faultLimits?: readonly string[] | undefined;
   readonly clients?: readonly ClientCell[] | undefined;
@@ -92,6 +93,8 @@ export class Run {
   readonly #selected = new Map<string, readonly AxisValues[]>();
   /** Some subjects have several brokers even if one is asked for. */
   #leastNodes = 1;
+  /** The first session, if its cluster is an ordinary one. Any other such cluster has the same APIs. */
+  #ordinarySession: Session | undefined;
 
   constructor(options: RunOptions) {
     const { subject, seed } = options;
@@ -99,7 +102,7 @@ export class Run {
     this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
     this.#record = new RunRecord(options);
     this.#pool = new ClusterPool(
-      { ...options, onClusterEnd: this.#record.laterExits.noteClusterEnd },
+      { ...options, work: this.#record.work, onClusterEnd: this.#record.laterExits.noteClusterEnd },
       this.#jobs,
     );
     // A running broker may have topics of an earlier run, so names contain time and process id. On a
@@ -158,6 +161,7 @@ export class Run {
       const faults = faultsByKind(this.#record.controlCalls, subject);
       return {
         results,
+        work: { ...this.#record.work },
         ...(Object.values(faults).some(Boolean) && { faults, faultLimits: subject.faultLimits }),
         leftovers: keepsTopics ? await remainingTopics(this.#pool.first, leftovers) : [],
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
@@ -219,6 +223,7 @@ export class Run {
     const tasks = list.map((entry) => this.#taskOfEntry(entry));
     if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
     if (this.#options.scope === 'quick' && first.runs()) this.#announceTests(cases, first.session);
+    if (first.runs() && (!begin || isOrdinary(begin))) this.#ordinarySession = first.session;
 
     const ofProbe = this.#tasksOfProbe();
     // A small fault must not end the run before the selected cases.
@@ -321,7 +326,7 @@ export class Run {
 
   /**
    * Adds a last task that runs half of the queue on a further cluster, for cases that run one after the
-   * other. The task for long tests begins earlier if the machine has room. It does nothing for a shared
+   * other. It does nothing for a shared
    * group, steps, a single case, or a subject with only one cluster.
    */
   #spreadOverClusters(group: Entry, queue: Planned[]): void {
@@ -337,7 +342,7 @@ export class Run {
       return true;
     };
     const isDone = (): boolean => queue.length === 0;
-    const task: Task = { ...this.#taskOf(group, work), isDone, takesRoom: group.isLong === true };
+    const task: Task = { ...this.#taskOf(group, work), isDone };
     this.#pool.runLast(task);
   }
 
@@ -371,6 +376,8 @@ export class Run {
       return true;
     }
 
+    if (isOrdinary(entry) && this.#refusesWithoutCluster([...open])) return true;
+
     const why = await host.prepare(config, nodes, controllers, secured);
     if (why !== undefined && !host.hasStarted) {
       // The first cluster has started without settings. If this one cannot, the subject may have a fixed port
@@ -396,6 +403,22 @@ export class Run {
     return true;
   }
 
+  /** Records the cases as skipped if an ordinary cluster lacks an API of each, and returns whether it has. */
+  #refusesWithoutCluster(cases: readonly CaseDefinition[]): boolean {
+    const session = this.#ordinarySession;
+    const values = session && cases.map((definition) => valuesOnSubject(definition, session));
+    if (!values || values.some(Array.isArray)) return false;
+
+    for (const [at, definition] of cases.entries()) this.#refuse(definition, values[at] as Refusal);
+    return true;
+  }
+
+  /** Records that the case has no test on this subject. */
+  #refuse(definition: CaseDefinition, refusal: Refusal): void {
+    this.#options.listener.expanded?.(definition.id, 0);
+    if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, refusal);
+  }
+
   /**
    * Whether the part may have a test to run: its case has such values, or has neither values nor a result.
    */
@@ -410,8 +433,7 @@ export class Run {
     const { listener } = this.#options;
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
-      listener.expanded?.(id, 0);
-      if (!this.#record.has(id, {})) this.#record.refuse(definition, {}, values as Refusal);
+      this.#refuse(definition, values as Refusal);
       return [];
     }
 

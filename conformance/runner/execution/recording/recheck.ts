@@ -61,13 +61,14 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
     attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
   }
 
-  const { readBack, faults, whyUnread } = recorded.result;
+  const { readBack, faults, whyUnread, work } = recorded.result;
   const result = resultOf(attempts.sort((a, b) => a.attempt - b.attempt).map((own) => ({ own })));
   return {
     ...result,
     ...(readBack && { readBack }),
     ...(faults && { faults }),
     ...(whyUnread && { whyUnread }),
+    ...(work && { work }),
   };
 };
 
