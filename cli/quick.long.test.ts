@@ -3,11 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { shortSequences } from '../conformance/faults/rounds/short-sequences.ts';
+import { sequencesWithIsr } from '../conformance/faults/rounds/short-sequences.ts';
 import { caseName } from '../conformance/judging/result.ts';
 import { caseIndex } from '../conformance/runner/case-index.ts';
-import { faultRounds, quickRounds } from '../conformance/runner/scheduling/quick-tests.ts';
-import { isrClaims } from '../tests/support/equal-nodes.ts';
+import { faultRounds } from '../conformance/runner/scheduling/quick-tests.ts';
 import { runInProcess } from '../tests/support/in-process.ts';
 import { readReport } from './io/read-report.ts';
 import { chosenCases } from './run/chosen-cases.ts';
@@ -79,14 +78,11 @@ test('plays the rounds as short sequences, each of which a selection repeats', a
   const results = reportIn('rounds').cases.filter(({ caseId }) => caseId === faultRounds);
   const counts = results.map(({ vacuity }) => vacuity.got.rounds!);
   expect(results.map(({ axes, verdict }) => [axes.sequence, verdict])).toEqual(
-    shortSequences.map((sequence) => [sequence, 'pass']),
-  );
-  expect(counts.reduce((sum, count) => sum + count)).toBeGreaterThanOrEqual(
-    quickRounds(isrClaims)[faultRounds]!,
+    sequencesWithIsr.map((sequence) => [sequence, 'pass']),
   );
 
   const { seed } = reportIn('rounds').header.invocation;
-  await run('second', '--select', 'properties/fault-rounds[sequence=2]', '--seed', `${seed}`);
+  await run('second', '--select', 'properties/fault-rounds[sequence=5]', '--seed', `${seed}`);
   const [again] = reportIn('second').cases.filter(({ caseId }) => caseId === faultRounds);
   expect([again!.vacuity.got.rounds, again!.readBack?.faults]).toEqual([
     counts[1],

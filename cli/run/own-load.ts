@@ -38,10 +38,10 @@ export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): num
   Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));
 
 /**
- * Measures the machine's load at the start, and returns a function that says whether CPU and memory leave
- * room for more work.
+ * Measures the machine's load at the start, and returns the functions that say whether CPU and memory, or
+ * memory alone, leave room for more work.
  */
-export async function watchRoom(): Promise<() => boolean> {
+export async function watchRoom(): Promise<Record<'hasRoom' | 'hasMemory', () => boolean>> {
   const first = sample();
   await sleep(sampleMs);
   let last = sample();
@@ -49,18 +49,16 @@ export async function watchRoom(): Promise<() => boolean> {
 
   let share = 0;
   let average = 0;
-  return () => {
+  const hasMemory = (): boolean => {
     if (performance.now() - last.atMs >= sampleMs) {
       const now = sample();
       share = busyShareOf(loadBetween(last, now, othersAtStart));
       average = share + (average - share) * Math.exp((last.atMs - now.atMs) / fadingMs);
       last = now;
     }
-
-    const hasFreeCpu = Math.max(share, average) < mostBusyShare;
-    const hasFreeMemory = last.bytes < last.freeBytes;
-    return hasFreeCpu && hasFreeMemory;
+    return last.bytes < last.freeBytes;
   };
+  return { hasMemory, hasRoom: () => hasMemory() && Math.max(share, average) < mostBusyShare };
 }
 
 interface Usage {

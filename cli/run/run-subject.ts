@@ -217,7 +217,7 @@ async function runOnBroker(
     claims,
     allowCrash: request.allowCrash ?? false,
     jobs,
-    ...(jobs > 1 && { hasRoom: await watchRoom() }),
+    ...(jobs > 1 && (await watchRoom())),
     durations,
     seed,
     timeoutScale: request.timeoutScale ?? 1,

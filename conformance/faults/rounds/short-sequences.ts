@@ -46,6 +46,12 @@ export const shortSequences: readonly string[] = Array.from(
 );
 
 /**
+ * The sequences that `--quick` plays on a broker with an ISR, where the steps and the aimed tests find the bugs
+ * of the others: the faults at a boundary, and the two openings about controllers.
+ */
+export const sequencesWithIsr: readonly string[] = ['1', '5', '6'];
+
+/**
  * The least length of a sequence, in plain rounds. Without an ISR few of the aimed tests apply, and the
  * rounds find most bugs.
  */

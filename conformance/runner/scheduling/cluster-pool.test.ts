@@ -16,24 +16,40 @@ test('a cluster that stays idle is stopped while tasks still wait', async () => 
 });
 
 test.each([
-  ['always', 0, ['first', 'long', 'second']],
-  ['from the second look', 1, ['first', 'long', 'second']],
-  ['from the third look', 2, ['first', 'long', 'second']],
-  ['never', Infinity, ['first', 'second', 'long']],
-])('a task that takes room begins before its turn only if there is room: %s', async (_, busy, expected) => {
+  ['one for each job if they start quickly', 100, true, 4],
+  ['as many nodes as jobs if they start slowly', 5_000, true, 2],
+  ['as many nodes as jobs if memory is short', 100, false, 2],
+])('the clusters on a busy machine are %s', async (_, startMs, hasMemory, expected) => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
   const open = () => ({ ...crashingSubject({}), openAnother: async () => open() });
-  let looks = 0;
-  const pool = new ClusterPool({ subject: open(), hasRoom: () => ++looks > busy }, 2);
-  const begun = [];
-  const { promise: gate, resolve } = Promise.withResolvers();
-  const run = (name) => async () => {
-    if (name === 'first') pool.runLast({ nodes: 2, run: run('long'), takesRoom: true });
-    if (begun.push(name) === (busy < Infinity ? 3 : 1)) resolve(true);
-    return await gate;
+  const { promise: isFull, resolve } = Promise.withResolvers();
+  let [running, most, refusals] = [0, 0, 0];
+  // The pool asks for room whenever the number of clusters keeps a task back.
+  const hasRoom = () => {
+    if (++refusals === 2) resolve(true);
+    return false;
   };
-  await pool.runAll(
-    ['first', 'second'].map((name) => ({ nodes: 2, run: run(name) })),
-    () => true,
-  );
-  expect(begun).toEqual(expected);
+  const options = {
+    subject: open(),
+    hasRoom,
+    hasMemory: () => hasMemory,
+    claims: { release: '4.3.1' },
+    timeoutScale: 1,
+  };
+  const run = async (host) => {
+    most = Math.max(most, ++running);
+    refusals = 0;
+    nowMs += startMs;
+    await host.start({});
+    nowMs += 1_000;
+    await isFull;
+    running--;
+    return true;
+  };
+
+  const tasks = Array.from({ length: 6 }, () => ({ nodes: 2, run }));
+  await new ClusterPool(options, 4).runAll(tasks, () => true);
+  expect(most).toBe(expected);
 });

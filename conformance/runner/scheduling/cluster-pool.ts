@@ -2,8 +2,9 @@
  * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
  *
  * Shape   tasks begin in their order. The clusters together have as many nodes as the run has jobs, besides
- *         one that only waits, and start one after the other. While processors and memory have room, there
- *         are more of them, and their starts overlap: many brokers spend a start waiting for an election.
+ *         one that only waits, and start one after the other. While they start quickly, there may be one
+ *         cluster for each job, however busy the machine is: a test with a fault waits for most of its time.
+ *         While processors and memory have room, there are more of them, and their starts overlap.
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,6 +14,8 @@ import type { RunOptions } from '../execution/run-options.ts';
 
 /** However much room there is: nodes that all wait may all resume. */
 const mostNodesPerJob = 6;
+/** Nodes that start in this time need little of the machine, and get what they need. */
+const quickStartMs = 2_000;
 /** Until the load of a new node shows. */
 const settleMs = 200;
 /**
@@ -27,8 +30,6 @@ const longestIdleMs = 30_000;
  */
 export interface Task {
   readonly nodes: number;
-  /** It begins before its turn as soon as the machine has room. */
-  readonly takesRoom?: boolean;
   /** Whether it can use the cluster that this host already runs. */
   fits?(host: ClusterHost): boolean;
   /** Whether all that it still does on this host is to wait. Its nodes then keep no other task back. */
@@ -54,6 +55,8 @@ export class ClusterPool {
   readonly #hosts = new Map<Task, ClusterHost>();
   #settledAtMs = 0;
   #starting = 0;
+  /** How long the newest host has taken to start its first cluster. */
+  #lastStartMs = Infinity;
 
   constructor(options: RunOptions & HostOptions, jobs: number) {
     this.#options = options;
@@ -88,9 +91,8 @@ export class ClusterPool {
     const hasNext = (): boolean => queue.length > 0 && mayGoOn();
     while (hasNext() || this.#running.size > 0) {
       while (queue[0]?.isDone?.()) queue.shift();
-      const next = hasNext() ? this.#takeAdmitted() : undefined;
-      if (next) {
-        this.#start(next);
+      if (hasNext() && (this.#isDue(queue[0]!) || queue[0]!.nodes <= this.#room())) {
+        this.#start(queue.shift()!);
         continue;
       }
       await this.#stopIdle(hasNext() ? longestIdleMs : 0);
@@ -112,24 +114,17 @@ export class ClusterPool {
     await Promise.all([this.first.stop(), ...[...this.#others].map(async (host) => await this.#drop(host))]);
   }
 
-  /** Removes the task that may start now from the queue, and returns it, if there is one. */
-  #takeAdmitted(): Task | undefined {
-    const queue = this.#queue;
-    // One look serves both tasks. Room that came between two looks would go to the wrong one.
-    const room = this.#room();
-    const early = queue.findIndex((task) => task.takesRoom && !task.isDone?.());
-    if (early > 0 && queue[early]!.nodes <= room) return queue.splice(early, 1)[0];
-    return this.#isDue(queue[0]!) || queue[0]!.nodes <= room ? queue.shift() : undefined;
-  }
-
-  /** Whether the task may start now even on a busy machine, by the free hosts and the number of nodes. */
+  /** Whether the task may start now even on a busy machine, by the number of nodes or of clusters. */
   #isDue({ nodes }: Task): boolean {
     if (this.#running.size === 0) return true;
     if (this.#idle.length === 0 && !this.hasSeveralClusters) return false;
 
     const waiting = [...this.#hosts].find(([each, host]) => each.onlyWaits?.(host))?.[0];
     const hasJobs = this.#nodes + nodes - (waiting?.nodes ?? 0) <= Math.max(this.#jobs, waiting ? nodes : 0);
-    return hasJobs && (this.#starting === 0 || this.#idle.length > 0);
+    if (hasJobs) return this.#starting === 0 || this.#idle.length > 0;
+
+    const isLight = this.#lastStartMs < quickStartMs && this.#options.hasMemory?.() === true;
+    return isLight && this.#running.size < this.#jobs && this.#starting === 0;
   }
 
   /** Returns how many nodes the load of the machine allows in a further cluster. */
@@ -195,11 +190,13 @@ export class ClusterPool {
    * that subject is stopped at once.
    */
   async #open(): Promise<ClusterHost> {
+    const beganMs = performance.now();
     this.#starting++;
     const host = new ClusterHost(await this.#openAnother!(), this.#options);
     host.onStarted = () => {
       host.onStarted = undefined;
       this.#starting--;
+      this.#lastStartMs = host.hasStarted ? performance.now() - beganMs : Infinity;
     };
     this.#others.add(host);
     if (this.#isClosed) await this.close();

@@ -91,11 +91,15 @@ describe('the list of all cases', () => {
     expect(entries.slice(0, 2)).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
   });
 
-  test('gives the first of several clusters to the short tests, and begins the rounds early', () => {
-    const [short, failover, claimed, rounds] = entriesOf(claiming);
+  test('gives the first of several clusters to the short tests, and begins the long chains early', () => {
+    const [short, failover, claimed, ...others] = entriesOf(claiming);
     expect(short.map(caseOfRow)).toContain('produce/read-your-write');
     expect([failover, claimed]).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
-    expect(rounds.map(caseOfRow)).toContain('properties/fault-rounds');
+    expect(others.slice(0, 7).map(([first]) => caseOfRow(first))).toEqual([
+      ...['situations/links', 'situations/power', 'situations/pause'],
+      ...Array(3).fill('properties/fault-rounds'),
+      'properties/fault-rounds-on-one-broker',
+    ]);
   });
 
   test('has the same quick tests with any number of jobs and clusters, and with any durations', () => {

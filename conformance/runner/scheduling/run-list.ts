@@ -8,6 +8,8 @@
 
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import { grouped } from '../../driver/grouped.ts';
+import { sequencesWithIsr } from '../../faults/rounds/short-sequences.ts';
+import { isClaimed } from '../../judging/claims.ts';
 import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import { configOf } from '../background-work.ts';
 import { originalOf } from '../case-needs.ts';
@@ -39,8 +41,6 @@ export interface Entry extends Group {
   readonly parts: readonly Part[];
   /** Its tests are steps, which follow each other on the same topics. */
   readonly areSteps?: true;
-  /** Its tests are the longest of the run, so they get further clusters before the later entries do. */
-  readonly isLong?: true;
 }
 
 export interface ListFacts
@@ -71,8 +71,8 @@ const rebalanceMs = 60_000;
  * 8. All other tests, by the bugs that they find in a second, and grouped by their kind of cluster.
  *
  * Where several clusters can run, the list begins with most short tests, which take the cluster that runs
- * already, and the rounds follow the first item. The longest of the aimed tests then come first, so that no
- * test runs alone at the end.
+ * already. The longest chains follow the first item: all sequences of steps, and each sequence of rounds on
+ * its own cluster. The longest of the aimed tests come first too, so that no test runs alone at the end.
  *
  * Without a scope, as under `--select`, each case runs in full at the place of its first test.
  */
@@ -97,29 +97,44 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
 
   const shortEntries = list.entriesOf(short.filter((part) => !waiting.includes(part)));
   const coreFaults = list.entriesOf(list.take(rows.coreFaults));
-  const rounds = list.entriesOf(list.take(rows.rounds)).map((entry): Entry => ({ ...entry, isLong: true }));
+  const isSideBySide = scope !== undefined && facts.isConcurrent && subject.openAnother !== undefined;
+  const ofRounds = rows.rounds.filter((row) => !isClaimed('isr', claims) || isPlayedWithIsr(row));
+  const rounds = (isSideBySide ? ofRounds.map((row) => [row]) : [ofRounds]).flatMap((some) =>
+    list.entriesOf(list.take(some)),
+  );
   const aimed = list.entriesOf([...list.take(rows.aimed), ...waiting]);
 
-  const isSideBySide = scope !== undefined && facts.isConcurrent && subject.openAnother !== undefined;
-  const first = descending(shortEntries, ({ parts }) => parts.length).slice(0, Number(isSideBySide));
-  const quick = [
-    ...first,
-    ...failover,
-    ...claimed,
-    ...(isSideBySide ? rounds : []),
-    ...steps,
-    ...shortEntries.filter((entry) => !first.includes(entry)),
-    ...laterSteps.flat(),
-    ...coreFaults,
-    ...(isSideBySide ? [] : rounds),
-    ...byCluster(isSideBySide ? descending(aimed, (entry) => longestTestMs(entry, facts)) : aimed, facts),
-  ];
+  const [largest] = descending(shortEntries, ({ parts }) => parts.length);
+  const quick = isSideBySide
+    ? [
+        ...shortEntries.filter((entry) => entry === largest),
+        ...[failover, claimed, steps, ...laterSteps, rounds].flat(),
+        ...shortEntries.filter((entry) => entry !== largest),
+        ...coreFaults,
+        ...byCluster(
+          descending(aimed, (entry) => longestTestMs(entry, facts)),
+          facts,
+        ),
+      ]
+    : [
+        failover,
+        claimed,
+        steps,
+        shortEntries,
+        ...laterSteps,
+        coreFaults,
+        rounds,
+        byCluster(aimed, facts),
+      ].flat();
   if (scope === 'quick') return quick;
 
   const furtherSteps = stepRows.slice(1).flatMap((each) => list.stepsOf(each));
   const rest = descending(list.entriesOf(list.takeRest()), (entry) => findsPerMs(entry, facts));
   return [...quick, ...furtherSteps, ...byCluster(rest, facts)];
 }
+
+const isPlayedWithIsr = (row: string): boolean =>
+  row === caseOfRow(row) || sequencesWithIsr.some((each) => row.endsWith(`[sequence=${each}]`));
 
 /**
  * Replaces the steps of each case that runs as its fallback, which has a situation of its own. So a subject
