@@ -9,7 +9,7 @@ import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
-import { LACKED_FEATURES_VARIABLE } from '../../reference/hosts/node/launch/run-zookeeper.ts';
+import { LACKED_FEATURES_VARIABLE } from '../../reference/hosts/node/launch/lacked-features.ts';
 import type { LaunchOptions } from './launch-options.ts';
 
 /** Opens a subject with `open`, whose options tell ZooKeeper where it reports the features that it lacks. */

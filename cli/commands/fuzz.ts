@@ -8,6 +8,7 @@ import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { fuzzRounds } from '../run/fuzz-rounds.ts';
+import { refuseUnused } from '../run/run-flags.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { addSelection, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
@@ -15,15 +16,7 @@ import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
-import {
-  addClaims,
-  type ClaimFlags,
-  claimsIn,
-  positiveInteger,
-  positiveNumber,
-  refuseUnused,
-  shard,
-} from './run.ts';
+import { addClaims, type ClaimFlags, claimsIn, positiveInteger, positiveNumber, shard } from './run.ts';
 
 interface FuzzFlags extends BrokerFlags, SubjectFlags, DebugFlags, SelectionFlags, ClaimFlags {
   readonly budget?: number;

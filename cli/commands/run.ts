@@ -1,73 +1,22 @@
 /** `ktck run <subject>`: tests a broker and writes the report. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { digest } from '../../conformance/driver/chance.ts';
-import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
-import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
-import { failedCases } from '../../conformance/reports/failed-cases.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
-import { canonical } from '../../conformance/runner/canonical.ts';
-import { durationsOf } from '../../conformance/runner/durations.ts';
 import { parseShard, type Shard } from '../../conformance/runner/scheduling/shards.ts';
-import type { Selection } from '../../conformance/runner/selection.ts';
-import { summarise } from '../../conformance/runner/summary.ts';
 import { type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
-import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { readBaseline } from '../io/baseline-file.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
-import { readReport, readReportSoFar } from '../io/read-report.ts';
-import {
-  type FormatTarget,
-  formatHelp,
-  formatOption,
-  prepareTargets,
-  resultScreen,
-  writeTargets,
-} from '../io/write-formats.ts';
-import { continuedRun } from '../run/continued-run.ts';
-import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
-import { keepOpenFailures, settleOpenFailures } from '../run/open-failures.ts';
-import { endingText } from '../run/run-ending.ts';
-import { type RunRequest, runSubject } from '../run/run-subject.ts';
-import { addSelection, oneOf, patterns, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
-import { whileInterruptible } from '../run/stop-signal.ts';
-import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
-import { type Choice, chosenAdapter, type Described } from '../subjects/chosen-adapter.ts';
-import { isClientAddress } from '../subjects/client-address.ts';
-import { requireOwnCasesOf } from '../subjects/own-case-kinds.ts';
+import { formatHelp, formatOption } from '../io/write-formats.ts';
+import { addDebugFlags } from '../run/debug-flags.ts';
+import type { ClaimFlags, RunFlags } from '../run/run-flags.ts';
+import type { RunRequest } from '../run/run-request.ts';
+import { addSelection, oneOf, patterns } from '../run/selection-flags.ts';
+import { addBrokerFlags } from '../subjects/broker-facts.ts';
 import { unknownRelease } from '../subjects/releases.ts';
-import { addSubject, choiceOf } from '../subjects/subject-flags.ts';
+import { addSubject } from '../subjects/subject-flags.ts';
 import { addressHelp } from '../subjects/subjects.ts';
 
-interface RunFlags extends BrokerFlags, DebugFlags, SelectionFlags, ClaimFlags {
-  jobs?: number;
-  seed?: number;
-  out?: string;
-  strict?: boolean;
-  timeoutScale?: number;
-  allowRemote: string[];
-  allowCrash?: boolean;
-  topic: string[];
-  failFast?: boolean;
-  verbose?: boolean;
-  subject?: string;
-  adapter?: string;
-  commandConfig?: string;
-  connectTo?: Choice['connectTo'];
-  format: FormatTarget[];
-  baseline?: string;
-  shard?: Shard;
-  durations?: string;
-  quick?: boolean;
-  budget?: number;
-  evidence: 'failures' | 'all';
-  rerunFailed?: string;
-  continue?: string;
-  cluster?: string;
-  cases: string[];
-}
+export type { ClaimFlags };
 
 const examples = `
 Subjects:
@@ -178,13 +127,10 @@ export function runCommand(): Command {
     .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
     .addOption(formatOption())
     .addHelpText('after', helpText(examples))
-    .action(runAction);
+    .action(async (named: string | undefined, flags: RunFlags) =>
+      (await import('../run/run-action.ts')).runAction(named, flags),
+    );
   return addDebugFlags(addBrokerFlags(command));
-}
-
-export interface ClaimFlags {
-  readonly profile?: Profile[];
-  readonly release?: string;
 }
 
 /** Adds the flags that choose the requirements which count. */
@@ -199,135 +145,6 @@ export const addClaims = (command: Command): Command =>
 export const claimsIn = ({ profile, release }: ClaimFlags): Pick<RunRequest, 'profiles' | 'release'> => ({
   ...(profile && { profiles: profile }),
   ...(release && { release }),
-});
-
-/** The patterns with which this report was made. */
-function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
-  const { select, skip } = readReportSoFar(report).header.invocation;
-  return { select, skip };
-}
-
-/** Refuses the flags that are only for brokers if the subject is a client, and the other way round. */
-export function refuseUnused(
-  flags: Partial<
-    Pick<RunFlags, 'subject' | 'adapter' | 'commandConfig' | 'connectTo' | 'topic' | 'allowCrash' | 'cluster'>
-  >,
-  isClient: boolean,
-): void {
-  const { subject, adapter, commandConfig, connectTo, topic, allowCrash, cluster } = flags;
-  const given = isClient
-    ? {
-        subject,
-        adapter,
-        topic: topic?.[0],
-        'allow-crash': allowCrash,
-        'command-config': commandConfig,
-        'connect-to': connectTo,
-      }
-    : { cluster };
-  const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
-  if (name !== undefined)
-    throw new CommandError(
-      exitCodes.usage,
-      `--${name} is ${isClient ? 'not' : 'only'} for a subject client:COMMAND: leave it out.`,
-    );
-}
-
-/** Performs `ktck run`. */
-async function runAction(named: string | undefined, flags: RunFlags): Promise<void> {
-  const screen = resultScreen(flags.format);
-  const {
-    cases: _cases,
-    level: _level,
-    req: _req,
-    select: _select,
-    skip: _skip,
-    profile,
-    subject,
-    format,
-    baseline,
-    durations,
-    rerunFailed,
-    continue: continued,
-    adapter: file,
-    commandConfig,
-    connectTo,
-    verbose,
-    ...rest
-  } = flags;
-  const isClient = isClientAddress(named);
-  refuseUnused(flags, isClient);
-  if (isClient) requireOwnCasesOf('clients');
-  else requireOwnCasesOf('brokers', 'libraries');
-  const choice: Choice = isClient
-    ? { address: named }
-    : choiceOf(named, {
-        ...(file && { adapter: file }),
-        ...(subject && { subject }),
-        ...(commandConfig !== undefined && { commandConfig }),
-        connectTo,
-      });
-  const described = choice.described?.file;
-  const claims = described?.claims;
-  const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
-  const chosen = isClient || named?.startsWith('dir:') ? { address: named! } : await chosenAdapter(choice);
-  prepareTargets(format);
-  const earlier = rerunFailed === undefined ? undefined : readReport(rerunFailed);
-  const select = earlier ? failedCases(earlier) : flags.select;
-  const selection = selectionOf({ ...flags, select });
-  if (earlier && select.length === 0) {
-    screen.write(`No case failed in ${rerunFailed}: nothing has to run again.\n`);
-    // Unlike a selection that tests nothing, this is a pass.
-    const { exitReason: _, ...empty } = summarise([], [], false);
-    writeTargets(format, { ...earlier, cases: [], summary: { ...empty, exitCode: 0 } });
-    return;
-  }
-  const progress = new Progress(standardScreen(), { verbose });
-  const early = new EarlyFailures(screen, progress);
-  const request: RunRequest = {
-    ...chosen,
-    selection,
-    ...(earlier ? { seed: earlier.header.invocation.seed } : {}),
-    ...(claims?.profiles ? { profiles: claims.profiles } : {}),
-    ...(claims?.features ? { features: claims.features } : {}),
-    ...(claims?.release ? { release: claims.release } : {}),
-    ...(described ? { name: described.name, version: described.version } : {}),
-    ...(choice.described && { subjectFile: fileFacts(choice.described) }),
-    ...(profile ? { profiles: profile } : {}),
-    ...(known ? { known } : {}),
-    ...(durations ? { durations: durationsOf(readReport(durations)) } : {}),
-    ...rest,
-    progress,
-    early,
-    argv: process.argv.slice(2),
-  };
-  keepOpenFailures(request);
-  const outcome = await whileInterruptible(
-    async (signal) =>
-      await (continued === undefined
-        ? runSubject({ ...request, signal })
-        : continuedRun(
-            { ...request, signal, selection: { ...selection, ...selectionIn(continued) } },
-            continued,
-          )),
-  );
-  if (outcome.report) writeTargets(format, outcome.report);
-  screen.write(
-    endingText(outcome, screen, {
-      comparison: outcome.report && comparisonText(outcome.report),
-      earlier: settleOpenFailures(outcome),
-      verbose,
-    }),
-  );
-  process.exitCode = outcome.exitCode;
-  // Cases that were running may wait for minutes.
-  if (outcome.report?.footer.complete === false) process.exit();
-}
-
-/** Identifies a subject file by its path and a digest. Comments and layout do not count. */
-const fileFacts = ({ path, file }: Described): NonNullable<RunRequest['subjectFile']> => ({
-  path,
-  sha256: digest(canonical(file)),
 });
 
 const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());

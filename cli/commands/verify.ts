@@ -37,6 +37,7 @@ import { withOwnCases } from '../io/cases-flag.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { verifyFolder } from '../run/open-failures.ts';
 import { verifyingRun } from '../run/repeated-run.ts';
+import { refuseUnused } from '../run/run-flags.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
 import { type Entry, entriesNamed, isEntryName, sourcesIn, sourcesOf } from '../run/verified-entries.ts';
@@ -44,7 +45,7 @@ import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, choiceOf, isFile, type SubjectFlags } from '../subjects/subject-flags.ts';
-import { positiveNumber, refuseUnused } from './run.ts';
+import { positiveNumber } from './run.ts';
 
 interface VerifyFlags extends BrokerFlags, SubjectFlags, DebugFlags {
   readonly report?: string;

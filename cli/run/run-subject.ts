@@ -27,7 +27,6 @@ import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/
 import { firstOfEachAxis, shortFormOf, valuesOf, wholeFormOf } from '../../conformance/runner/plan.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
-import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { stopReason } from '../../conformance/runner/scheduling/run-record.ts';
 import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { addOwnCases, outlineSuite } from '../../conformance/runner/suite.ts';
@@ -46,7 +45,6 @@ import { defaultJobs } from './default-jobs.ts';
 import { diskIsFull, type MachineWatch, requireTemporarySpace, watchingMachine } from './machine-watch.ts';
 import { outputFilesIn } from './node-outputs.ts';
 import { watchRoom } from './own-load.ts';
-import { runOnDirectory } from './run-directory.ts';
 import { RunReport, reportPath, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
 import {
@@ -119,7 +117,7 @@ async function openAndRun(request: RunRequest): Promise<SubjectRun> {
     prepareDebugging(request);
   }
   if (request.address.startsWith('dir:'))
-    return runOnDirectory(request, claimsOf(request), request.seed ?? 1);
+    return (await import('./run-directory.ts')).runOnDirectory(request, claimsOf(request), request.seed ?? 1);
   if (!request.few) await addSoakCases(request.selection.select);
   // Reports a wrong pattern before anything starts.
   const isClient = isClientAddress(request.address);
@@ -345,6 +343,7 @@ async function runOnLibrary(
   refuseQuick(request);
   requireTemporarySpace();
   const { libraryCases } = await import('../../conformance/other-subjects/library-cases/library-cases.ts');
+  const { lackingFor, runLibrary } = await import('../../conformance/runner/scheduling/run-library.ts');
   // A library claims the requirements of the operations that it offers.
   const claims = claimsOf({ profiles: ['protocol', 'disk', 'apache'], ...request });
   const stop = stopSignal(request.signal, budget);

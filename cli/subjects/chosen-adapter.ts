@@ -2,22 +2,18 @@
  * The adapter that the flags `--adapter` and `--subject` choose for an address.
  *
  * Shape   the command line wins over the subject file; a note names the settings of the file that it leaves
- *         without effect.
+ *         without effect. Only the chosen adapter is loaded.
  * Errors  `BadAdapter` for a file that is no adapter; `CommandError` 64 if nothing names the subject.
  */
-import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
-import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
-import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
 import { fullAddress } from '../../conformance/driver/security/public-address.ts';
 import type { Adapter, AddressMapping } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
 import { withMappings } from './connect-to.ts';
-import { fileScheme, startingAdapter } from './file-adapter.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { execOptionsOf, launchOf } from './subject-settings.ts';
-import { type AnySubject, anyAdapterFor, isLibraryAddress } from './subjects.ts';
+import { type AnySubject, anyAdapterFor, fileScheme, isLibraryAddress } from './subjects.ts';
 
 /** A subject file, with its path. */
 export interface Described {
@@ -84,6 +80,7 @@ const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits', 'derivedFro
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
   const { adapter: plugIn, described } = choice;
   if (plugIn !== undefined) {
+    const { loadAdapter } = await import('../../adapters/plug-in/load-adapter.ts');
     const { scheme, open } = await loadAdapter(plugIn);
     const adapter: Adapter<AnySubject> = {
       scheme,
@@ -96,17 +93,24 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
     const next = 'name an address, a subject file with --subject, or an adapter with --adapter';
     throw new CommandError(exitCodes.usage, `The subject is missing: ${next}.`);
   }
-  if (described && address.startsWith(fileScheme))
+  if (described && address.startsWith(fileScheme)) {
+    const { startingAdapter } = await import('./file-adapter.ts');
     return { address, adapter: startingAdapter(described.path, described.file), unused: [] };
+  }
   const launch = described && launchOf(described.path, described.file);
   const adapter = await anyAdapterFor(address);
-  if (described && address.startsWith('exec:'))
+  if (described && address.startsWith('exec:')) {
+    const { execAdapter } = await import('../../adapters/exec/exec-adapter.ts');
     return {
       address,
       adapter: execAdapter(execOptionsOf(described.path, described.file)),
       unused: ['commands', 'upstream'],
     };
-  if (launch && address.startsWith('tcp:')) return { address, adapter: launchAdapter(launch), unused: [] };
+  }
+  if (launch && address.startsWith('tcp:')) {
+    const { launchAdapter } = await import('../../adapters/launch/launch-adapter.ts');
+    return { address, adapter: launchAdapter(launch), unused: [] };
+  }
   if (isLibraryAddress(address)) return { address, adapter, unused: ofBrokers };
   return {
     address,

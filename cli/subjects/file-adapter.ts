@@ -11,8 +11,7 @@ import { withStatedFacts } from './stated-facts.ts';
 import { readSubjectFile } from './subject-file.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { launchOf } from './subject-settings.ts';
-
-export const fileScheme = 'file:';
+import { fileScheme } from './subjects.ts';
 
 /** Returns the adapter for a `file:` address, with the logins and facts that the file states. */
 export function adapterOfFile(address: string): Adapter {

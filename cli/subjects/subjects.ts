@@ -37,6 +37,9 @@ const addressForms: Readonly<Record<string, string>> = {
   'builtin:self/<name>': 'a faulty broker that tests ktck',
 };
 
+/** The beginning of the address of a subject that its file starts. */
+export const fileScheme = 'file:';
+
 /** The forms for help texts, one a line. */
 export const addressHelp: string = Object.entries(addressForms)
   .map(([form, meaning]) => `  ${form.padEnd(24)}${meaning}`)
@@ -95,7 +98,7 @@ export const isLibraryAddress = (address: string): boolean =>
 
 /** The adapter of a broker's address. */
 export async function adapterFor(address: string): Promise<Adapter> {
-  if (address.startsWith('file:')) return await (await import('./file-adapter.ts')).adapterOfFile(address);
+  if (address.startsWith(fileScheme)) return await (await import('./file-adapter.ts')).adapterOfFile(address);
   if (address.startsWith('dir:') || isLibraryAddress(address) || isClientAddress(address))
     throw new CommandError(exitCodes.usage, `${address} is not a broker, and this command needs one.`);
   const fault = addressFault(address);

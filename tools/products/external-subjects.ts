@@ -7,9 +7,9 @@
 import { globSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { RunRequest } from '../../cli/run/run-subject.ts';
-import { adapterOfFile, fileScheme } from '../../cli/subjects/file-adapter.ts';
+import { adapterOfFile } from '../../cli/subjects/file-adapter.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
-import { adapterFor } from '../../cli/subjects/subjects.ts';
+import { adapterFor, fileScheme } from '../../cli/subjects/subjects.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { newestRelease, releasesWith } from '../../spec/protocol/releases.ts';
 

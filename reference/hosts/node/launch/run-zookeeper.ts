@@ -7,6 +7,7 @@
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
+import { LACKED_FEATURES_VARIABLE } from './lacked-features.ts';
 import { startZooKeeper } from './start-zookeeper.ts';
 import { type End, readyLine, untilAsked } from './until-asked.ts';
 import { askWord } from './zookeeper-word.ts';
@@ -20,11 +21,6 @@ export const SESSION_TIMEOUT = 'zookeeper.session.timeout.ms';
 /** The server grants what its brokers ask for. */
 const longestSessionMs = (config: BrokerConfig): number =>
   Math.max(20 * TICK_MS, config.number(SESSION_TIMEOUT));
-
-/**
- * The variable in which the runner names a file. The server adds a line to it for each feature that it lacks.
- */
-export const LACKED_FEATURES_VARIABLE = 'KTCK_ZOOKEEPER_LACKS';
 
 /** Returns a function that tells the user and the runner of each lacking feature once. */
 function lackedFeatureReporter(): (feature: string) => void {
