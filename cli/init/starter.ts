@@ -33,6 +33,10 @@ const clusterWaits = `${waits}
   # Twice the time that your cluster needs to replace a killed leader. Without it ktck assumes 15 s.
   # failoverMs: 8000`;
 
+const reuse = `  # A cluster that has recovered from a fault serves the next test too. Delete this line if your nodes
+  # start in under a second.
+  reuse: true`;
+
 const waitsAdvice =
   'Cases expect retention and compaction within 10 s. Shorten the intervals of your broker, or change "waits" in the subject file.';
 const timersAdvice =
@@ -80,6 +84,7 @@ ${build}
   ports: [peer]
 topology:
   nodes: [3]
+${reuse}
 # With wipe, a node returns with an empty KTCK_DATA_DIR. With powerLoss, it loses what it has not synced there.
 # With partition, ktck cuts the links between the nodes. They must reach each other at KTCK_NODES_PEER.
 control: [restart, kill, pause, wipe, powerLoss, partition]
@@ -183,6 +188,7 @@ topology:
   sharedStorage: true
   # Delete this line if Metadata lists each node as a broker.
   oneAddress: true
+${reuse}
 # With partition, ktck disturbs the connections of each node to the services.
 control: [restart, kill, pause, partition]
 `,
