@@ -9,13 +9,15 @@ export const canonical = (value: unknown): string => JSON.stringify(sorted(value
 /** Canonical JSON that is indented by two spaces, with a final line feed. */
 export const canonicalPretty = (value: unknown): string => `${JSON.stringify(sorted(value), null, 2)}\n`;
 
-/** Copies a value with sorted keys, without undefined fields, and with bigints and bytes as strings. */
+/** Copies a value with sorted keys, and with bigints and bytes as strings. */
 function sorted(value: unknown): unknown {
   if (typeof value === 'bigint') return value.toString();
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   if (Array.isArray(value)) return value.map(sorted);
   if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).filter(([, inner]) => inner !== undefined);
-  entries.sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(entries.map(([key, inner]) => [key, sorted(inner)]));
+
+  // Without a prototype, `__proto__` is a key like any other.
+  const copy: Record<string, unknown> = Object.create(null);
+  for (const key of Object.keys(value).sort()) copy[key] = sorted((value as Record<string, unknown>)[key]);
+  return copy;
 }
