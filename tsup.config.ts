@@ -3,6 +3,7 @@ import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 import { loadMutants } from './adapters/reference/mutant-adapter.ts';
 import { bundleCases } from './tools/bundle-cases.ts';
+import { bundleCommand } from './tools/bundle-command.ts';
 import { bundleMutants } from './tools/bundle-mutants.ts';
 
 /**
@@ -49,7 +50,6 @@ export default defineConfig([
     ...shared,
     entry: {
       ...library,
-      ktck: 'cli/ktck.ts',
       'sim-worker': 'cli/sim/sim-worker.ts',
       'mutant-worker': 'adapters/reference/mutant-worker.ts',
       'file-watcher': 'adapters/launch/faults/file-watcher.ts',
@@ -62,6 +62,7 @@ export default defineConfig([
       // Both formats have the same declarations.
       for (const name of ['index', 'fixtures'])
         writeFileSync(`dist/${name}.d.ts`, `export * from './${name}.cjs';\n`);
+      await bundleCommand(Object.keys(library), 'dist');
       await bundleMutants(await loadMutants(), 'dist');
       execFileSync(process.execPath, ['tools/write-derived-pages.ts'], { stdio: 'inherit' });
     },

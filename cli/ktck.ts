@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 import { realpathSync } from 'node:fs';
-import * as module from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
 import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { argumentsWithoutPasswords } from '../conformance/driver/security/passwords.ts';
+import { cacheFolder, cacheModulesIn } from './bundle/cache-folder.ts';
 import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, sentenceOf } from './exit.ts';
 /**
  * `ktck`: tests an implementation of Kafka's protocol against the numbered specification.
@@ -132,18 +132,22 @@ function exitDespiteOpenHandles(): void {
   setTimeout(exit, 1_000).unref();
 }
 
-/** True for the module that the command line names; `import.meta.main` came with Node 24.2. */
-const isEntry = (): boolean =>
-  import.meta.main ??
-  (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url));
-
-if (isEntry()) {
-  module.enableCompileCache?.(); // An older Node.js must get as far as the message that refuses it.
-  resolveSourcesQuickly();
+/** Runs the command line of this process. In the package, cli/bundle/launcher.ts calls it. */
+export async function start(): Promise<void> {
   guardStandardStreams(onlyPrints(process.argv));
   process.on('uncaughtException', exitAfterUncaught);
   requireSupportedNode(process.versions.node);
   process.argv = withCasesFlags(process.argv);
   await main(process.argv);
   exitDespiteOpenHandles();
+}
+
+/** Whether the command line names this module. It stands in for `import.meta.main` before Node 24.2. */
+const isEntry = (): boolean =>
+  process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url);
+
+if (import.meta.main ?? isEntry()) {
+  cacheModulesIn(cacheFolder());
+  resolveSourcesQuickly();
+  await start();
 }

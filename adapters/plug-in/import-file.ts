@@ -8,20 +8,14 @@
 import { registerHooks } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { importUrl, urlOfEntry } from './package-entries.ts';
 
-const isClone = import.meta.url.endsWith('.ts');
-
-/** The entry points of the package, from its sources or as a bundle. */
-const entryPoints: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    'kafka-tck': 'index',
-    'kafka-tck/fixtures': 'fixtures',
-    'kafka-tck/properties': 'properties',
-  }).map(([name, file]) => [
-    name,
-    new URL(isClone ? `../../${file}.ts` : `${file}.js`, import.meta.url).href,
-  ]),
-);
+/** The URLs of the entry points of the package, by their names. */
+const entryPoints: ReadonlyMap<string, string> = new Map([
+  ['kafka-tck', urlOfEntry('index')],
+  ['kafka-tck/fixtures', urlOfEntry('fixtures')],
+  ['kafka-tck/properties', urlOfEntry('properties')],
+]);
 
 /**
  * The errors after which jiti tries the module. For a static import, Node.js reports them before it runs any
@@ -64,7 +58,7 @@ function sharePackage(): void {
 
 async function load(path: string): Promise<unknown> {
   try {
-    return ((await import(pathToFileURL(path).href)) as { default?: unknown }).default;
+    return ((await importUrl(pathToFileURL(path).href)) as { default?: unknown }).default;
   } catch (error) {
     const isTypeScriptSyntax = isSyntaxOfModule(error) && /\.[cm]?ts$/.test(path);
     if (!isTypeScriptSyntax && !codesForCompiler.includes((error as NodeJS.ErrnoException)?.code))
@@ -76,7 +70,7 @@ async function load(path: string): Promise<unknown> {
 async function compileAndLoad(path: string): Promise<unknown> {
   const { createJiti } = await import('jiti');
   const virtualModules = Object.fromEntries(
-    await Promise.all([...entryPoints].map(async ([name, url]) => [name, await import(url)])),
+    await Promise.all([...entryPoints].map(async ([name, url]) => [name, await importUrl(url)])),
   );
   const jiti = createJiti(path, { virtualModules, fsCache: false, tsconfigPaths: true });
   return await jiti.import(path, { default: true });

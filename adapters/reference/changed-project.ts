@@ -26,10 +26,14 @@ export const compiledMutantsFile = 'mutants.json.gz';
 /** In the compiled code this variable stands for `import.meta.url`. */
 export const urlVariable = 'importMetaUrl';
 
+let compiled: CompiledMutants | undefined;
+
 /** `undefined` in a clone. */
 export function compiledMutants(): CompiledMutants | undefined {
   if (import.meta.url.endsWith('.ts')) return undefined;
-  return JSON.parse(gunzipSync(readFileSync(new URL(compiledMutantsFile, import.meta.url))).toString());
+  const file = new URL(compiledMutantsFile, import.meta.url);
+  compiled ??= JSON.parse(gunzipSync(readFileSync(file)).toString());
+  return compiled;
 }
 
 export interface ChangedProject {

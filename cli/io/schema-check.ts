@@ -7,6 +7,7 @@
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js';
 import { allowedValues, didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError } from '../exit.ts';
+import { compiledSchemas } from './compiled-schemas.ts';
 import { expectedForm } from './schema-wording.ts';
 
 /** The value that a schema has rejected, and the keys that lead to it. */
@@ -19,7 +20,21 @@ type Refuse = (why: string, rejected?: Rejected) => Error;
 
 /** Compiling a schema takes longer than checking a report, and `merge` reads many. */
 const compiled = new WeakMap<object, ValidateFunction>();
-const options = { strict: true, strictRequired: false, verbose: true, code: { optimize: false } };
+
+/** The options of Ajv, here and in the build. */
+export const schemaOptions = { strict: true, strictRequired: false, verbose: true } as const;
+
+/** Returns the validator of one of our schemas; `others` are those that it refers to. */
+export function validatorOf<Content>(schema: object, others: object[] = []): ValidateFunction<Content> {
+  // The tests check the schemas themselves, which takes as long as compiling a small one.
+  const options = { ...schemaOptions, meta: false, validateSchema: false, code: { optimize: false } };
+  const validate =
+    compiled.get(schema) ??
+    compiledSchemas.get((schema as { $id?: string }).$id)?.() ??
+    new Ajv2020(options).addSchema(others).compile(schema);
+  compiled.set(schema, validate);
+  return validate as ValidateFunction<Content>;
+}
 
 /** The parsed content; a syntax error is refused. */
 export function contentOf(read: () => unknown, refuse: Refuse): unknown {
@@ -37,10 +52,8 @@ export function checked<Content>(
   refuse: Refuse,
   others: object[] = [],
 ): Content {
-  const validate = compiled.get(schema) ?? new Ajv2020(options).addSchema(others).compile(schema);
-  compiled.set(schema, validate);
-
-  if (validate(content)) return content as Content;
+  const validate = validatorOf<Content>(schema, others);
+  if (validate(content)) return content;
 
   const error = validate.errors![0]!;
   const place = error.instancePath

@@ -7,11 +7,11 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isScalar, isSeq, visit } from 'yaml';
 import { keepPasswordsIn } from '../../conformance/driver/security/passwords.ts';
 import { lastZooKeeperRelease } from '../../spec/protocol/releases.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
+import { validatorOf } from '../io/schema-check.ts';
 import { readText } from '../io/text-input.ts';
 import { lineOf, parseYaml, refusalAt } from '../io/yaml-file.ts';
 import { schemaFault } from './schema-fault.ts';
@@ -22,8 +22,6 @@ import { type SettingFault, settingFault, upstreamRelease } from './subject-sett
 export const readSubjectFile = (path: string): SubjectFile =>
   parseSubjectFile(path, readText(path, 'The subject file'));
 
-let validate: ValidateFunction<SubjectFile> | undefined;
-
 /** Parses and checks the text of a subject file. */
 export function parseSubjectFile(path: string, text: string): SubjectFile {
   const { document, lines } = parseYaml(path, text);
@@ -31,9 +29,7 @@ export function parseSubjectFile(path: string, text: string): SubjectFile {
   keepAsWritten(document);
   const file = contentOf(path, document);
   keepPasswordsIn(file);
-  validate ??= new Ajv2020({ strict: true, strictRequired: false, verbose: true }).compile<SubjectFile>(
-    schema,
-  );
+  const validate = validatorOf<SubjectFile>(schema);
   const refusal = ({ place, reason }: SettingFault): Error =>
     refusalAt(path, lineOf(document, place, lines), reason);
   if (!validate(file)) throw refusal(schemaFault(validate.errors![0]!));

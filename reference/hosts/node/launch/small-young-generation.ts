@@ -11,11 +11,21 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 /** A semi-space below this size may double, which ends at 4 MB. */
 const SMALL_BYTES = 3 * 1024 * 1024;
 
+let mayGrow = true;
+
+const setGrowth = (isOn: boolean): void => setFlagsFromString(`--semi-space-growth-factor=${isOn ? 2 : 1}`);
+
+/** Calls `action` while V8 has its default flag, with which alone it writes bytecode for new processes. */
+export function withDefaultGrowth(action: () => void): void {
+  if (!mayGrow) setGrowth(true);
+  action();
+  if (!mayGrow) setGrowth(false);
+}
+
 /** V8 reads its size limits only at the start of the process, so this switches growth on and off instead. */
 export function keepYoungGenerationSmall(): void {
-  let mayGrow = false;
-  const applyGrowth = (): void => setFlagsFromString(`--semi-space-growth-factor=${mayGrow ? 2 : 1}`);
-  applyGrowth();
+  mayGrow = false;
+  setGrowth(mayGrow);
   // Few objects survive a request: waking helper threads takes longer than the collection.
   setFlagsFromString('--no-parallel-scavenge');
   new PerformanceObserver(() => {
@@ -23,6 +33,6 @@ export function keepYoungGenerationSmall(): void {
     const isSmall = young !== undefined && young.space_used_size + young.space_available_size < SMALL_BYTES;
     if (isSmall === mayGrow) return;
     mayGrow = isSmall;
-    applyGrowth();
+    setGrowth(mayGrow);
   }).observe({ entryTypes: ['gc'] });
 }
