@@ -129,6 +129,7 @@ ${build}
   ports: [peer]
 topology:
   nodes: [1, 2, 3]
+${reuse}
 # With partition, ktck cuts the links between the brokers, and those to ZooKeeper.
 # With config, a case may give the brokers settings of Apache Kafka, such as the session timeout.
 control: [restart, kill, pause, wipe, powerLoss, partition, config]
