@@ -15,7 +15,7 @@ import { caseList, casePages } from './case-pages.ts';
 import { type Attributes, h } from './element.ts';
 import { caseViews } from './model.ts';
 import { overview } from './overview.ts';
-import { requirementList, requirementPages } from './requirement-pages.ts';
+import { requirementList, requirementPages, withTestedRequirements } from './requirement-pages.ts';
 import { runPage } from './run-page.ts';
 import { script } from './script.ts';
 import { statementPage } from './statement-page.ts';
@@ -35,12 +35,15 @@ export function renderHtml(written: Report, frames: ReadonlyMap<string, Uint8Arr
   const report = withoutFolder(written);
   const { subject, tool } = report.header;
   const cases = caseViews(report);
+  // The report of `ktck verify` is about a few tests, and the whole specification would take longer than they.
+  const isVerification = report.header.invocation.argv[0] === 'verify';
+  const listed = isVerification ? withTestedRequirements(report) : report;
   const pages: VNode[] = [
-    statementPage(report),
-    requirementList(report),
+    ...(isVerification ? [] : [statementPage(report)]),
+    requirementList(listed),
     caseList(cases, report.summary),
     runPage(report),
-    ...requirementPages(report, cases),
+    ...requirementPages(listed, cases),
     ...casePages(report, cases, frames),
   ];
   const title = `${subject.name} ${subject.version === 'unknown' ? '' : subject.version}`.trim();
@@ -49,7 +52,7 @@ export function renderHtml(written: Report, frames: ReadonlyMap<string, Uint8Arr
     h(
       'header',
       {},
-      h('div', { class: 'wrap' }, [h('p', {}, 'Conformance report'), h('h1', {}, title), navigation()]),
+      h('div', { class: 'wrap' }, [h('p', {}, 'Conformance report'), h('h1', {}, title), navigation(pages)]),
     ),
     h('main', { id: 'main', class: 'wrap' }, [overview(report, frames), ...pages.map(deferred)]),
     h('footer', {}, h('div', { class: 'wrap' }, footerText(tool.version))),
@@ -62,8 +65,9 @@ export function renderHtml(written: Report, frames: ReadonlyMap<string, Uint8Arr
  * Wraps a page in `noscript`. A browser that runs scripts reads this element as plain text, so that a page
  * costs nothing until it is shown.
  */
-const deferred = (page: VNode): VNode =>
-  h('noscript', { 'data-route': (page.props as Attributes)['data-route'] }, page);
+const deferred = (page: VNode): VNode => h('noscript', { 'data-route': routeOf(page) }, page);
+
+const routeOf = (page: VNode): Attributes[string] => (page.props as Attributes)['data-route'];
 
 /** Renders a body as a whole HTML document with the styles of the report. */
 export function documentOf(title: string, body: VNode): string {
@@ -71,15 +75,17 @@ export function documentOf(title: string, body: VNode): string {
   return withEscapes(`<!doctype html>\n<html lang="en"><head>${head}</head>${renderToString(body)}</html>\n`);
 }
 
-/** Renders the links to the main pages. */
-const navigation = (): VNode =>
+/** Renders the links to the overview, and to the main pages among these. */
+const navigation = (pages: readonly VNode[]): VNode =>
   h(
     'nav',
     { 'aria-label': 'Pages' },
     h(
       'ul',
       {},
-      routes.map(([route, text]) => h('li', {}, h('a', { href: `#${route}` }, text))),
+      routes
+        .filter(([route]) => route === '/' || pages.some((page) => routeOf(page) === route))
+        .map(([route, text]) => h('li', {}, h('a', { href: `#${route}` }, text))),
     ),
   );
 

@@ -33,6 +33,17 @@ const shownStates = ({ header, summary }: Report): Summary['requirements'] =>
       : each,
   );
 
+/** Leaves out the requirements that neither a test of the report nor one of its known bugs names. */
+export function withTestedRequirements(report: Report): Report {
+  const { cases, summary } = report;
+  const named = new Set<string>([
+    ...cases.flatMap(({ reqs, checks }) => [...reqs, ...checks.map(({ req }) => req)]),
+    ...faultsIn(cases).flatMap(violatedBy),
+  ]);
+  const requirements = summary.requirements.filter(({ id }) => named.has(id));
+  return { ...report, summary: { ...summary, requirements } };
+}
+
 /** The word by which the list is filtered to one feature. */
 export const featureKey = (feature: Feature | undefined): string => `feature:${feature?.id ?? 'own'}`;
 
