@@ -36,9 +36,18 @@ test('names the parameters that kill the mutant, except for versions', () => {
   expect(chosenFor('ELE-001', [{ id: 'a/b', axes }], recorded)).toEqual(['a/b[how=stop]']);
 });
 
-test.each(['PRD-002', 'MEM-001'])('has no test for %s, which is outside the rule', (id) =>
-  expect(chosenFor(id, [{ id: 'a/b', needs: ['zookeeper'] }])).toEqual([]),
-);
+test.each([
+  ['RET-011', 'loses data in ordinary traffic', ['a/shared'], []],
+  ['RET-008', 'loses data in a race', ['a/shared'], []],
+  ['GRP-008', 'stalls a client in ordinary traffic', ['a/shared'], []],
+  ['GRP-024', 'stalls a client only in rare cases', [], []],
+  ['BAT-002', 'needs invalid input', [], []],
+  ['PRD-002', 'harms no data and no client', [], []],
+  ['ELE-001', 'is in a core mechanism', ['a/shared'], ['a/own']],
+])('chooses by harm and cost for %s, whose violation %s', (id, _, ifShared, ifOwn) => {
+  expect(chosenFor(id, [{ id: 'a/shared' }])).toEqual(ifShared);
+  expect(chosenFor(id, [{ id: 'a/own', destructive: true }])).toEqual(ifOwn);
+});
 
 test('names a requirement whose cases kill no mutant', () => {
   const sources = { cases: [{ id: 'a/b', checks: ['MEM-004'] }], mutants: [], recorded: {}, deciding: {} };

@@ -1,11 +1,11 @@
 /**
- * Chooses the tests of `ktck run --quick`: for each MUST of a core mechanism that protects data or
- * availability, and for each mode in which it holds, the cheapest test that one of its mutants fails.
+ * Chooses the tests of `ktck run --quick` for requirements. In each of its modes, a MUST gets the cheapest
+ * test that one of its mutants fails, if `limitOf` allows a test of that cost for its harm.
  *
  * Shape   `npm run update` writes them to `required-tests.json`. A requirement without a mutant has the cases
  *         that decide it. One that no case for brokers checks has none, and the ledger has the reason.
  * Units   milliseconds on real processes.
- * Errors  a requirement that a case checks, but for which no test can be chosen, throws.
+ * Errors  a requirement that may have a test of any cost, but whose cases kill no mutant, throws.
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
@@ -15,6 +15,7 @@ import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { valuesOf } from '../../conformance/runner/plan.ts';
+import { sharesOrdinaryCluster } from '../../conformance/runner/scheduling/quick-tests.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf } from '../../spec/features/index.ts';
@@ -35,19 +36,27 @@ const usualMeans: Readonly<Record<Mode, readonly string[]>> = {
 
 /** What a node adds to a test that needs a cluster of its own. */
 const nodeMs = 1_000;
+const cheapMs = 12_000;
 
 interface Candidate {
   readonly test: string;
   /** The number of its needs that a usual subject file does not offer. */
   readonly unusualNeeds: number;
   readonly ms: number;
+  /** Whether it runs on the shared cluster, and ends within `cheapMs`. */
+  readonly isCheap: boolean;
 }
 
-/** Whether the rule applies to the requirement. No client depends on those of the profile `apache`. */
-function needsQuickTest(id: RequirementId): boolean {
-  const { level, harm, profile, status } = requirements[id];
-  const isCore = [...coreMechanisms, 'controllers'].some((feature) => feature === featureOf(id)?.id);
-  return isCore && level === 'MUST' && harm !== 'other' && profile !== 'apache' && status === undefined;
+/**
+ * Returns which tests a requirement may have in a quick run. A cheap one is for a loss of data that correct
+ * clients can meet, and for any harm in ordinary traffic. Only the core mechanisms and the controllers also
+ * get long tests, or a cluster of their own. No client depends on the profile `apache`.
+ */
+function limitOf(id: RequirementId): 'none' | 'cheap' | 'any' {
+  const { level, harm, trigger, profile, status } = requirements[id];
+  if (level !== 'MUST' || harm === 'other' || profile === 'apache' || status !== undefined) return 'none';
+  if ([...coreMechanisms, 'controllers'].some((feature) => feature === featureOf(id)?.id)) return 'any';
+  return trigger === 'ordinary' || (harm === 'data' && trigger !== 'invalid') ? 'cheap' : 'none';
 }
 
 function runsIn(mode: Mode, { needs = [], controllers, since, until }: CaseDefinition): boolean {
@@ -72,10 +81,12 @@ function candidateOf(definition: CaseDefinition, recorded: string | undefined, m
   const { needs = [], config, controllers: leastControllers } = fallback ?? definition;
   const means = [...needs, ...(config ? ['config'] : []), ...(leastControllers ? ['controllers'] : [])];
   const startMs = destructive || definition.config ? nodeMs * (nodes + controllers) : 0;
+  const ms = startMs + recordedDurations.of(id) / valuesOf(definition, releaseOfMode[mode]);
   return {
     test: recorded && isTestOf(recorded, definition) ? patternOf(recorded, definition) : id,
     unusualNeeds: means.filter((need) => !usualMeans[mode].includes(need)).length,
-    ms: startMs + recordedDurations.of(id) / valuesOf(definition, releaseOfMode[mode]),
+    ms,
+    isCheap: sharesOrdinaryCluster(definition) && ms < cheapMs,
   };
 }
 
@@ -91,7 +102,7 @@ function testsOf(id: RequirementId, sources: Sources): [CaseDefinition, string |
         .map((each): [CaseDefinition, string | undefined] => [each, recorded[mutant]]),
     );
   const decisive = checking.filter((each) => deciding[id]?.flat().includes(each.id));
-  if (checking.length > 0 && killing.length + decisive.length === 0)
+  if (limitOf(id) === 'any' && checking.length > 0 && killing.length + decisive.length === 0)
     throw new Error(`--quick has no test for ${id}: add a mutant that a case for brokers kills.`);
   return killing.length > 0 ? killing : decisive.map((each) => [each, undefined]);
 }
@@ -101,11 +112,16 @@ function testsOf(id: RequirementId, sources: Sources): [CaseDefinition, string |
  * cheaper one, and a test that is chosen already costs nothing.
  */
 export function chooseQuickTests(sources: Sources): Record<string, RequirementId[]> {
-  const rows = requirementIds.filter(needsQuickTest).flatMap((id) => {
+  const rows = requirementIds.flatMap((id) => {
+    const limit = limitOf(id);
+    if (limit === 'none') return [];
     const tests = testsOf(id, sources);
     return requirements[id].applies.modes.map((mode) => ({
       id,
-      candidates: tests.filter(([each]) => runsIn(mode, each)).map((test) => candidateOf(...test, mode)),
+      candidates: tests
+        .filter(([each]) => runsIn(mode, each))
+        .map((test) => candidateOf(...test, mode))
+        .filter(({ isCheap }) => isCheap || limit === 'any'),
     }));
   });
 
