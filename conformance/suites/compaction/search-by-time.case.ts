@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 import { expectFoundByTime } from './found-by-time.ts';
 
 /**
@@ -37,7 +37,9 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await Table.create(context, context.topicName(), { 'index.interval.bytes': '1' });
+    const table = await Table.create(context, context.topicName(), {}, segmentBytes, {
+      optionalConfigs: { 'index.interval.bytes': '1' },
+    });
     const first = (await wallClock(context.client)) + aheadMs;
     const timeOf = (step: number): bigint => first + 10n * BigInt(step);
     for (const [at, steps] of batches.entries()) {

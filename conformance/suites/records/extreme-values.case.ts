@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, maxTimestamps } from '../../testkit/records/batches.ts';
 import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
+import { anyTime, unusualRecords } from '../../testkit/records/unusual-records.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { anyTime, extremes } from './extremes.ts';
 
 export default defineCase({
   id: 'records/extreme-values',
@@ -18,14 +18,17 @@ export default defineCase({
     const codec = axis.codecs === 'gzip to none' ? 'gzip' : 'none';
     const stored = axis.codecs === 'none to gzip' ? 'gzip' : 'uncompressed';
     const topic = topicName();
-    await client.createTopic(topic, { configs: anyTime, optionalConfigs: { 'compression.type': stored } });
-    const all = extremes(await wallClock(client));
+    await client.createTopic(topic, {
+      configs: { 'retention.ms': '-1', ...anyTime },
+      optionalConfigs: { 'compression.type': stored },
+    });
+    const all = unusualRecords(await wallClock(client));
 
     const lookUpRising = async (): Promise<void> => {
       const rising = all['rising timestamps']!.map(({ timestamp }) => timestamp!);
       await context.eachExample(rising, async (target) => {
         const { offset, timestamp } = await client.listOffset(topic, 0, target);
-        expect('LOF-003.1', { offset, timestamp }, `record for the time ${target}`, 'offset').equals(
+        expect('LOF-003', { offset, timestamp }, `record for the time ${target}`, 'offset').equals(
           firstAtOrAfter(rising, target),
         );
       });

@@ -11,7 +11,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { chanceOf } from '../../driver/chance.ts';
-import type { Client } from '../../driver/client/client.ts';
+import type { Client, TopicOptions } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { labelOf } from '../../wire/labels.ts';
@@ -77,11 +77,11 @@ export class Table {
     topic: string,
     configs: Readonly<Record<string, string>> = {},
     ofBytes = segmentBytes,
-    place: { readonly replicas?: readonly number[] } = {},
+    options: Pick<TopicOptions, 'replicas' | 'optionalConfigs'> = {},
   ): Promise<Table> {
     const size = await createInSeveralSegments(context, topic, ofBytes, {
       configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': leastDirtyRatio, ...configs },
-      ...place,
+      ...options,
     });
     return new Table(context, topic, size);
   }

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
+import { earliest } from '../../testkit/records/retention.ts';
+import { createInSeveralSegments } from '../../testkit/records/segments.ts';
+import { anyTime, roomForAnyRow, storeUnusual } from '../../testkit/records/unusual-records.ts';
+
+/** The limits that do not depend on the timestamps of the producer. */
+const limits = [
+  ['RET-001.1', 'append-time', { 'message.timestamp.type': 'LogAppendTime', 'retention.ms': '1000' }],
+  ['RET-002', 'size', { 'retention.bytes': String(roomForAnyRow / 2), 'retention.ms': '-1' }],
+] as const;
+
+export default defineCase({
+  id: 'retention/unusual-records',
+  why: 'One producer with a wrong clock must not keep its segment, and all later ones, on the disk.',
+  checks: ['RET-001', 'RET-002'],
+  waitsFor: ['retention'],
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    await context.eachExample(limits, async ([id, name, limit]) => {
+      const topic = topicName(name);
+      const segmentBytes = await createInSeveralSegments(context, topic, roomForAnyRow, {
+        configs: { 'cleanup.policy': 'delete', ...limit },
+        optionalConfigs: anyTime,
+      });
+      await storeUnusual(context, topic);
+      const { baseOffset } = await client.store(topic, 0, sizedBatch(segmentBytes, await wallClock(client)));
+
+      const start = await client.eventually(
+        () => earliest(context, topic),
+        (offset) => offset >= baseOffset,
+        { timeoutMs: 1_000 + patienceFor(cluster.waits.retentionMs), intervalMs: 250 },
+      );
+      expect(id, start, `earliest offset after retention by ${name}`, 'log-start').atLeast(baseOffset);
+    });
+  },
+});
