@@ -143,4 +143,19 @@ export const pipe = area('PIPE', {
     seenBy: ['wire'],
     source: [`${REQUEST_CHANNEL}#sendResponse`],
   }),
+  'PIPE-012': must({
+    title: 'Writes from several connections take effect one after the other',
+    text: `Requests that arrive together on several connections and change the same partition, topic, group or counter of
+      producer ids MUST have the results and the effect of some order in which they are carried out one by one.`,
+    why: `Instances of an application start together and create the same topics, and a producer repeats a batch on a new
+      connection while the first request is still in progress.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#appendWriteEvent',
+    ],
+  }),
 });

@@ -1,8 +1,8 @@
 import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { unexpected } from '../../driver/endings.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { together } from '../../testkit/cluster/together.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import { classic } from '../../testkit/producers/transactional-producer.ts';
 import {
@@ -14,23 +14,6 @@ import {
 import type { Tree } from '../../wire/tree.ts';
 
 const partitions = [0, 1, 2, 3] as const;
-
-/** Sends each request on a connection of its own, before the first response is read. */
-async function together(
-  connections: readonly Connection[],
-  api: string,
-  version: number,
-  bodies: readonly Tree[],
-): Promise<Tree[]> {
-  for (const [i, body] of bodies.entries()) await connections[i]!.send(api, version, body);
-  const answers: Tree[] = [];
-  for (const connection of connections.slice(0, bodies.length)) {
-    const reply = await connection.receive();
-    if (reply.kind !== 'answer') return unexpected('no-answer', `${api} got no response: ${reply.kind}`);
-    answers.push(reply.body);
-  }
-  return answers;
-}
 
 export default defineCase({
   id: 'transactions/simultaneous-requests',

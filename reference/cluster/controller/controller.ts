@@ -148,7 +148,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
 
   createTopics(command: CreateTopicsCommand, reply: (created: readonly CreatedTopic[]) => void): void {
     this.submit((view) => {
-      // GUA-061, TOP-059
+      // GUA-061, TOP-059, PIPE-012
       const { results, records } = decideCreateTopics(command, { ...this.#options, view });
       return { result: results, records };
     }, reply);

@@ -1,0 +1,77 @@
+import { errorRow, errorText } from '../../../spec/protocol/errors.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { same } from '../../driver/checks/values.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { together } from '../../testkit/cluster/together.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type Write, writers, writes } from './writes-to-one-key.ts';
+
+/** Returns the first error at any depth of a response, or NONE. */
+function errorIn(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return NONE;
+  return ((value as Tree).errorCode as number) || (Object.values(value).map(errorIn).find(Boolean) ?? NONE);
+}
+
+/** No request of a row has succeeded, or the effect of one is unknown. */
+class Undecided extends Error {}
+
+/** Plays a row with its requests together, or one after the other. It may throw `Undecided`. */
+async function play(
+  { client, cluster, topicName }: CaseContext,
+  write: Write,
+  isTogether: boolean,
+): ReturnType<Write['play']> {
+  const topic = topicName(`${write.api}-${isTogether ? 'together' : 'serial'}`);
+  return await write.play(client, topic, async (version, bodyOf, node) => {
+    const { controllerId } = await client.call('Metadata', { topics: [] });
+    const connections: Connection[] = [];
+    for (const _ of writers)
+      connections.push(await client.connect(node ?? cluster.nodes.find((id) => id === controllerId)));
+    // A connection that the broker has yet to accept would come after the others.
+    for (const connection of connections) await connection.call('Metadata', { topics: [] });
+    const bodies = writers.map(bodyOf);
+    const responses = isTogether ? await together(connections, write.api, version, bodies) : [];
+    for (const body of bodies.slice(responses.length))
+      responses.push(await connections[0]!.request(write.api, version, body));
+    for (const connection of connections) await connection.close();
+
+    const codes = responses.map(errorIn);
+    if (!codes.includes(NONE) || codes.some((code) => errorRow(code)?.retriable))
+      throw new Undecided(`${write.api} was answered with ${[...new Set(codes)].map(errorText).join(', ')}`);
+    return responses.flatMap((response, writer) => (codes[writer] === NONE ? { writer, response } : []));
+  });
+}
+
+/** Checks a row. If it is also wrong without a race, other cases report that. */
+async function check(context: CaseContext, write: Write): Promise<void> {
+  const { found, expected } = await play(context, write, true);
+  const after = context.recentExchanges();
+  if (!same(found, expected)) {
+    const control = await play(context, write, false);
+    if (!same(control.found, control.expected))
+      throw new Undecided(`${write.api} does not work from one connection either`);
+  }
+  const what = `${write.what}, after ${write.api} on ${writers.length} connections`;
+  context.expect('PIPE-012', found, what, { after }).equals(expected);
+  context.evidence('apis');
+}
+
+export default defineCase({
+  id: 'requests/one-key',
+  why: 'A broker that reads its state, waits for a write and then changes that state can confirm a change and lose it.',
+  checks: ['PIPE-012'],
+  since: '4.0',
+  apis: { Metadata: 1 },
+  minEvidence: { apis: 1 },
+
+  async run(context) {
+    await context.eachExample(writes, async (write) => {
+      if (!context.canCheck({ [write.api]: 0, ...write.apis })) return;
+      await check(context, write).catch((error: unknown) => {
+        if (!(error instanceof Undecided)) throw error;
+        context.noteGap('not-occurred', error.message, []);
+      });
+    });
+  },
+});
