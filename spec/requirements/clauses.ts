@@ -13,6 +13,13 @@ export const clausesOf = ({ text, level }: Pick<Requirement, 'text' | 'level'>):
     .split(/(?<=\.) (?=[A-Z])/)
     .filter((sentence) => sentence.includes(level));
 
+/**
+ * The requirements whose second clause forbids an offset that is too early. That has another harm than one
+ * that is too late or missing, which violates the first clause. The compared values decide, so checks name no
+ * clause.
+ */
+export const withClauseForEarlyOffsets: readonly string[] = ['FET-016', 'LOF-003', 'OLE-001', 'OLE-003'];
+
 export function splitClause<Id>(named: WithClause<Id>): { requirement: Id; clause: number | undefined } {
   const [, requirement = named, clause] = /^(.*)\.([1-9])$/.exec(String(named)) ?? [];
   return { requirement: requirement as Id, clause: clause === undefined ? undefined : Number(clause) };

@@ -91,7 +91,7 @@ export const fet = area('FET', {
     title: 'A Fetch waits for min_bytes or max_wait_ms',
     text: `When less than min_bytes is available and no partition has an error, a broker MUST delay the response
       until min_bytes are available or max_wait_ms has passed, whichever comes first, and MUST NOT respond
-      earlier. With min_bytes=0 or max_wait_ms ≤ 0 it MUST respond at once.`,
+      earlier, unless the response has no room for further batches (FET-049). With min_bytes=0 or max_wait_ms ≤ 0 it MUST respond at once.`,
     why: 'Waiting at the broker gives idle consumers few requests and new records a low latency.',
     profile: 'protocol',
     harm: 'client',
@@ -169,7 +169,8 @@ export const fet = area('FET', {
   'FET-016': must({
     title: 'A Fetch inside a batch begins with a batch that contains its offset',
     text: `From version 4 on, the response to a Fetch at an offset inside a batch MUST begin with a complete
-      batch that contains it.`,
+      batch that contains it, and with no later one, which would skip records. It MUST NOT begin with an earlier
+      batch either, which uses up the limits of the request.`,
     why: `Consumers skip the records before their offset, so a broker may split or merge the batches of producers. Only VAL-014
       asks for the same batches.`,
     profile: 'protocol',
@@ -557,5 +558,18 @@ export const fet = area('FET', {
     applies: both,
     seenBy: ['wire'],
     source: [`${segment}#read`],
+  }),
+  'FET-049': should({
+    title: 'A Fetch does not wait for bytes that its response cannot hold',
+    text: `A Fetch SHOULD be answered without waiting once the available bytes reach min_bytes or max_bytes, whichever is
+      less, even if the batches that fit into the response have fewer. A partition counts with at most its
+      partition_max_bytes.`,
+    why: 'Otherwise a consumer whose min_bytes is near or above one of its limits reads a backlog with one response for each max_wait_ms.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'fault',
+    applies: both,
+    seenBy: ['wire', 'time'],
+    source: [`${server}/KafkaApis.scala#handleFetchRequest`, `${server}/DelayedFetch.scala#tryComplete`],
   }),
 });

@@ -42,8 +42,10 @@ export const lof = area('LOF', {
   'LOF-003': must({
     title: 'A lookup by time returns the first record at or after that time',
     text: `For a timestamp ≥ 0 ListOffsets MUST return the first record, by offset, whose stored timestamp is that
-      time or later. This MUST be exact also inside compressed batches and when timestamps are out of order.`,
-    why: 'A consumer that seeks to a time must not miss a record of that time.',
+      time or later, and no later one, also inside compressed batches and when timestamps are out of order. It MUST
+      NOT return an earlier offset either, such as the first one of that record's batch.`,
+    why: `A consumer that seeks to a time misses records if the offset is too late, and gets records from before that time if
+      it is too early.`,
     designRule:
       'A lookup by time finds the first record at or after that time, also if timestamps are out of order. An index therefore stores the largest timestamp so far.',
     profile: 'protocol',

@@ -17,7 +17,8 @@ export const ole = area('OLE', {
   'OLE-001': must({
     title: 'An earlier leader epoch ends at the start of the next one',
     text: `For an epoch that the leader has recorded and that is not its current one, OffsetForLeaderEpoch MUST
-      return that epoch and the start offset of the next one.`,
+      return that epoch and the start offset of the next one, and no later offset, with which a reader would keep
+      diverged records. It MUST NOT return an earlier offset either, with which a reader would drop valid ones.`,
     why: 'The logs of leader and follower can match only up to the end of the epoch, so the follower truncates there.',
     profile: 'protocol',
     harm: 'data',
@@ -40,7 +41,8 @@ export const ole = area('OLE', {
   }),
   'OLE-003': must({
     title: 'The current leader epoch ends at the log end offset',
-    text: `For the current epoch of the leader, OffsetForLeaderEpoch MUST return that epoch and the log end offset.`,
+    text: `For the current epoch of the leader, OffsetForLeaderEpoch MUST return that epoch and the log end offset,
+      and no later offset. It MUST NOT return an earlier offset either, with which a reader would drop valid records.`,
     why: 'A follower with the same epoch can keep everything that the leader has.',
     profile: 'protocol',
     harm: 'data',

@@ -95,7 +95,7 @@ export const purg = area('PURG', {
   'PURG-007': must({
     title: 'A waiting Fetch is answered only when min_bytes are available',
     text: `An event that does not make the condition true MUST leave the request waiting. An append does not answer
-      a Fetch while fewer than min_bytes are available. Earlier appends MUST count when the next one arrives.`,
+      a Fetch while fewer than min_bytes are available and its response has room for more. Earlier appends MUST count when the next one arrives.`,
     why: 'min_bytes exists to make responses fewer and larger.',
     profile: 'protocol',
     harm: 'client',

@@ -28,7 +28,7 @@ const limited = (name: string, ...departsFrom: RequirementId[]): Freedom => ({
 const mutantIds = [
   ...['META-022-a', 'PRD-029-a', 'PRD-033-a', 'PRD-015-a', 'FET-023-a', 'FET-037-a', 'FET-048-a'],
   ...['LOF-006-a', 'CFG-020-a', 'CFG-018-b', 'MARK-026-b', 'REG-041-a', 'WIRE-021-a', 'WIRE-021-b'],
-  ...['TOP-017-b'],
+  ...['TOP-017-b', 'FET-049-a'],
   ...['META-012-a', 'META-018-a', 'TOP-014-a', 'TOP-028-a', 'TOP-029-a', 'TOP-035-a', 'TOP-039-a'],
   ...['TOP-043-a', 'TOP-044-a', 'TOP-049-a', 'VAL-017-a', 'VAL-023-a', 'FET-030-a', 'FET-031-a'],
   ...['FET-039-a', 'FSN-004-a', 'FSN-021-a', 'LOF-010-a', 'CFG-033-a', 'MARK-030-a', 'GRP-001-a'],

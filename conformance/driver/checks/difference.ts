@@ -99,6 +99,10 @@ export function differenceOf(
 export const isOffsetAhead = (difference: Difference | undefined): boolean =>
   difference?.kind === 'offset' && (difference.isAbove === true || difference.actual === '-1');
 
+/** Whether an offset is too low, and not missing. */
+export const isOffsetBehind = (difference: Difference | undefined): boolean =>
+  difference?.kind === 'offset' && difference.isAbove === false && !isOffsetAhead(difference);
+
 const isNumeric = (value: unknown): value is number | bigint =>
   Number.isFinite(value) || typeof value === 'bigint';
 

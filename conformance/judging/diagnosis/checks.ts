@@ -4,12 +4,12 @@
  * Shape   pure functions. The readers at the end also take checks of earlier releases, which have only texts.
  */
 
-import { clausesOf } from '../../../spec/requirements/clauses.ts';
+import { clausesOf, withClauseForEarlyOffsets } from '../../../spec/requirements/clauses.ts';
 import type { Harm, Trigger } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
 import { consequenceOf, consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
-import { isClusterField, isOffsetAhead } from '../../driver/checks/difference.ts';
+import { isClusterField, isOffsetAhead, isOffsetBehind } from '../../driver/checks/difference.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
@@ -90,7 +90,7 @@ export function heldNames(
 function failedCheck(checked: Checked, observation: Observation, number: number): CheckResult {
   const { requirement: id, diagnosis, expected, actual, at, ambiguity, key, isAfterFault } = observation;
   const difference = differenceIn(observation);
-  const clause = observation.clause ?? impliedClause(id, difference?.errors);
+  const clause = observation.clause ?? impliedClause(id, difference);
   const { exchange, definedBy } = sourceOf(observation);
   const consequence = consequenceOfObservation(observation);
   const lastFault = consequence === 'lost' && isAfterFault && (observation.lastFault ?? checked.lastFault);
@@ -137,8 +137,15 @@ function hiddenDifference({ difference, actual }: Observation): string {
   return `; ${difference.path} is ${difference.actual}, expected ${difference.expected}`;
 }
 
-/** The only clause, or the only one that names an expected error. */
-function impliedClause(id: RequirementId, errors: readonly string[] = []): number | undefined {
+/**
+ * The clause for the direction of a wrong offset, the only clause, or the only one that names an expected
+ * error.
+ */
+function impliedClause(id: RequirementId, difference: Observation['difference']): number | undefined {
+  // A wrong timestamp beside the right offset has no direction.
+  if (withClauseForEarlyOffsets.includes(id) && difference?.kind !== 'time')
+    return isOffsetBehind(difference) ? 2 : 1;
+  const errors = difference?.errors ?? [];
   const clauses = clausesOf(requirements[id]);
   const fitting = clauses.filter(
     (text) => clauses.length === 1 || errors.some((name) => text.includes(name)),

@@ -147,7 +147,7 @@ export const rules: readonly Rule[] = [
   { violates: ['GUA-005', 'GUA-006'], part: 'placement' },
   { violates: ['GUA-018'], part: 'election' },
   {
-    violates: ['FET-007', 'FET-008', 'FET-021', 'ISR-024', 'ISR-025', 'MARK-023'],
+    violates: ['FET-007', 'FET-008', 'FET-021', 'FET-049', 'ISR-024', 'ISR-025', 'MARK-023'],
     part: 'waiting',
   },
   { violates: ['FET-004', 'FET-005', 'FET-006', 'FET-032', 'FET-044', 'FET-048'], part: 'fetchLimits' },

@@ -14,7 +14,7 @@ export async function expectFoundByTime(
 ): Promise<void> {
   const wanted = table.survivors.find((record) => record.timestamp >= timestamp)!;
   const { errorCode, offset } = await client.listOffset(table.topic, 0, timestamp);
-  expect('LOF-003.1', [errorCode, offset], `error code and offset for ${what}`, {
+  expect('LOF-003', [errorCode, offset], `error code and offset for ${what}`, {
     compares: ['error'],
     key: 'offset',
   }).equals([NONE, wanted.offset]);

@@ -47,7 +47,7 @@ export default defineCase({
         const { errorCode, offset, timestamp } = await lookUp(client, place, time);
         const what = `for the time ${time} with the log start at ${start}`;
         if (offset >= 0n) expect('IDX-008', offset, `offset ${what}`).atLeast(start);
-        expect('LOF-003.1', [errorCode, offset, timestamp], `error code, offset and timestamp ${what}`, [
+        expect('LOF-003', [errorCode, offset, timestamp], `error code, offset and timestamp ${what}`, [
           'error',
           'offset',
           'time',

@@ -44,7 +44,7 @@ async function expectLookups(
   const targets = [0n, ...new Set(timestamps)].flatMap((time) => [time, time + 1n]);
   await eachExample(targets, async (target) => {
     const expected = firstAtOrAfter(timestamps, target);
-    expect('LOF-003.1', await found(target), `offset and timestamp for time ${target}`, [
+    expect('LOF-003', await found(target), `offset and timestamp for time ${target}`, [
       'offset',
       'time',
     ]).equals([expected.offset, expected.timestamp]);

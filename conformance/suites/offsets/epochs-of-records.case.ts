@@ -45,7 +45,7 @@ export default defineCase({
     await deleteAtLeader(client, topic, 3n);
     expect('LOF-017', await lookUp(special.earliest), 'the same after DeleteRecords').equals([3n, epochs[3]]);
     expect(
-      'LOF-003.1',
+      'LOF-003',
       (await client.listOffset(topic, 0, first)).offset,
       'offset for the time of a deleted record',
     ).equals(3n);

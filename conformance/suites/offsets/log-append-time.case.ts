@@ -25,7 +25,7 @@ export default defineCase({
     await eachExample([claimed, ...timestamps], async (time) => {
       const expected = firstAtOrAfter(timestamps, time);
       const found = await client.listOffset(topic, 0, time, { version });
-      expect('LOF-003.1', found.offset, `offset for the time ${time}`).equals(expected.offset);
+      expect('LOF-003', found.offset, `offset for the time ${time}`).equals(expected.offset);
       expect('LOF-008', found.timestamp, `timestamp for the time ${time}`, 'time').equals(expected.timestamp);
       evidence('lookups');
     });

@@ -95,7 +95,7 @@ export function paramsOf(
     replicaId,
     replicaEpoch: hasState ? Number(request.replicaState.replicaEpoch) : NO_BROKER_EPOCH,
     maxWaitMs,
-    minBytes: Math.min(request.minBytes, maxBytes),
+    minBytes: Math.min(request.minBytes, maxBytes), // FET-049
     maxBytes,
     clientRack:
       selectsByRack && replicaId < 0 && version >= FOLLOWERS_SERVE_SINCE_VERSION ? request.rackId : undefined,
