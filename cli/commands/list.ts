@@ -1,6 +1,7 @@
 /**
- * `ktck list [cases|library|client|requirements|features|mutants]`: lists the cases that a selection would
- * run on a broker, a library or a client, or the requirements, features or mutants.
+ * `ktck list [cases|library|client|requirements|features|mutants|failures]`: lists the cases that a selection
+ * would run on a broker, a library or a client; the requirements, features or mutants; or the entries of a
+ * report.
  */
 import { Argument, Command } from 'commander';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
@@ -9,15 +10,17 @@ import { BadSelection, levelOf, selectCases } from '../../conformance/runner/sel
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
+import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { addSelection, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
 
-type ListFlags = SelectionFlags & { json?: boolean };
+type ListFlags = SelectionFlags & { json?: boolean; report?: string };
 
 const examples = `
 Examples:
   ktck list
+  ktck list failures
   ktck list cases --select 'produce/*' --level must
   ktck list features
   ktck list library
@@ -25,31 +28,55 @@ Examples:
   ktck list requirements --json
 
 Each line of a case: level, id, requirements, and in brackets what it needs. ×NAME is a parameter: the case runs once for each of its values.
-Each line of a mutant: its id, a case that finds it, and the title of the requirement that it violates. Run one with ktck run builtin:mutant/ID --select CASE.`;
+Each line of a mutant: its id, a case that finds it, and the title of the requirement that it violates. Run one with ktck run builtin:mutant/ID --select CASE.
+Each line of a failure: the number of its entry for explain, repro and verify, its harm, requirement and title, and how many tests show it.`;
 
 /** Defines `ktck list`. */
 export function listCommand(): Command {
   const what = new Argument(
     '[what]',
-    'cases for brokers, for a library, for a client; requirements; features; or mutants',
+    'cases for brokers, for a library, for a client; requirements; features; mutants; or the failures of a report',
   )
-    .choices(['cases', 'library', 'client', 'requirements', 'features', 'mutants'])
+    .choices(['cases', 'library', 'client', 'requirements', 'features', 'mutants', 'failures'])
     .default('cases');
   return addSelection(
     withOwnCases(new Command('list'))
-      .description('list cases, requirements, features or mutants')
+      .description('list cases, requirements, features, mutants or failures')
       .addArgument(what),
   )
+    .option('--report <dir>', 'for failures: their report (default: the one that was written last)')
     .option('--json', 'print one JSON document instead of lines')
     .addHelpText('after', helpText(examples))
     .action(async (kind: string, flags: ListFlags) => {
-      if (kind === 'requirements') await listRequirements(flags);
+      if (flags.report !== undefined && kind !== 'failures')
+        throw new CommandError(exitCodes.usage, '--report is only for ktck list failures.');
+      if (kind === 'failures') await listFailures(flags);
+      else if (kind === 'requirements') await listRequirements(flags);
       else if (kind === 'features') await listFeatures(flags);
       else if (kind === 'mutants') await listMutants(flags);
       else if (kind === 'library') listWithOperations(caseIndex.libraries, flags);
       else if (kind === 'client') listWithOperations(caseIndex.clients, flags);
       else await listCases(flags);
     });
+}
+
+/** Prints the entries of a report. Only they go to standard output. */
+async function listFailures({ json, report, select, skip, req, level = [] }: ListFlags): Promise<void> {
+  if ([select, skip, req, level].flat().length > 0)
+    throw new CommandError(
+      exitCodes.usage,
+      'ktck list failures prints all entries: leave out --select, --skip, --req and --level.',
+    );
+  const { entriesIn } = await import('../run/numbered-entries.ts');
+  const { entryLines, entryList } = await import('../../conformance/reports/entry-list.ts');
+
+  const { folder, findings } = entriesIn(report);
+  const entries = entryList(findings);
+  if (json) return void process.stdout.write(`${JSON.stringify(entries, null, 2)}\n`);
+  for (const line of entryLines(entries)) process.stdout.write(`${line}\n`);
+  process.stderr.write(
+    `${folder} has ${entries.length || 'no'} ${entries.length === 1 ? 'entry' : 'entries'}.\n`,
+  );
 }
 
 /** Prints the selected cases for brokers. */

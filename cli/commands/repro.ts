@@ -19,28 +19,37 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { asTyped, repeatFolder } from '../../conformance/runner/command-line.ts';
+import { probingCase } from '../../conformance/runner/execution/version-probe.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { CommandError, exitCodes } from '../exit.ts';
 import { bugNamed } from '../explain/known-bug.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { CheckedAttempts } from '../repro/checked-exchanges.ts';
+import { adoptFlags, entryChoice } from '../repro/entry-choice.ts';
 import { shortStory } from '../repro/short-story.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
-import { reproChoice } from '../run/repro-choice.ts';
+import { type ReproChoice, reproChoice } from '../run/repro-choice.ts';
 import { totalLines } from '../run/run-ending.ts';
+import { refuseUnused } from '../run/run-flags.ts';
 import { runSubject } from '../run/run-subject.ts';
 import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
+import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, isFile, type SubjectFlags, usualName } from '../subjects/subject-flags.ts';
 import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from './run.ts';
 
 const examples = `
 In a terminal it shows the requests and responses that decide the checks; in a pipe or a file every frame.
+For the number of an entry it repeats that failure of the last report, on the subject of the report unless you name another.
 For a requirement or an API it repeats a failure of the subject's last report, or else runs the simplest cases and shows one.
 For a known bug it starts Apache Kafka, and leaves a ticket, steps, settings, logs and data in one folder.
 
 Examples:
+  ktck repro 7
+  ktck repro 7 builtin:reference
   ktck repro GUA-014 --subject ktck.subject.yaml
   ktck repro InitProducerId
   ktck repro FAULT-9
@@ -53,6 +62,9 @@ interface ReproFlags extends BrokerFlags, SubjectFlags, DebugFlags, ClaimFlags {
   seed?: number;
   allowCrash?: boolean;
   frames?: boolean;
+  cases: string[];
+  report?: string;
+  cluster?: string;
 }
 
 /** Defines `ktck repro`. */
@@ -61,15 +73,17 @@ export function reproCommand(): Command {
     .description('run one case and show what it sent, received and checked')
     .argument(
       '<case>',
-      'id of the case, optionally with parameters in brackets; or a requirement, an API or a known bug',
+      'id of the case, optionally with parameters in brackets; or the number of an entry, a requirement, an API or a known bug',
     )
     .argument(
       '[subject]',
-      'what to test (default: builtin:reference, in the mode and release that the case needs)',
+      'what to test (default: for an entry the subject of its report, else builtin:reference in the mode and release that the case needs)',
     )
+    .option('--report <dir>', 'the report with the entry (default: the one that was written last)')
     .option('--seed <n>', 'random seed (default: 1, or that of the repeated failure)', integer)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
+    .option('--cluster <address>', 'for client: the brokers behind the proxy')
     .option('--frames', 'show every frame, field by field (default unless the output is a terminal)')
     .option('--no-frames', 'show only the requests and responses that decide the checks')
     .addHelpText('after', helpText(examples))
@@ -87,16 +101,47 @@ function subjectOf(
 }
 
 /** Performs `ktck repro`. */
-async function reproAction(pattern: string, address: string | undefined, flags: ReproFlags): Promise<void> {
-  const bug = bugNamed(pattern);
+async function reproAction(
+  word: string,
+  address: string | undefined,
+  flags: ReproFlags,
+  command: Command,
+): Promise<void> {
+  if (/^\d+$/.test(word)) return await reproEntry(Number(word), address, command);
+  if (flags.report !== undefined)
+    throw new CommandError(exitCodes.usage, '--report needs the number of an entry, as in ktck repro 7.');
+  if (flags.cluster !== undefined) refuseUnused(flags, isClientAddress(address));
+  const bug = bugNamed(word);
   if (bug) return await reproBug(bug, address, flags);
 
-  const screen = standardScreen();
-  const { subject: file, adapter, frames: showsFrames = !process.stdout.isTTY, ...rest } = flags;
-  if ((address ?? file ?? adapter) === undefined && isFile(usualName))
-    screen.write(`This runs on the reference. For your broker, add --subject ${usualName}.\n`);
+  if ((address ?? flags.subject ?? flags.adapter) === undefined && isFile(usualName))
+    standardScreen().write(`This runs on the reference. For your broker, add --subject ${usualName}.\n`);
   const subject = await subjectOf(address, flags);
-  const { select, note, ...chosen } = await reproChoice(pattern, subject.address);
+  await runAndShow(subject, await reproChoice(word, subject.address), flags);
+}
+
+/** Repeats an entry of a report. It runs on the subject of that report, unless the command names one. */
+async function reproEntry(number: number, named: string | undefined, command: Command): Promise<void> {
+  const typed = command.opts<ReproFlags>();
+  const { address, argv, note, ...choice } = entryChoice(number, typed);
+  const isNamed = (named ?? typed.subject ?? typed.adapter) !== undefined;
+  if (!isNamed) adoptFlags(command, argv);
+
+  const flags = command.opts<ReproFlags>();
+  const subject = await subjectOf(isNamed ? named : address, flags);
+  if (flags.cluster !== undefined) refuseUnused(flags, isClientAddress(subject.address));
+  await runAndShow(subject, { ...choice, note: harmless(`${note} on ${subject.address}.`) }, flags);
+}
+
+/** Runs the chosen tests, and prints their requests, responses and checks. */
+async function runAndShow(
+  subject: Awaited<ReturnType<typeof describedRequest>>,
+  { select, note, ...chosen }: ReproChoice,
+  flags: ReproFlags,
+): Promise<void> {
+  const screen = standardScreen();
+  const { subject: _file, adapter: _adapter, report: _report, frames, ...rest } = flags;
+  const showsFrames = frames ?? !process.stdout.isTTY;
   if (note) screen.write(`${note}\n`);
   const attempts = new CheckedAttempts();
   const outcome = await runSubject({
@@ -114,7 +159,11 @@ async function reproAction(pattern: string, address: string | undefined, flags: 
     argv: process.argv.slice(2),
   });
   const results = outcome.report?.cases ?? [];
-  const shown = note ? mostTelling(results) : results;
+  // A run adds the test of the advertised versions if one of them does not work.
+  const wanted = results.filter(
+    ({ caseId }) => caseId !== probingCase || select.some((each) => each.startsWith(caseId)),
+  );
+  const shown = note ? mostTelling(wanted) : results;
   if (showsFrames) for (const result of shown) process.stdout.write(story(result, outcome.frames));
   else process.stdout.write(shortStories(shown, attempts, outcome.frames));
   process.stdout.write(totalLines(outcome, standardScreen('stdout')));
@@ -124,7 +173,7 @@ async function reproAction(pattern: string, address: string | undefined, flags: 
 /** Reproduces a known bug, by default on a release of Apache Kafka that has it. */
 async function reproBug(bug: BugEntry, address: string | undefined, flags: ReproFlags): Promise<void> {
   const { bugEnding, runBug } = await import('../repro/known-bug.ts');
-  const { subject: _file, adapter: _adapter, frames: showsFrames, ...rest } = flags;
+  const { subject: _file, adapter: _adapter, report: _report, frames: showsFrames, ...rest } = flags;
   const screen = standardScreen();
   screen.write(`${faultTitle(bug)}\n`);
 

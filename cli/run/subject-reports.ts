@@ -10,6 +10,7 @@ import { join, relative, resolve, sep } from 'node:path';
 import { isLoopback, parseTcpAddress } from '../../adapters/tcp/tcp-address.ts';
 import { fullAddressIfKnown, programAddress } from '../../conformance/driver/security/public-address.ts';
 import type { Header } from '../../conformance/judging/report.ts';
+import { repeatFolder } from '../../conformance/runner/command-line.ts';
 
 export interface SubjectName {
   readonly address: string;
@@ -95,6 +96,11 @@ function headerIn(folder: string): Header[] {
   } finally {
     closeSync(file);
   }
+}
+
+/** Leaves out the report of a repeated test unless it is the only one, so that entries keep their numbers. */
+export function withoutRepeats(folders: readonly string[]): string[] {
+  return folders.filter((folder) => folders.length === 1 || resolve(folder) !== resolve(repeatFolder));
 }
 
 /** The folders with a report of the subject, or of any subject, except those of `ktck verify`. */

@@ -15,7 +15,7 @@ import { parsePatterns, wantsAxis } from '../../conformance/runner/selection.ts'
 import { CommandError, exitCodes } from '../exit.ts';
 import { readReport, readReportSoFar } from '../io/read-report.ts';
 import { readOpenFailures } from './open-failures.ts';
-import { reportFoldersOf, type SubjectName } from './subject-reports.ts';
+import { reportFoldersOf, type SubjectName, withoutRepeats } from './subject-reports.ts';
 
 /** A finding with the header of its report. */
 export interface Entry extends Finding {
@@ -24,7 +24,7 @@ export interface Entry extends Finding {
 
 /** The reports in which entries are looked up. */
 export interface Sources {
-  /** The newest first. Its entries have the numbers. */
+  /** The first has the entries with the numbers. */
   readonly folders: readonly string[];
   readonly numbered: Report;
   /** The newest first, each without what a newer one has decided. */
@@ -63,7 +63,9 @@ export function sourcesOf(subject: SubjectName): Sources {
         .filter(({ last }) => timeOf(last) > timeOf(report))
         .reduce((rest, { last }) => rest.flatMap((each) => openIn(each, last)), [report]),
     );
-  return { folders: lasts.map(({ folder }) => folder), numbered: lasts[0]!.last, open };
+  const newestFirst = lasts.map(({ folder }) => folder);
+  const numbered = lasts.find(({ folder }) => withoutRepeats(newestFirst).includes(folder))!;
+  return { folders: [...new Set([numbered.folder, ...newestFirst])], numbered: numbered.last, open };
 }
 
 /** The time at which a run has ended. */

@@ -24,13 +24,14 @@ import {
   triggerOfCheck,
 } from '../judging/diagnosis/checks.ts';
 import { wrongResponse } from '../judging/diagnosis/first-cause.ts';
+import type { Harm } from '../judging/problem.ts';
 import type { ClientCell } from '../judging/report.ts';
 import type { CaseResult, CheckResult, Exchange, Verdict } from '../judging/result.ts';
 import type { Account } from '../judging/timeline/account.ts';
 import { printedCause } from '../judging/timeline/node-output.ts';
 import { isOutage } from '../judging/verdict/crashes.ts';
 import { isOfChecker } from '../judging/verdict/data.ts';
-import { violatedChecks } from '../judging/verdict/problems/problems.ts';
+import { harmOf as harmOfCheck, violatedChecks } from '../judging/verdict/problems/problems.ts';
 import { accountLines, accountOf } from './account-text.ts';
 import { frequencyText } from './attempts-text.ts';
 import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';
@@ -75,6 +76,8 @@ export interface Failure {
   readonly trigger: Trigger;
   /** Absent where nothing was decided. */
   readonly consequence?: Consequence;
+  /** The harm of its failed check, which can say more than the consequence. */
+  readonly harm?: Harm;
   readonly found: string;
   /** For example `1 of 2 attempts`, if the case has also passed. */
   readonly frequency?: string | undefined;
@@ -249,6 +252,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure 
     definedBy: isMisplaced(check) ? 'PRD-007' : check.followsFrom,
     trigger,
     consequence,
+    harm: harmOfCheck(check),
     found: foundIn(check),
     call: check.call,
     exchange,

@@ -7,9 +7,11 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
+import type { Harm } from '../judging/problem.ts';
 import type { ClientCell, Header, Suggestion, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { brokenFeatures } from '../judging/verdict/first-tests.ts';
+import { harms } from '../judging/verdict/problems/problems.ts';
 import { failsAsExpected, unacceptedWaits } from '../judging/verdict/problems/settle.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { lacksText } from './causes.ts';
@@ -49,6 +51,8 @@ export interface Finding
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
   readonly title: string;
+  /** What the example does to an application, in the words of a baseline. */
+  readonly harm: Harm;
   readonly suggestion: Suggestion | undefined;
   /** The number of failed tests. */
   readonly failures: number;
@@ -241,6 +245,7 @@ function findingOf(
     verdict,
     ...(requirement === undefined ? {} : { requirement }),
     title: heading ?? requirements[requirement as RequirementId]?.title ?? title ?? key,
+    harm: example.harm ?? (consequence ? harms[consequence] : 'undecided'),
     failures: cases.reduce((sum, { failures }) => sum + failures, 0),
     cases,
     cells,

@@ -109,7 +109,7 @@ export function verifyCommandOf(
 }
 
 /** Picks these flags and their values from the arguments, as `--flag value` and as `--flag=value`. */
-const carriedFlags = (argv: readonly string[], flags: readonly string[] = carried): string[] =>
+export const carriedFlags = (argv: readonly string[], flags: readonly string[] = carried): string[] =>
   argv.flatMap((word, i) => {
     if (flags.includes(word)) return [word, argv[i + 1] ?? ''];
     return flags.some((flag) => word.startsWith(`${flag}=`)) ? [word] : [];

@@ -118,7 +118,8 @@ function clauseOf(id: string, clause: number | undefined): Pick<Identity, 'claus
   return clause !== undefined && requirement && clausesOf(requirement).length > 1 ? { clause } : {};
 }
 
-const harms: Readonly<Record<Consequence, Harm>> = {
+/** The word for each consequence in baselines and reports. */
+export const harms: Readonly<Record<Consequence, Harm>> = {
   lost: 'lost',
   records: 'wrong-records',
   crash: 'crash',
@@ -137,7 +138,7 @@ const harms: Readonly<Record<Consequence, Harm>> = {
 const positioningApis: readonly (string | undefined)[] = ['ListOffsets', 'OffsetFetch'];
 
 /** Names the harm of a failed check. A consumer that gets too high an offset, or none, skips records. */
-function harmOf(check: CheckResult): Harm {
+export function harmOf(check: CheckResult): Harm {
   const { difference, exchange } = check;
   const harm = harms[consequenceOfCheck(check)];
   if (harm === 'wrong-records' && difference?.records?.repeated) return 'repeated';
