@@ -18,6 +18,7 @@ import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { exampleRequests } from '../../conformance/other-subjects/library-cases/example-requests.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
+import { blockingApiText } from '../../conformance/reports/client-needs.ts';
 import { outlineFor, untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
 import { asTyped, defaultFolder, quoted } from '../../conformance/runner/command-line.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
@@ -205,18 +206,21 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   for (const advice of faultAdvice(subject)) row('faults', advice);
   for (const advice of await timerAdvice(session, isClaimed('isr', stated.claims))) row('timers', advice);
   await describeCases(subject, session, stated);
-  await describeStage(subject, session, stated.claims);
+  await describeNextWork(subject, session, stated.claims);
   return true;
 }
 
 /**
- * Prints the next stage of the broker. Only a run shows which stages pass, so the last report of the subject
- * counts.
+ * Prints the missing API that blocks the most clients, and the next stage of the broker. Only a run shows
+ * which stages pass, so the last report of the subject counts.
  */
-async function describeStage(subject: Subject, session: Session, claims: Claims): Promise<void> {
+async function describeNextWork(subject: Subject, session: Session, claims: Claims): Promise<void> {
+  const { apiVersions = {}, derivedFrom } = brokerFacts(session, 0);
+  const blocking = blockingApiText(apiVersions, claims.features);
+  if (blocking !== undefined) tell(`\n${wrap(`For clients, begin here: ${blocking}`)}`);
+
   const folder = defaultFolder(subject.address);
   const cases = resultsIn(folder);
-  const { apiVersions = {}, derivedFrom } = brokerFacts(session, 0);
   const untestableFeatures = untestableFeaturesOf(await outlineSuite(), subject);
   const header = {
     subject: { claims, identity: { apiVersions }, untestableFeatures, ...(derivedFrom && { derivedFrom }) },

@@ -6,6 +6,7 @@ import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
+import { shownCells } from '../../conformance/reports/client-needs.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { clientsText } from '../../conformance/reports/terminal-clients.ts';
 import { verdictWords } from '../../conformance/reports/verdict-words.ts';
@@ -84,7 +85,7 @@ async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void
     argv: process.argv.slice(2),
   });
   const results = outcome.report?.cases ?? [];
-  process.stdout.write(clientsText(outcome.summary.clients, standardScreen('stdout')));
+  process.stdout.write(clientsText(outcome.report && shownCells(outcome.report), standardScreen('stdout')));
   // One broken cell of each column stands for the others.
   const broken = Object.values(columns).flatMap(
     ({ caseId }) => results.find((result) => result.caseId === caseId && hasFailed(result)) ?? [],

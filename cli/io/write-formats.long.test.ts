@@ -41,7 +41,7 @@ test('removes the file of an earlier run if the broker cannot be tested', () => 
 });
 
 test.each([
-  [['xml=a'], 'Formats: junit, ctrf, tap, markdown, statement, badge.'],
+  [['xml=a'], 'Formats: junit, ctrf, tap, markdown, statement, badge, clients.'],
   [['junit'], 'write it like junit=FILE'],
   [['junit=a', 'tap=./a'], 'already used'],
   [['junit=/dev/null/a'], 'The results cannot be written to /dev/null/a'],

@@ -29,6 +29,7 @@ const readers: Readonly<Record<FormatName, string>> = {
   markdown: 'a job summary for GitHub Actions',
   statement: 'Markdown with one row for each feature',
   badge: 'JSON for a shields.io endpoint badge',
+  clients: 'the table of clients in Markdown, for a README',
 };
 
 /** The formats for the help, one a line. */
@@ -59,7 +60,7 @@ function collectTarget(value: string, previous: FormatTarget[]): FormatTarget[] 
 export const formatOption = (): Option =>
   new Option(
     '--format <name=file>',
-    'also write the results as junit, ctrf, tap, markdown, statement or badge (repeatable)',
+    'also write the results as junit, ctrf, tap, markdown, statement, badge or clients (repeatable)',
   )
     .argParser(collectTarget)
     .default([]);

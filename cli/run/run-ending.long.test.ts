@@ -37,8 +37,22 @@ test.each([
   ['wrong-response', 'builtin:mutant/PRD-002-a --select produce/invalid-acks', ''],
 ])('prints the snapshot %s to standard output', async (name, line, progress) => {
   const { stdout, stderr } = run(line);
-  await expect(stdout).toMatchFileSnapshot(`snapshots/${name}.txt`);
+  // The total of the score grows with every new case.
+  await expect(stdout.replace(/(?<=Score +\d+ of )\S+/, 'N')).toMatchFileSnapshot(`snapshots/${name}.txt`);
   expect(stderr).toBe(progress);
+});
+
+test('repro runs an entry on the subject of its report, and the entry keeps its number', () => {
+  const again = ktck('repro 1 --no-frames');
+  expect([again.status, again.stderr]).toEqual([1, expect.stringContaining('on builtin:mutant/PRD-002-a.')]);
+  expect(again.stdout).toMatch(/produce\/invalid-acks.*INVALID_REQUIRED_ACKS/s);
+  expect(ktck('repro 1 builtin:reference').status).toBe(0);
+
+  expect(ktck('list failures')).toEqual({
+    status: 0,
+    stdout: '1  accepted  PRD-002  Produce accepts acks −1, 0 and 1 only (11 tests)\n',
+    stderr: '.ktck/builtin-mutant-PRD-002-a has 1 entry.\n',
+  });
 });
 
 test('explain shows an entry of the last report, or of a named one that has been moved', () => {
@@ -75,6 +89,6 @@ test('of hundreds of failures, five are printed in full, and the others counted'
   const text = endingText(run, { columns: 120 });
   expect([text.match(/^ +Found /gm).length, text.match(/^ ?\d+\) /gm).length]).toEqual([5, 5]);
   expect(text).toMatch(
-    /more\. To read an entry: .* explain 6 --report out\n\nFailed .*: 0 of \d+ tests passed/,
+    /more\. To list all: .* list failures --report out\n.* explain 6 --report out\n\nFailed .*: \d+ tests failed/,
   );
 });

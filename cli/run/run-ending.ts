@@ -8,6 +8,7 @@ import {
   faultsMatching,
   faultsShownBy,
 } from '../../conformance/judging/verdict/known-faults.ts';
+import { shownCells } from '../../conformance/reports/client-needs.ts';
 import { findingsOfReport } from '../../conformance/reports/derived-facts.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
@@ -54,7 +55,7 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
 
   const blocks = [
     rows ?? (verbose && !isOfLibrary(report) ? featureTable(report, screen) : ''),
-    verbose ? clientsText(report.summary.clients, screen) : '',
+    verbose ? clientsText(shownCells(report), screen) : '',
     verbose ? findingsText(findings, screen) : worstEntries(report, findings, run.folder, screen),
     knownBugsText(report, screen, verbose),
     isOfLibrary(report) ? mechanismTable(report, screen) : '',
@@ -79,13 +80,13 @@ function worstEntries(report: Report, findings: readonly Finding[], folder: stri
   if (others[0] === undefined) return findingsText(full, screen);
 
   const listed = others.slice(0, shownEntries - full.length);
-  const rest = others.length > listed.length ? `… and ${others.length - listed.length} more. ` : '';
   const place = folder === defaultFolder(header.subject.address) ? [] : ['--report', folder];
-  const command = runCommand(['explain', `${others[0].number}`, ...place]);
+  const more = others.length - listed.length;
   return [
     findingsText(full, screen),
     findingList(listed, screen),
-    `    ${rest}To read an entry: ${command}\n`,
+    more > 0 ? `    … and ${more} more. To list all: ${runCommand(['list', 'failures', ...place])}\n` : '',
+    `    To read an entry: ${runCommand(['explain', `${others[0].number}`, ...place])}\n`,
   ].join('');
 }
 

@@ -9,7 +9,7 @@ import { hasFailed } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
 import type { ClientCell } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { playedClients } from '../testkit/emulated-clients/clients.ts';
+import { type PlayedClient, playedClients } from '../testkit/emulated-clients/clients.ts';
 import {
   afterBasicUse,
   type ClientFeature,
@@ -47,6 +47,18 @@ export function cellOf(result: CaseResult): ClientCell | undefined {
   };
 }
 
+/** Returns the state of a cell whose client lacks these APIs or versions. */
+export const lackingState = (feature: ClientFeature, lacks: readonly string[]): ClientCell['state'] =>
+  lacks.includes(features[feature].offeredBy) ? 'not offered' : 'breaks';
+
+/** Returns the cell of a feature that has no result. */
+export const untestedCell = ({ name, without }: PlayedClient, feature: ClientFeature): ClientCell => ({
+  client: name,
+  feature,
+  state: 'not tested',
+  cause: without?.includes(feature) ? 'the client does not have this feature' : 'its case did not run',
+});
+
 const withoutProducer: readonly ClientFeature[] = ['consume', 'groups', 'admin'];
 
 /** Says whether a client's feature works by this result, and why not. */
@@ -54,7 +66,7 @@ function outcomeOf(result: CaseResult, feature: ClientFeature): Omit<ClientCell,
   const { verdict, lacks, checks, ending, reason = 'no reason was given' } = result;
   if (verdict === 'pass' || (verdict === 'warn' && !result.endedEarly)) return { state: 'works' };
   if (lacks) {
-    const state = lacks.includes(features[feature].offeredBy) ? 'not offered' : 'breaks';
+    const state = lackingState(feature, lacks);
     const { req: requirement, consequence } = checks.find((check) => check.verdict === 'warn') ?? {};
     return { state, cause: reason, lacks, ...(requirement && consequence && { requirement, consequence }) };
   }
@@ -98,17 +110,11 @@ export function cellsOf(results: readonly CaseResult[]): ClientCell[] | undefine
   const shown = clientFeatures.filter((feature) => cells.some((cell) => cell.feature === feature));
   return playedClients
     .filter(({ name }) => cells.some(({ client }) => client === name))
-    .flatMap(({ name: client, without }) =>
+    .flatMap((played) =>
       shown.map(
-        (feature): ClientCell =>
-          cells.find((cell) => cell.client === client && cell.feature === feature) ?? {
-            client,
-            feature,
-            state: 'not tested',
-            cause: without?.includes(feature)
-              ? 'the client does not have this feature'
-              : 'its case did not run',
-          },
+        (feature) =>
+          cells.find((cell) => cell.client === played.name && cell.feature === feature) ??
+          untestedCell(played, feature),
       ),
     );
 }

@@ -2,14 +2,11 @@
 
 import type { Report } from '../judging/report.ts';
 import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';
-import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { isKnown, problemsOf } from '../judging/verdict/problems/settle.ts';
 import { durabilityOfReport } from './derived-facts.ts';
-import { isOfLibrary } from './mechanism-results.ts';
 import { nothingTestedText } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
 import { fixedRowOf } from './result-fields.ts';
-import { coverageOf } from './statement.ts';
 import { outcomeOf } from './verdict-words.ts';
 
 export interface Headline {
@@ -17,7 +14,7 @@ export interface Headline {
   readonly tone: 'good' | 'bad' | 'unsure';
   /** Passed, failed or undecided, with the reason, and any harm to acknowledged data. */
   readonly answer: string;
-  /** What has limited the run, and how many of the requirements it has covered. The terminal omits it. */
+  /** What has limited the run; empty if nothing has. The terminal omits it. */
   readonly scope: string;
 }
 
@@ -58,17 +55,14 @@ function whyPassed({ cases }: Report): string {
   return known.length === 0 ? 'no test failed' : `every failure ${excuses.filter(Boolean).join(' or ')}`;
 }
 
-/** Counts the tests that have passed, or with a baseline those that fail in a new way. */
+/** Counts the tests that have failed, or with a baseline those that fail in a new way. */
 function whyFailed(report: Report): string {
   const { header, cases } = report;
   const failed = cases.filter((result) => outcomeOf(result) === 'failed');
   if (failed.length === 0) return whyUndecided(report);
   if (header.baseline)
     return `${counted(failed.length, 'test')} ${failed.length === 1 ? 'has' : 'have'} a failure that is not in the baseline`;
-
-  const ran = cases.filter((result) => !isSkipped(result));
-  const passed = ran.filter((result) => outcomeOf(result) === 'passed');
-  return `${passed.length.toLocaleString('en')} of ${counted(ran.length, 'test')} passed`;
+  return `${counted(failed.length, 'test')} failed`;
 }
 
 /** Returns the reason for the exit code. Reports of earlier releases lack it. */
@@ -77,18 +71,13 @@ function whyUndecided({ summary, footer }: Report): string {
   return reason || 'the results of the tests give the reason';
 }
 
-/** Says how much of the specification the run has covered, and which flags or events have limited it. */
+/** Says which flags or events have limited the run. */
 function scopeOf(report: Report): string {
   const { header, summary, footer } = report;
-  const { covered, total } = coverageOf(report);
-  const whose = isOfLibrary(report) ? 'of the tested functions' : 'that apply';
-  const coverage = `covered ${covered.toLocaleString('en')} of the ${counted(total, 'requirement')} ${whose}`;
   const limits = [...selectingFlags(report), ...(summary.leftOut ? [summary.leftOut.reason] : [])];
 
-  if (!footer.complete) return `This run ${coverage}, and was stopped early: ${footer.stoppedEarly}.`;
-  if (header.invocation.npmStart) return `This run had one test for each requirement, and ${coverage}.`;
-  if (header.invocation.quick && limits.length === 1)
-    return `This run had all tests of --quick, and ${coverage}.`;
-  if (limits.length > 0) return `This run was limited by ${listed(limits)}, and ${coverage}.`;
-  return `This run ${coverage}.`;
+  if (!footer.complete) return `This run was stopped early: ${footer.stoppedEarly}.`;
+  if (header.invocation.npmStart) return 'This run had one test for each requirement.';
+  if (header.invocation.quick && limits.length === 1) return 'This run had all tests of --quick.';
+  return limits.length > 0 ? `This run was limited by ${listed(limits)}.` : '';
 }

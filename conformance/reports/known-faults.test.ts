@@ -200,7 +200,7 @@ describe.each(knownFaults)('$id', async (fault) => {
   if (knownFaults.indexOf(fault) < 2)
     test('is shown with its evidence in every format', () => {
       const report = reportOf();
-      const { badge, statement: _, ...others } = formats;
+      const { badge, statement: _, clients: _clients, ...others } = formats;
       // The pages of all other requirements would take a second.
       const requirements = report.summary.requirements.filter(({ state }) => state !== 'not-selected');
       const page = renderHtml({ ...report, summary: { ...report.summary, requirements } }, new Map());

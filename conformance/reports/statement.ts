@@ -23,11 +23,13 @@ import { losesRecords } from '../judging/verdict/one-loss.ts';
 import { isKnown, isOwnProblem, problemsOf } from '../judging/verdict/problems/settle.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
+import { shownCells } from './client-needs.ts';
 import { assessmentOfReport } from './derived-facts.ts';
 import { faultTitle } from './known-faults.ts';
 import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism-results.ts';
 import { leftOutCases } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
+import { scoreLine } from './score.ts';
 
 /**
  * What the statement can say about a requirement. It differs on purpose if rows with `onPurpose` cover all
@@ -63,7 +65,7 @@ export interface Reasoned {
 }
 
 export interface Statement {
-  /** Whole sentences: the counts, and the scope. */
+  /** Whole sentences: the score, and the counts of requirements. */
   readonly summary: string;
   readonly origin: string;
   readonly command: string;
@@ -227,7 +229,7 @@ function offeredItems(items: readonly Item[], features: readonly FeatureResult[]
   return items.filter(({ feature, standing }) => standing !== 'not tested' || !lacking.includes(feature));
 }
 
-/** Writes the opening paragraph of the statement, with its scope and counts. */
+/** Writes the opening paragraph of the statement, with the score and the counts of requirements. */
 function summaryOf(
   report: Report,
   { cuts, features }: Assessment,
@@ -235,23 +237,22 @@ function summaryOf(
   crashes: number,
 ): string {
   const { header, summary } = report;
-  const { release, profiles } = header.subject.claims;
-  const scope = `Kafka ${release} (${profiles.join(', ')})`;
   const offered = offeredItems(items, features);
   const [conforming, onPurpose, known, others, untested] = countsOf(offered);
   const notOffered = items.length - offered.length;
 
   return [
-    isOfLibrary(report)
-      ? `The subject is a library with ${counted(header.subject.claims.capabilities.length, 'operation')}. Its cases check ${counted(items.length, 'requirement')} of ${scope}, of which it meets ${conforming}.`
-      : `Of the ${items.length} requirements of ${scope}, the subject meets ${conforming}.`,
-    `Different on purpose: ${onPurpose}. Known bugs: ${known}. Other violations: ${others}. Not tested: ${untested}.`,
+    `Score: ${scoreLine(report, cuts)}.`,
+    ...(isOfLibrary(report)
+      ? [`The subject is a library with ${counted(header.subject.claims.capabilities.length, 'operation')}.`]
+      : []),
+    `Requirements met: ${conforming}. Different on purpose: ${onPurpose}. Known bugs: ${known}.`,
+    `Other violations: ${others}. Not tested: ${untested}.`,
     ...(notOffered > 0 ? [`Not offered: ${notOffered}.`] : []),
     ...(crashes > 0
       ? [`It crashes or stops answering in ${crashes} ${crashes === 1 ? 'case' : 'cases'}.`]
       : []),
-    ...(cuts.length > 0 ? [`This is a partial run (${cuts.join(', ')}).`] : []),
-    ...(summary.leftOut ? [`It has left out ${leftOutCases(summary.leftOut)}.`] : []),
+    ...(summary.leftOut ? [`The run has left out ${leftOutCases(summary.leftOut)}.`] : []),
   ].join(' ');
 }
 
@@ -261,13 +262,6 @@ function applicableItems(report: Report, assessment: Assessment): Item[] {
   if (!isOfLibrary(report)) return items;
   const own = mechanismResults(report).flatMap((each) => each.requirements.map(({ id }) => id));
   return items.filter(({ id }) => own.includes(id!));
-}
-
-/** Counts the requirements of the statement, and those of them that the run has found met or violated. */
-export function coverageOf(report: Report): { covered: number; total: number } {
-  const assessment = assessmentOfReport(report);
-  const covered = assessment.requirements.filter(({ state }) => state.startsWith('covered')).length;
-  return { covered, total: applicableItems(report, assessment).length };
 }
 
 /** Builds the data of the compatibility statement from a report. */
@@ -283,14 +277,12 @@ export function statementOf(report: Report): Statement {
     (a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature),
   );
   const crashes = crashItems(report);
-  const clients = [...grouped(report.summary.clients ?? [], ({ client }) => client)].map(
-    ([client, cells]) => {
-      const byStanding = grouped(cells, (cell): string => standingOfCell(cell, items, report));
-      const featuresOf = (standing: string): string =>
-        listed((byStanding.get(standing) ?? []).map(({ feature }) => feature));
-      return { client, columns: [...standings, 'not offered'].map(featuresOf) };
-    },
-  );
+  const clients = [...grouped(shownCells(report) ?? [], ({ client }) => client)].map(([client, cells]) => {
+    const byStanding = grouped(cells, (cell): string => standingOfCell(cell, items, report));
+    const featuresOf = (standing: string): string =>
+      listed((byStanding.get(standing) ?? []).map(({ feature }) => feature));
+    return { client, columns: [...standings, 'not offered'].map(featuresOf) };
+  });
   const sections = Object.entries(sectionTitles).map(([standing, title]) => ({
     title,
     groups: groupsOf([...crashes, ...items], standing as Standing, rows),

@@ -9,11 +9,13 @@ import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import type { Assessment, PlayedFault } from '../judging/verdict/assessment.ts';
 import { openProblemsOf } from '../judging/verdict/problems/settle.ts';
+import { blockingApiText } from './client-needs.ts';
 import { assessmentOfReport, durabilityOfReport } from './derived-facts.ts';
 import { excusedCountText } from './excused-events.ts';
 import { faultsIn } from './known-faults.ts';
 import { leftOutCases } from './not-run.ts';
 import { counted, someOf } from './phrases.ts';
+import { scoreLine } from './score.ts';
 import { totalsText } from './verdict-words.ts';
 
 export interface SummaryRow {
@@ -33,13 +35,17 @@ export const rowsOf = (labelled: Labelled): SummaryRow[] =>
 
 /** Returns the rows that every format shows. */
 export function summaryRows(report: Report): SummaryRow[] {
-  const { cases, summary } = report;
+  const { header, cases, summary } = report;
+  const { identity, claims } = header.subject;
+  const assessment = assessmentOfReport(report);
   return rowsOf({
     Tests: [totalsText(cases), wrongAnswersText(cases)],
+    Score: scoreLine(report, assessment.cuts),
+    Clients: blockingApiText(identity.apiVersions, claims.features, summary.clients),
     Data: dataText(report),
     'Left out': summary.leftOut && `${leftOutCases(summary.leftOut)}, for lack of time`,
     Excused: excusedCountText(cases),
-    Known: knownBugLines(assessmentOfReport(report), cases),
+    Known: knownBugLines(assessment, cases),
   });
 }
 

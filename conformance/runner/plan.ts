@@ -39,33 +39,38 @@ export interface Permission {
   readonly allowCrash: boolean;
 }
 
+/** Why the case is not for this release, mode or profiles; otherwise `undefined`. */
+export function whyInapplicable(
+  definition: CaseOutline,
+  { release, profiles }: Pick<Permission, 'release' | 'profiles'>,
+  hasZooKeeper: boolean,
+): string | undefined {
+  if (!appliesTo(release, definition.since, definition.until)) {
+    const span = [
+      definition.since && `since ${definition.since}`,
+      definition.until && `before ${definition.until}`,
+    ];
+    return `the case applies to releases ${span.filter(Boolean).join(' and ')}; the subject is tested as ${release}`;
+  }
+
+  if (definition.needs?.includes('zookeeper') && !hasZooKeeper) return 'the case applies to ZooKeeper mode';
+  const isOfKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
+  if (isOfKraft && hasZooKeeper) return 'the case applies to KRaft mode';
+
+  const needed = [...new Set(definition.checks.map((id) => requirements[id].profile))];
+  if (profiles === undefined || needed.some((profile) => isClaimed(profile, { profiles }))) return undefined;
+  return `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
+}
+
 /** Why the case cannot run, as far as this can be decided without a connection; otherwise `undefined`. */
 export function refusalOf(
   definition: CaseOutline,
   subject: Subject,
   permission: Permission,
 ): Refusal | undefined {
-  if (!appliesTo(permission.release, definition.since, definition.until)) {
-    const span = [
-      definition.since && `since ${definition.since}`,
-      definition.until && `before ${definition.until}`,
-    ];
-    const reason = `the case applies to releases ${span.filter(Boolean).join(' and ')}; the subject is tested as ${permission.release}`;
-    return { verdict: 'inapplicable', reason };
-  }
+  const why = whyInapplicable(definition, permission, subject.capabilities.has('zookeeper'));
+  if (why !== undefined) return { verdict: 'inapplicable', reason: why };
 
-  if (definition.needs?.includes('zookeeper') && !subject.capabilities.has('zookeeper'))
-    return { verdict: 'inapplicable', reason: 'the case applies to ZooKeeper mode' };
-  const isOfKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
-  if (isOfKraft && subject.capabilities.has('zookeeper'))
-    return { verdict: 'inapplicable', reason: 'the case applies to KRaft mode' };
-
-  const { profiles } = permission;
-  const needed = [...new Set(definition.checks.map((id) => requirements[id].profile))];
-  if (profiles !== undefined && !needed.some((profile) => isClaimed(profile, { profiles }))) {
-    const reason = `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
-    return { verdict: 'inapplicable', reason };
-  }
   const feature = featureOfCase(originalOf(definition).checks);
   if (feature !== undefined && permission.features?.includes(feature.id) === false)
     return { verdict: 'inapplicable', reason: `the subject does not claim the feature ${feature.id}` };

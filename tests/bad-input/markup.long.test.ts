@@ -56,6 +56,7 @@ function foreignTokens(document: string): string[] {
 const readers: Record<FormatName, (text: string, report: Report) => void> = {
   markdown: (text) => expect(foreignTokens(text)).toEqual([]),
   statement: (text) => expect(foreignTokens(text)).toEqual([]),
+  clients: (text) => expect(foreignTokens(text)).toEqual([]),
   junit: (text) => expect(XmlDocument.fromString(text).find('//mark')).toHaveLength(0),
   ctrf: (text, report) => expect(JSON.parse(text).results.tests).toHaveLength(entriesOf(report).length),
   badge: (text) => expect(JSON.parse(text).schemaVersion).toBe(1),

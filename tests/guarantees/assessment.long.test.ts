@@ -222,8 +222,7 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
         text,
       ).toHaveLength(rows);
       expect(features.reduce((sum, { items }) => sum + countsOf(items)[0], 0)).toBe(rows);
-      expect(summary).toContain(`meets ${rows}.`);
-      expect(headlineOf(report).scope).toContain(`covered ${rows} of`);
+      expect(summary).toContain(`Requirements met: ${rows}.`);
       texts.push(text);
     }
     expect(texts.join()).toMatch(/~ .* met, partly tested/);
@@ -235,11 +234,8 @@ describe(repeating('tests/guarantees/assessment.long.test.ts'), { timeout: 300_0
     const { report, featureNamed } = await run(select, { limitations: [lenient] });
     expect(featureNamed('topics').met).toBeGreaterThan(0);
     const met = assess(report).features.reduce((sum, each) => sum + each.met, 0);
-    expect(statementOf(report).summary).toMatch(new RegExp(`meets ${met}\\..*Other violations: 1\\.`));
-    expect(headlineOf(report)).toMatchObject({
-      answer: expect.stringContaining(`: ${report.summary.counts.pass} of `),
-      scope: expect.stringContaining(`covered ${met + 1} of`),
-    });
+    expect(statementOf(report).summary).toMatch(new RegExp(`met: ${met}\\..*Other violations: 1\\.`));
+    expect(headlineOf(report).answer).toContain(`: ${report.summary.counts.fail} test`);
     const published = committedVerdicts(report, {}, () => ({ digest: '-', date: 'x', commit: 'y' }));
     expect(statesOfLines(published.cases)).toMatchObject(published.requirements);
   });

@@ -79,7 +79,11 @@ function expectReadable({ text, report, overview }, answer) {
       format(report)
         .split('\n')[2]
         .replace(/\\|&#8203;|\*\*/g, ''),
-    ).toBe(`${headline.answer} ${headline.scope}`);
+    ).toBe(`${headline.answer} ${headline.scope}`.trim());
+
+  const score = JSON.parse(formats.badge(report)).message.replace(', partial run', '');
+  for (const shown of [text, overview, formats.markdown(report), formats.statement(report)])
+    expect(shown.replaceAll('\\', '')).toMatch(new RegExp(`Score.{1,20}\\b${score} for Kafka`));
 
   const summary = text.slice(text.indexOf(headline.answer));
   for (const [, label] of summary.matchAll(/^ {2}([A-Z]\w+(?: out)?) {2}/gm))
@@ -97,7 +101,7 @@ describe('a correct cluster whose time ends after its first fault', () => {
 
   test('gets the answer in the first line, and the same headline in every format', () => {
     expectReadable(cut, /^Passed: no test failed\.$/);
-    expect(cut.overview).toMatch(/This run was limited by .*--budget 3600s, and covered \d+ of the \d+ /);
+    expect(cut.overview).toMatch(/This run was limited by .*--budget 3600s\./);
     expect(cut.text.split('\n').length).toBeLessThan(15);
     expect(cut.overview).toContain('headline unsure');
   });
@@ -126,7 +130,7 @@ describe('a correct cluster whose time ends after its first fault', () => {
     const countOf = (word) =>
       Number(new RegExp(`>${word} <span class="count">(\\d+)`).exec(cut.page)?.[1] ?? 0);
     const { cases } = cut.summary.leftOut;
-    expect(cut.overview).toContain(`covered ${countOf('met')} of the`);
+    expect(cut.page).toContain(`Requirements met: ${countOf('met')}.`);
     expect(cut.overview).not.toMatch(/requirements? not (checked|run)/);
     expect(countOf('left out')).toBe(cases.length);
     for (const id of cases) expect(cut.page).toContain(`data-choice="left-out" data-search="${id} `);
@@ -138,7 +142,7 @@ describe('a correct cluster whose time ends after its first fault', () => {
 
 test('a run that has lost a record says so in its answer, and its overview draws that loss', async () => {
   const lost = await run(['guarantees/killed-leader'], { address: 'builtin:mutant/GUA-014-a' });
-  expectReadable(lost, /^Failed \(exit code 1\): 0 of 1 test passed\. Acknowledged records were LOST/);
+  expectReadable(lost, /^Failed \(exit code 1\): 1 test failed\. Acknowledged records were LOST/);
   expect(lost.text).toMatch(/^1\) GUA-014 .*\nFailed.*Next +npm run ktck -- verify GUA-014 /s);
 
   const drawings = lost.overview.match(/<details class="timeline" open>.*?<\/svg>/g);
@@ -224,7 +228,7 @@ describe('with a baseline', () => {
     expect(same.text).toMatch(
       /^Compared with baseline\.yaml: 0 fixed, \d+ still failing, 0 newly failing, 0 not tested\n\nPassed/,
     );
-    expect(same.text).not.toMatch(/FET-001|PRD-002|InitProducerId/);
+    expect(same.text).not.toMatch(/FET-001|PRD-002|\d\) /);
   });
 
   test('a fixed failure is a pass that proposes to prune the baseline', async () => {
@@ -241,6 +245,6 @@ describe('with a baseline', () => {
 
     expect(exitCode).toBe(1);
     expect(text).toMatch(/^\d\) LOF-00\d .*\n +Found .*Sent +ListOffsets .*newly failing +LOF-/s);
-    expect(text).not.toMatch(/PRD-002|InitProducerId/);
+    expect(text).not.toMatch(/PRD-002|InitProducerId is not advertised/);
   });
 });

@@ -121,7 +121,7 @@ test('a library with one function gets the result of that function, and of no fe
   expect(stdout + stderr).toMatch(/✓ Leader epochs +1 of 1 requirement met\n +leaderEpochs.update\n/);
   expect(stdout + stderr).not.toContain('Storage');
   expect(statementOf(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')))).toMatchObject({
-    summary: expect.stringContaining('library with 1 operation. Its cases check 1 requirement'),
+    summary: expect.stringContaining('library with 1 operation. Requirements met'),
     features: [],
     mechanisms: [{ title: 'Leader epochs', state: 'passed' }],
   });

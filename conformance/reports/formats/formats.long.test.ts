@@ -207,20 +207,20 @@ test('markdown shows each failure and keeps text of the subject in code spans', 
 describe('badge', () => {
   const badge = (changed: Report): unknown => JSON.parse(formats.badge(changed));
   test.each<[string, Verdict, string[], object]>([
-    ['passes', 'pass', [], { message: '1/1 tested requirements', color: 'brightgreen' }],
-    ['fails', 'fail', [], { message: '0/1 tested requirements', color: 'red' }],
+    ['passes', 'pass', [], { message: expect.stringMatching(/^1 of \S+ tests$/), color: 'brightgreen' }],
+    ['fails', 'fail', [], { message: expect.stringMatching(/^0 of \S+ tests$/), color: 'red' }],
     [
       'tested a part',
       'pass',
       ['--select=x'],
-      { message: '1/1 tested requirements, incomplete', color: 'lightgrey' },
+      { message: expect.stringMatching(/^1 of \S+ tests, partial run$/), color: 'lightgrey' },
     ],
   ])('of a run that %s', (_, verdict, argv, expected) => {
     expect(
       badge(reportOf([{ ...resultOf(verdict, 'x', 1), caseId: 'produce/invalid-acks' }], { argv })),
     ).toEqual({
       schemaVersion: 1,
-      label: 'Kafka 4.3.1 protocol',
+      label: 'Kafka 4.3.1 (protocol)',
       ...expected,
     });
   });
@@ -243,7 +243,7 @@ test('every format says what a run with a time limit left out, and none calls it
   ]).toEqual([0, text]);
   const { summary, tests } = parseCtrf(formats.ctrf(short)).results;
   expect([summary.skipped, summary.other, tests[1]!.message]).toEqual([1, 0, text]);
-  expect(formats.badge(short)).toContain('incomplete');
+  expect(formats.badge(short)).toContain('partial run');
 });
 
 test('--strict counts a skipped test that has also seen a wrong answer', () => {

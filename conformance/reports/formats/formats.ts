@@ -5,6 +5,7 @@ import { renderBadge } from './badge.ts';
 import { renderCtrf } from './ctrf.ts';
 import { renderJunit } from './junit.ts';
 import { renderMarkdown } from './markdown.ts';
+import { renderClients } from './markdown-clients.ts';
 import { renderStatement } from './markdown-statement.ts';
 import { renderTap } from './tap.ts';
 
@@ -15,5 +16,6 @@ export const formats = {
   markdown: renderMarkdown,
   statement: renderStatement,
   badge: renderBadge,
+  clients: renderClients,
 } as const satisfies Readonly<Record<string, (report: Report) => string>>;
 export type FormatName = keyof typeof formats;

@@ -34,7 +34,7 @@ export function renderStatement(report: Report): string {
 /** Renders the headline of the run as a paragraph. */
 export function headlineLines(report: Report): Content[] {
   const { answer, scope } = headlineOf(report);
-  return [md`**${answer}** ${scope}`, ''];
+  return [md`**${answer}**${scope && ` ${scope}`}`, ''];
 }
 
 /** Renders the summary of the statement, its origin and its table of features. */

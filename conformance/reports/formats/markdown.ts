@@ -8,18 +8,20 @@
 
 import type { Report } from '../../judging/report.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
-import { clientTable, clientTableTitle } from '../client-table.ts';
+import { clientTableTitle } from '../client-table.ts';
 import { findingsOfReport } from '../derived-facts.ts';
 import { linesOf, testsText } from '../finding-text.ts';
 import type { Finding } from '../findings.ts';
 import { derivationText, evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
 import { withoutFolder } from '../portable.ts';
+import { claimText } from '../score.ts';
 import { statementOf } from '../statement.ts';
 import { reportRows } from '../summary-rows.ts';
 import { verdictText } from '../verdict-words.ts';
 import { type Entry, entriesOf } from './entries.ts';
+import { clientTableLines } from './markdown-clients.ts';
 import { featureLines, headlineLines, statementLines } from './markdown-statement.ts';
-import { code, codeBlock, documentOf, md, table } from './markdown-text.ts';
+import { code, codeBlock, documentOf, md } from './markdown-text.ts';
 import type { Content } from './markup.ts';
 
 const shownFindings = 10;
@@ -29,7 +31,6 @@ const shownFailures = 50;
 export function renderMarkdown(written: Report): string {
   const report = withoutFolder(written);
   const { header } = report;
-  const { release, profiles } = header.subject.claims;
   const failures = entriesOf(report).filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const subject = code(`${header.subject.name} ${header.subject.version}`.trim());
   return documentOf([
@@ -38,12 +39,12 @@ export function renderMarkdown(written: Report): string {
     ...headlineLines(report),
     ...reportRows(report).map(({ label, lines }) => md`- **${label}:** ${lines.join('; ')}`),
     '',
-    `Tested as Kafka ${release} (${profiles.join(', ')}). ${derivationText(header.subject) ?? ''}`.trim(),
+    `Tested as ${claimText(report)}. ${derivationText(header.subject) ?? ''}`.trim(),
     '',
     ...(header.baseline
       ? statementLines(report)
       : [md`### By feature`, '', ...featureLines(statementOf(report))]),
-    ...clientTableLines(report),
+    ...(report.summary.clients ? [md`### ${clientTableTitle}`, '', ...clientTableLines(report)] : []),
     ...causesOf(report),
     ...repeatedOf(report),
     ...knownFaultsOf(report),
@@ -51,24 +52,6 @@ export function renderMarkdown(written: Report): string {
     ...failures.slice(0, shownFailures).map(failureOf),
     ...(failures.length > shownFailures ? [md`- … and ${failures.length - shownFailures} more`] : []),
   ]);
-}
-
-/** Renders the table of clients with its notes. */
-function clientTableLines({ summary }: Report): Content[] {
-  if (summary.clients === undefined) return [];
-  const { heads, rows, notes } = clientTable(summary.clients);
-  const shownRows = rows.map(({ client, cells }) => [
-    client,
-    ...cells.map(({ state, text }) => (state === 'breaks' ? md`**${text}**` : text)),
-  ]);
-  return [
-    md`### ${clientTableTitle}`,
-    '',
-    ...table(heads, shownRows),
-    '',
-    ...notes.map((note, at) => md`${at + 1}. ${code(note)}`),
-    '',
-  ];
 }
 
 /** Renders the list of the tests that passed only in a retry. */

@@ -9,6 +9,7 @@ import { leftOutOf } from '../../judging/attempts.ts';
 import type { Report } from '../../judging/report.ts';
 import type { Verdict } from '../../judging/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
+import { shownCells } from '../client-needs.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { excusedEventsIn } from '../excused-events.ts';
 import { derivationText, faultsIn } from '../known-faults.ts';
@@ -81,9 +82,10 @@ const summaryView = (report: Report): VNode =>
 const tones = { works: 'good', breaks: 'bad', 'not offered': 'calm', 'not tested': 'warn' } as const;
 
 /** Renders the table of clients with its notes. */
-function clients({ summary }: Report): VNode[] {
-  if (summary.clients === undefined) return [];
-  const { heads, rows, notes } = clientTable(summary.clients);
+function clients(report: Report): VNode[] {
+  const all = shownCells(report);
+  if (all === undefined) return [];
+  const { heads, rows, notes } = clientTable(all);
   const shown = rows.map(({ client, cells }) =>
     row([
       client,

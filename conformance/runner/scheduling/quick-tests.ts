@@ -17,6 +17,7 @@ import { stepSequences } from '../../faults/step-table.ts';
 import { type Claims, isClaimed } from '../../judging/claims.ts';
 import { coreFaults } from '../../judging/verdict/core-faults.ts';
 import { isFirstTest, provesClaim } from '../../judging/verdict/first-tests.ts';
+import { columnOf } from '../../testkit/emulated-clients/columns.ts';
 import { type Durations, recordedDurations } from '../durations.ts';
 import { isSecured, valuesOf } from '../plan.ts';
 import { isOfCoreMechanism, productiveTests } from './order.ts';
@@ -114,10 +115,14 @@ const bestValuesMs = (definition: CaseOutline, durations: Durations): number =>
   (durations.of(definition.id) * Math.max(1, productiveTests(definition).length)) /
   valuesOf(definition, newestRelease);
 
-/** Whether the case is one of the short tests. Quotas are left out, because they slow other cases down. */
+/**
+ * Whether the case is one of the short tests. They include the whole table of clients. Quotas are left out,
+ * because they slow other cases down.
+ */
 function isShort(definition: CaseOutline): boolean {
   if (!sharesOrdinaryCluster(definition) || featureOfCase(definition.checks)?.id === 'quotas') return false;
   if (definition.id.startsWith('situations/')) return false;
+  if (columnOf(definition.id)) return true;
   const limitMs = isOfCoreMechanism(definition) ? shortMsOfCore : shortMs;
   return isFirstTest(definition.id) || bestValuesMs(definition, recordedDurations) < limitMs;
 }

@@ -19,7 +19,7 @@ import { type Field, messageOf, versionsOf } from '../../wire/schema.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { highestCommon, negotiated, type PlayedApi, type PlayedClient, versionsOfClient } from './clients.ts';
 import { type SentValues, sentValues } from './sent-values.ts';
-import { type Flaw, failingOn } from './strictness.ts';
+import { type Flaw, failsOn } from './strictness.ts';
 
 /** What a step knows about its failure, besides the rule. */
 interface Facts extends Pick<Meaning, 'consequence' | 'field' | 'api'> {
@@ -101,7 +101,7 @@ export class Player {
   }
 
   failsOn(flaw: Flaw): boolean {
-    return failingOn[flaw].some((key) => key === this.facts.key);
+    return failsOn(this.facts, flaw);
   }
 
   version(api: PlayedApi, atMost = Number.POSITIVE_INFINITY): number | undefined {
@@ -221,10 +221,7 @@ export class Player {
   }
 
   #lacking(missing: readonly (readonly [api: string, versions: string])[]): Broken {
-    const lacks = missing.map(([api, versions]) => {
-      const offered = this.advertised(api);
-      return offered ? `${api} v${closest(versionsOf(versions), offered)}` : api;
-    });
+    const lacks = missing.map(([api, versions]) => lackOf(api, versions, this.advertised(api)));
     const isTooNew = missing.some(
       ([api, versions]) => versionsOf(versions)[0]! < (this.advertised(api)?.min ?? 0),
     );
@@ -233,8 +230,12 @@ export class Player {
   }
 }
 
-const closest = (versions: readonly number[], { min }: VersionRange): number =>
-  versions.findLast((version) => version < min) ?? versions[0]!;
+/** Names the API, and if the broker offers other versions of it, the closest of these versions. */
+export function lackOf(api: string, versions: string, offered: VersionRange | undefined): string {
+  if (offered === undefined) return api;
+  const wanted = versionsOf(versions);
+  return `${api} v${wanted.findLast((version) => version < offered.min) ?? wanted[0]}`;
+}
 
 /** A broker may hold a Fetch for its wait, and a JoinGroup while it waits for further members. */
 const timeoutOf = ({ maxWaitMs, sessionTimeoutMs }: Tree): number =>

@@ -4,9 +4,9 @@
  * Source  the files that clients.ts names, and the real clients on brokers with these flaws; see
  *         tests/real-clients/features/oddities.ts.
  */
-import type { ClientKey, PlayedApi } from './clients.ts';
+import type { ClientKey, PlayedApi, PlayedClient } from './clients.ts';
 
-export const failingOn = {
+const failingOn = {
   'trailing bytes': ['sarama'],
   'a tag of another version': ['java', 'librdkafka'],
   'a wrong checksum': ['java', 'franz-go', 'sarama', 'kafka-python', 'aiokafka'],
@@ -43,6 +43,9 @@ export const failingOn = {
 } as const satisfies Record<string, readonly ClientKey[]>;
 
 export type Flaw = keyof typeof failingOn;
+
+export const failsOn = (client: PlayedClient, flaw: Flaw): boolean =>
+  failingOn[flaw].some((key) => key === client.key);
 
 /** The clients that go on if the response does not name the topic and partition of the request. */
 export const ignoringNames: Readonly<Partial<Record<PlayedApi, readonly ClientKey[]>>> = {
