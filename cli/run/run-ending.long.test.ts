@@ -53,6 +53,8 @@ test('repro runs an entry on the subject of its report, and the entry keeps its 
     stdout: '1  accepted  PRD-002  Produce accepts acks −1, 0 and 1 only (11 tests)\n',
     stderr: '.ktck/builtin-mutant-PRD-002-a has 1 entry.\n',
   });
+  const { entries } = readReport(join(cwd, '.ktck/builtin-mutant-PRD-002-a')).summary;
+  expect(JSON.parse(ktck('list failures --json').stdout)).toEqual(entries);
 });
 
 test('explain shows an entry of the last report, or of a named one that has been moved', () => {

@@ -15,6 +15,7 @@ import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { isListed, repetitionsOf } from '../../conformance/reports/baseline/repetitions.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import type { EarlyFailures } from '../../conformance/reports/early-failures.ts';
+import { entryList } from '../../conformance/reports/entry-list.ts';
 import { factSentences } from '../../conformance/reports/finding-text.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
@@ -83,7 +84,11 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, head
   const suggestions = findings.flatMap((each) =>
     each.suggestion ? { ...each.suggestion, entry: each.name, facts: factSentences(each) } : [],
   );
-  const summary = { ...counted, ...(suggestions.length > 0 && { suggestions }) };
+  const summary = {
+    ...counted,
+    entries: entryList(findings),
+    ...(suggestions.length > 0 && { suggestions }),
+  };
 
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames, scenarios } = folder;

@@ -15,6 +15,7 @@ import type { Cause } from '../driver/endings.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
 import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
 import type { Baseline } from './baseline.ts';
+import type { Harm } from './problem.ts';
 import type { CaseResult, Exchange, Verdict, Work } from './result.ts';
 import type { Account } from './timeline/account.ts';
 
@@ -221,6 +222,8 @@ export interface Summary {
   readonly knownFaults?: number;
   /** The results of the cases `known-clients`, as a table. Absent if none of them has run. */
   readonly clients?: readonly ClientCell[];
+  /** The failures by cause, the worst first. Output for other programs; earlier releases lack it. */
+  readonly entries?: readonly ListedEntry[];
   /** The entries that suggest a mechanism, by their names for `ktck verify`. Absent if there are none. */
   readonly suggestions?: readonly (Suggestion & {
     readonly entry: string;
@@ -229,6 +232,19 @@ export interface Summary {
   readonly exitCode: number;
   /** Why it is not 0. Reports of earlier releases lack it. */
   readonly exitReason?: string;
+}
+
+/** An entry of the report in short, as `ktck list failures` prints it. */
+export interface ListedEntry {
+  readonly number: number;
+  /** `breaks`: a client lacks an API or a version, which fails no test. */
+  readonly verdict: Verdict | 'breaks';
+  readonly harm: Harm;
+  readonly requirement?: string;
+  readonly title: string;
+  /** How many tests show it. */
+  readonly tests: number;
+  readonly isInBaseline?: true;
 }
 
 /** The core mechanism that the facts of a failure point to. It may be wrong. */

@@ -1,14 +1,10 @@
 /** The entries of a report in short, for `report.json` and `ktck list failures`. */
 
+import type { ListedEntry } from '../judging/report.ts';
 import { harmless } from '../wire/harmless.ts';
 import type { Finding } from './findings.ts';
 import { counted } from './phrases.ts';
 import { verdictWords } from './verdict-words.ts';
-
-type ListedEntry = Pick<Finding, 'number' | 'verdict' | 'harm' | 'requirement' | 'title'> & {
-  readonly tests: number;
-  readonly isInBaseline?: true;
-};
 
 /** Reduces each finding to the facts of one line. A client that lacks an API counts as one test. */
 export const entryList = (findings: readonly Finding[]): ListedEntry[] =>

@@ -15,7 +15,9 @@ import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts
 import { joinedRestart } from '../../conformance/judging/verdict/restart-result.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
+import { entryList } from '../../conformance/reports/entry-list.ts';
 import { featureLine } from '../../conformance/reports/feature-table.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import { type Progress, paint, type Screen } from '../../conformance/reports/terminal.ts';
@@ -111,7 +113,11 @@ export class StartReport {
     const clients = this.#options.npmStart.hasAllCases && cellsOf(this.#results);
     // As for a case, a failure takes precedence over an undecided run.
     const exitReason = [0, 2].includes(summary.exitCode) && this.#failedForms.join('; ');
-    return { ...summary, ...(clients && { clients }), ...(exitReason && { exitCode: 1, exitReason }) };
+    const counted = { ...summary, ...(clients && { clients }) };
+    const entries = entryList(
+      findingsOf({ cases: this.#results, summary: counted, ...(this.#header && { header: this.#header }) }),
+    );
+    return { ...counted, entries, ...(exitReason && { exitCode: 1, exitReason }) };
   }
 
   #writeHeader(subject: SubjectFacts): Header {
