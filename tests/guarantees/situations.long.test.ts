@@ -10,7 +10,7 @@ import { situationNames, situations } from '../../conformance/faults/situations.
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
+import { readBugs, readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import {
@@ -167,6 +167,31 @@ test('a single cell passes REP-018, and fails it on a mutant', limits, async () 
   expect(await verdictsOn(await openEqualNodes(seed)), command).toEqual(['pass']);
   const mutant = readMutants().find((each) => each.id === `${id}-a`);
   expect(await verdictsOn(await openMutant(mutant, 'builtin:mutant', seed)), command).toContain('fail');
+});
+
+test.each([
+  ['epoch-end-unknown-before-write', 'admin[situation=moved-leader,state=plain,question=epochs]', 'OLE-001'],
+  [
+    'ctl-deleted-topic-returns-in-catch-up',
+    'pause[situation=paused,state=plain,question=topic-changes]',
+    'GUA-010',
+  ],
+  [
+    'ctl-zk-leaderless-taken-for-online',
+    'kill[situation=killed-with-controller,state=one-replica,question=ends]',
+    'GUA-009',
+  ],
+])('the bug %s fails the cell %s', limits, async (id, cell, requirement) => {
+  const bug = readBugs('known').find((each) => each.id === id);
+  const claims = bug.mode === 'zk' ? { ...isrClaims, release: '3.9.2', mode: 'zk' } : isrClaims;
+  const select = [`situations/${cell}`];
+  const selected = selectCases(cases, { select, skip: [], reqs: [], levels: [] });
+  const subject = await openMutant(bug, 'builtin:mutant', seed);
+  const { results } = await simRun(subject, selected, {}, { claims, select });
+  expect(
+    results[0].checks.filter(isViolation).map(({ req }) => req),
+    command,
+  ).toContain(requirement);
 });
 
 test('--skip leaves out single cells', limits, async () => {
