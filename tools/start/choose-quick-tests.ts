@@ -15,7 +15,7 @@ import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { valuesOf } from '../../conformance/runner/plan.ts';
-import { sharesOrdinaryCluster } from '../../conformance/runner/scheduling/quick-tests.ts';
+import { cheapMs, sharesOrdinaryCluster } from '../../conformance/runner/scheduling/quick-tests.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf } from '../../spec/features/index.ts';
@@ -36,7 +36,6 @@ const usualMeans: Readonly<Record<Mode, readonly string[]>> = {
 
 /** What a node adds to a test that needs a cluster of its own. */
 const nodeMs = 1_000;
-const cheapMs = 12_000;
 
 interface Candidate {
   readonly test: string;

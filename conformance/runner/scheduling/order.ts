@@ -26,7 +26,7 @@ const worthOfColumn = 1_000;
 
 const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
-export const isOfCoreMechanism = ({ checks }: Pick<CaseFacts, 'checks'>): boolean =>
+const isOfCoreMechanism = ({ checks }: Pick<CaseFacts, 'checks'>): boolean =>
   coreMechanisms.some((id) => id === featureOfCase(checks)?.id);
 
 /**
@@ -39,6 +39,10 @@ export function worthOf(definition: CaseFacts): number {
   const finds = rows.reduce((sum, [, { bugs, mutants }]) => sum + mutantsPerBug * bugs + mutants, 0);
   return Math.max(1, finds) * (isOfCoreMechanism(definition) ? coreWeight : 1);
 }
+
+/** Whether a search has recorded the case for a bug of the lists. */
+export const findsKnownBug = ({ id }: Pick<CaseFacts, 'id'>): boolean =>
+  (findsByCase.get(id) ?? []).some(([, { bugs }]) => bugs > 0);
 
 /** The tests of the case that find known bugs, as patterns. */
 export const productiveTests = ({ id }: Pick<CaseFacts, 'id'>): string[] =>

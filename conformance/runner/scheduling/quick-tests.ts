@@ -3,14 +3,15 @@
  *
  * Shape   pure functions of the cases and of what the subject claims, so that every machine has the same
  *         tests. A row is a pattern as for `--select`. A row without parameters stands for the best values of
- *         its case. `required-tests.json` has a test for each MUST of a core mechanism that protects data or
- *         availability; tools/start/choose-quick-tests.ts derives it.
+ *         its case. `required-tests.json` has the cheapest test of each MUST whose harm is worth that
+ *         cost; tools/start/choose-quick-tests.ts derives it.
  *         `npm run mutants -- --bugs known --quick` scores these tables.
  * Units   milliseconds.
  */
 
 import { featureOfCase } from '../../../spec/features/index.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { type CaseOutline, isOwnCase } from '../../case.ts';
 import { shortSequences } from '../../faults/rounds/short-sequences.ts';
 import { stepSequences } from '../../faults/step-table.ts';
@@ -20,7 +21,7 @@ import { isFirstTest, provesClaim } from '../../judging/verdict/first-tests.ts';
 import { columnOf } from '../../testkit/emulated-clients/columns.ts';
 import { type Durations, recordedDurations } from '../durations.ts';
 import { isSecured, valuesOf } from '../plan.ts';
-import { isOfCoreMechanism, productiveTests } from './order.ts';
+import { findsKnownBug, productiveTests } from './order.ts';
 import requiredTests from './required-tests.json' with { type: 'json' };
 
 const firstFailover = 'guarantees/killed-leader';
@@ -35,19 +36,8 @@ const roundsOnOneBroker = 'properties/fault-rounds-on-one-broker';
 const furtherTests: Readonly<Record<string, string>> = {
   // Without faults
   'properties/mixed[history=1]': 'public-fixes-08',
-  'markers/aborted-list': 'idx-aborted-own-segment-only',
-  'markers/wakes': 'req-marker-no-wake',
-  'transactions/timeout': 'fen-timeout-keeps-epoch',
-  'isr/read-from-follower': 'fen-follower-read-unfenced',
   'fetch/backlog[closedBy=size]': 'FET-047-a',
   'fetch/backlog[closedBy=age]': 'a limited Fetch skips the rest of a segment that was closed by its age',
-  'fetch/busy-producers': 'FET-047-b',
-
-  // Unusual values, which no other test uses
-  'protocol/group-id-beyond-ascii[use=classic-member]': 'WIRE-026-a',
-  'protocol/client-id-of-a-member': 'WIRE-028-a',
-  'protocol/text-beyond-ascii': 'WIRE-022-a',
-  'committed-offsets/large-offset': 'GOF-026-a',
 
   // Replication and the ISR
   'isr/uncommitted-records': 'isr-refused-fetch-counts',
@@ -90,8 +80,8 @@ export const quickRounds = (claims: Claims): Readonly<Record<string, number>> =>
 });
 
 const shortMs = 1_000;
-/** Enough for a few cleanings. */
-const shortMsOfCore = 12_000;
+/** The limit for a test on the shared cluster that prevents harm. It is enough for a few cleanings. */
+export const cheapMs = 12_000;
 /** About the time of a step on the reference. */
 const stepMs = 10_000;
 
@@ -110,6 +100,12 @@ export function sharesOrdinaryCluster(definition: CaseOutline): boolean {
   return isHarmless && !isSpecial && Object.keys(config).length === 0;
 }
 
+/** Whether it is a MUST of the specification that protects data in ordinary traffic. */
+function protectsOrdinaryData(id: RequirementId): boolean {
+  const { level, harm, trigger } = requirements[id] ?? {};
+  return level === 'MUST' && harm === 'data' && trigger === 'ordinary';
+}
+
 /** The recorded time of the case with its best values. */
 const bestValuesMs = (definition: CaseOutline, durations: Durations): number =>
   (durations.of(definition.id) * Math.max(1, productiveTests(definition).length)) /
@@ -123,7 +119,8 @@ function isShort(definition: CaseOutline): boolean {
   if (!sharesOrdinaryCluster(definition) || featureOfCase(definition.checks)?.id === 'quotas') return false;
   if (definition.id.startsWith('situations/')) return false;
   if (columnOf(definition.id)) return true;
-  const limitMs = isOfCoreMechanism(definition) ? shortMsOfCore : shortMs;
+  const limitMs =
+    definition.checks.some(protectsOrdinaryData) || findsKnownBug(definition) ? cheapMs : shortMs;
   return isFirstTest(definition.id) || bestValuesMs(definition, recordedDurations) < limitMs;
 }
 

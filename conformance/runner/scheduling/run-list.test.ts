@@ -64,7 +64,9 @@ describe('the list of all cases', () => {
       ...ofIsr.map((name) => `isr/${name}`),
       ...ofReplication.map((name) => `replication/${name}`),
       ...ofGuarantees.map((name) => `guarantees/${name}`),
-      ...['reassignment/cancelled', 'offsets/across-restarts'],
+      ...['reassignment/cancelled', 'offsets/across-restarts', 'isr/read-from-follower'],
+      ...['retention/without-the-policy', 'retention/unusual-records', 'compaction/unusual-records'],
+      ...['fetch/limits-in-pairs', 'markers/aborted-list', 'markers/wakes', 'transactions/timeout'],
     ];
     expect(cases.filter((id) => !quick.map(caseOfRow).includes(id))).toEqual([]);
   });
