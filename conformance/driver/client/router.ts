@@ -44,7 +44,7 @@ export class Router {
   /** The leaders of the other topics when they were created, by partition. */
   readonly #firstLeaders = new Map<string, readonly (number | undefined)[]>();
   readonly #keptLeaders = new KeptLeaders();
-  /** By partition, the node that has served the last request about it alone. */
+  /** By partition, its first leader, or the node that has served the last request about it alone. */
   readonly #serving = new Map<string, number | undefined>();
   readonly #isSteady: () => boolean;
   readonly #topicsInSessions = new Set<string>();
@@ -140,8 +140,8 @@ export class Router {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     // Where several nodes can lead it, a further topic joins the first one.
     this.#keptLeaders.keep(named, this.#firstLeaders.size > 0 ? [this.usualNode] : []);
-    this.#serving.clear();
     const leaders = await this.#leadersOf(named);
+    for (const [at, each] of named.entries()) this.#serving.set(keyOfPartition(each), leaders[at]);
     this.#firstLeaders.set(topic, leaders);
     if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
       untestable(
