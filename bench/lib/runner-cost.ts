@@ -1,6 +1,7 @@
 /**
- * For `node --import`: counts what the runner in the present folder does, and writes it as JSON to the file in
- * KTCK_COST_FILE. It also works on commits whose reports have no counts, and includes the adapter's own work.
+ * For `node --import`: counts what the runner in the present folder does, and writes it as JSON to the file
+ * in KTCK_COST_FILE. It also works on commits whose reports have no counts, and includes the adapter's own
+ * work.
  */
 import { subscribe } from 'node:diagnostics_channel';
 import { writeFileSync } from 'node:fs';

@@ -1,7 +1,9 @@
 /** The settings of V8 for a process that ends before most of its optimized code would have paid off. */
 import v8 from 'node:v8';
 
-/** After a change of its flags V8 rejects the bytecode of the built-in modules, so these are loaded before. */
+/**
+ * After a change of its flags V8 rejects the bytecode of the built-in modules, so these are loaded before.
+ */
 const commonModules = ['child_process', 'crypto', 'fs/promises', 'net', 'perf_hooks', 'timers/promises'];
 
 /** The calls after which each compiler takes a function: ten times as many as by default. */

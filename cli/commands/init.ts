@@ -239,8 +239,8 @@ function isCommonJs(): boolean {
 }
 
 /**
- * Writes an example of the package to a new file, with its command as the user types it. It refuses to replace
- * a file.
+ * Writes an example of the package to a new file, with its command as the user types it. It refuses to
+ * replace a file.
  */
 function copy(example: string, file: string): void {
   const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';

@@ -1,6 +1,6 @@
 /**
- * Holds a ceiling on the work of `--quick`, so that new tests do not use up what was saved. If a new quick test
- * exceeds it, make that test or another one cheaper. The message names the most expensive ones.
+ * Holds a ceiling on the work of `--quick`, so that new tests do not use up what was saved. If a new quick
+ * test exceeds it, make that test or another one cheaper. The message names the most expensive ones.
  */
 import { expect, test } from 'vitest';
 import { caseName } from '../../conformance/judging/result.ts';

@@ -18,7 +18,9 @@ const isLicenseOfNode = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() === true &&
   readFileSync(path, 'utf8').startsWith('Node.js is licensed for use as follows');
 
-/** Returns this Node.js. Its licence is the given file, or else the one that the builds of nodejs.org have. */
+/**
+ * Returns this Node.js. Its licence is the given file, or else the one that the builds of nodejs.org have.
+ */
 export function ownRuntime(license: string = join(process.execPath, '../../LICENSE')): Runtime {
   const isShared = Object.entries(process.config.variables).some(
     ([name, value]) => name.startsWith('node_shared') && value === true,

@@ -34,7 +34,9 @@ export function writeArchive(tarball: string, runtime: Runtime, out: string): st
   return archive;
 }
 
-/** The folders of the locked dependencies, without the native code of other platforms. Each has its licence. */
+/**
+ * The folders of the locked dependencies, without the native code of other platforms. Each has its licence.
+ */
 function dependencies(): string[] {
   const { packages } = JSON.parse(readFileSync(join(packageFolder, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, { dev?: boolean; optional?: boolean }>;

@@ -46,8 +46,8 @@ export const shortSequences: readonly string[] = Array.from(
 );
 
 /**
- * The sequences that `--quick` plays on a broker with an ISR, where the steps and the aimed tests find the bugs
- * of the others: the faults at a boundary, and the two openings about controllers.
+ * The sequences that `--quick` plays on a broker with an ISR, where the steps and the aimed tests find the
+ * bugs of the others: the faults at a boundary, and the two openings about controllers.
  */
 export const sequencesWithIsr: readonly string[] = ['1', '5', '6'];
 

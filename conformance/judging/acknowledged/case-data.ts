@@ -292,7 +292,10 @@ export class CaseData {
     });
   }
 
-  /** Runs `work` with a new `FinalRead`. Failures of the subject are ignored. The first call sets `hasReadAll`. */
+  /**
+   * Runs `work` with a new `FinalRead`. Failures of the subject are ignored. The first call sets
+   * `hasReadAll`.
+   */
   async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
     await this.#withReader(async (reader) => {
       this.#controlNames.push(this.#controlName(this.#controlNames.length));
