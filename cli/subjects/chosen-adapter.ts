@@ -10,10 +10,11 @@ import type { Adapter, AddressMapping } from '../../conformance/driver/subject/o
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
 import { withMappings } from './connect-to.ts';
+import { fileScheme } from './file-scheme.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { execOptionsOf, launchOf } from './subject-settings.ts';
-import { type AnySubject, anyAdapterFor, fileScheme, isLibraryAddress } from './subjects.ts';
+import { type AnySubject, anyAdapterFor, isLibraryAddress } from './subjects.ts';
 
 /** A subject file, with its path. */
 export interface Described {

@@ -7,11 +7,11 @@ import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
+import { fileScheme } from './file-scheme.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import { readSubjectFile } from './subject-file.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { launchOf } from './subject-settings.ts';
-import { fileScheme } from './subjects.ts';
 
 /** Returns the adapter for a `file:` address, with the logins and facts that the file states. */
 export function adapterOfFile(address: string): Adapter {

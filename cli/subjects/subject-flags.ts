@@ -11,8 +11,8 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { commandConfigOption, refuseLoginFor } from '../login/with-access.ts';
 import type { Choice } from './chosen-adapter.ts';
 import { connectToOption, refuseMappingsFor } from './connect-to.ts';
+import { fileScheme } from './file-scheme.ts';
 import { readSubjectFile } from './subject-file.ts';
-import { fileScheme } from './subjects.ts';
 
 export interface SubjectFlags {
   readonly adapter?: string;

@@ -14,6 +14,7 @@ import type { OpenReference } from '../../conformance/runner/execution/unusable-
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClientAddress } from './client-address.ts';
+import { fileScheme } from './file-scheme.ts';
 import { unknownRelease } from './releases.ts';
 
 /** The forms of an address, each with what it means. */
@@ -36,9 +37,6 @@ const addressForms: Readonly<Record<string, string>> = {
     'the reference with limitations, by their names or a seed; with ?brokers=3 or ?sockets',
   'builtin:self/<name>': 'a faulty broker that tests ktck',
 };
-
-/** The beginning of the address of a subject that its file starts. */
-export const fileScheme = 'file:';
 
 /** The forms for help texts, one a line. */
 export const addressHelp: string = Object.entries(addressForms)

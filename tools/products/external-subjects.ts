@@ -8,8 +8,9 @@ import { globSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { RunRequest } from '../../cli/run/run-subject.ts';
 import { adapterOfFile } from '../../cli/subjects/file-adapter.ts';
+import { fileScheme } from '../../cli/subjects/file-scheme.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
-import { adapterFor, fileScheme } from '../../cli/subjects/subjects.ts';
+import { adapterFor } from '../../cli/subjects/subjects.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { newestRelease, releasesWith } from '../../spec/protocol/releases.ts';
 
