@@ -1,13 +1,12 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { unexpected } from '../../driver/endings.ts';
 import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
-import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { validate, validation } from './validation.ts';
 
 const mostRecords = 10_000;
 /** Enough to decide the total, and few enough for a quick response. */
@@ -20,26 +19,16 @@ async function expectMostRecords(context: CaseContext, name: string): Promise<vo
     aTopic(topicName('large'), { numPartitions }),
     aTopic(topicName('small')),
   ];
-  const validation = { validateOnly: true, timeoutMs: 60_000 };
-  const codesOf = (results: unknown): unknown[] => rowsOf(results).map(({ errorCode }) => errorCode);
   await independently(context, async () => {
     const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
     expect(
       'TOP-048',
-      codesOf(accepted),
+      accepted.map(({ errorCode }) => errorCode),
       'error codes of two topics with as many records as the limit',
       'error',
     ).equals([NONE, NONE]);
   });
 
-  // The client would take POLICY_VIOLATION for a rule of the operator.
-  const validate = async (api: string, version: number, topics: readonly Tree[]): Promise<Tree> => {
-    const connection = await client.connect();
-    await connection.send(api, version, { topics, ...validation });
-    const reply = await connection.receiveFrame(validation.timeoutMs);
-    if (reply.kind === 'frame') return decodeResponse(api, version, reply.frame).body;
-    return unexpected(reply.kind === 'closed' ? 'closed' : 'no-answer', `${api} v${version} got no response`);
-  };
   const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
   const onOneBroker = Array.from(
     { length: assignedPartitions },
@@ -60,12 +49,12 @@ async function expectMostRecords(context: CaseContext, name: string): Promise<vo
     ],
   };
   await context.eachExample(Object.entries(tooLarge), async ([what, topics]) => {
-    const { topics: results } = await validate('CreateTopics', 5, topics);
-    expect('TOP-048', codesOf(results), `error codes for ${what}`, 'error').equals(topics.map(() => 44));
+    const errorCodes = await validate(client, 'CreateTopics', 5, topics);
+    expect('TOP-048', errorCodes, `error codes for ${what}`, 'error').equals(topics.map(() => 44));
   });
   const growth = [{ name, count: 1 + mostRecords, assignments: null }];
-  const { results } = await validate('CreatePartitions', client.version('CreatePartitions'), growth);
-  expect('TOP-057', codesOf(results)[0], `error code for ${mostRecords} further partitions`).isError('NONE');
+  const [errorCode] = await validate(client, 'CreatePartitions', client.version('CreatePartitions'), growth);
+  expect('TOP-057', errorCode, `error code for ${mostRecords} further partitions`).isError('NONE');
 }
 
 async function expectDeletionTimesOut(
