@@ -355,14 +355,14 @@ export const quo = area('QUO', {
   'QUO-069': must({
     title: 'A static quorum can become dynamic, but not static again',
     text: `When UpdateFeatures raises kraft.version to 1, and all voters support it, the leader MUST accept changes of the voters from then
-      on. It MUST answer INVALID_UPDATE_VERSION (95) to a lower level.`,
+      on. It MUST answer INVALID_UPDATE_VERSION (95) to a lower level, and MUST list level 1 as finalized in ApiVersions.`,
     why: 'A cluster of an earlier release can replace the disks or addresses of its controllers without downtime.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
     applies: { modes: ['kraft'], since: '4.1' },
     seenBy: ['wire'],
-    source: [`${LEADER}#maybeAppendUpgradedKRaftVersion`, 'KIP-853'],
+    source: [`${LEADER}#maybeAppendUpgradedKRaftVersion`, 'KIP-853', 'KAFKA-18920'],
   }),
   'QUO-070': must({
     title: 'Brokers describe the metadata quorum',

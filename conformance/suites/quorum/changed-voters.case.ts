@@ -1,7 +1,7 @@
 import { NONE, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
-import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -32,6 +32,15 @@ export default defineCase({
       (errorCode) => errorCode === NONE,
     );
     expect('QUO-069', upgraded, 'error code when kraft.version becomes 1').isError('NONE').orStop();
+    const controller = await ControllerConnection.open(context, before.leader);
+    const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+    const finalizedLevel = async (): Promise<number | undefined> => {
+      const { finalizedFeatures } = await controller.call('ApiVersions', software);
+      return finalizedFeatures?.find(({ name }) => name === 'kraft.version')?.maxVersionLevel;
+    };
+    const level = await client.eventually(finalizedLevel, (found) => found === 1);
+    expect('QUO-069', level, 'finalized kraft.version in ApiVersions of the leader').equals(1);
+
     const lowered = await administrator.setVersion(0);
     expect('QUO-069', lowered, 'error code for kraft.version 0').isError('INVALID_UPDATE_VERSION');
     const keys = await administrator.voters();
