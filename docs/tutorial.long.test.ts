@@ -19,14 +19,14 @@ const blocksOf = (step: number, language: string): string[] =>
 const parent = mkdtempSync(join(tmpdir(), 'ktck-tutorial-'));
 afterAll(() => rmSync(parent, { recursive: true, force: true }));
 
-/** Creates an empty project, in which `--quick` runs only this case. */
-function project(quickCase: string) {
+/** Creates an empty project. */
+function project() {
   const cwd = mkdtempSync(join(parent, 'project-'));
   const startNode = join(cwd, 'start-node');
   mkdirSync(join(cwd, 'bin'));
   writeScript(
     join(cwd, 'bin/ktck'),
-    `export KTCK_CALLED_AS=ktck\ncase " $* " in *" --quick "*) set -- "$@" --select '${quickCase}';; esac
+    `export KTCK_CALLED_AS=ktck\ncase " $* " in *" --quick "*) set -- "$@" --select guarantees/killed-leader;; esac
 exec "${process.execPath}" "${join(clone, 'cli/ktck.ts')}" "$@"`,
   );
   const env = { ...process.env, NO_COLOR: '1', PATH: `${join(cwd, 'bin')}${delimiter}${process.env.PATH}` };
@@ -74,9 +74,9 @@ const [bugOn] = blocksOf(3, 'diff');
 test.concurrent('steps 2 to 5: the starter passes, fails with the bug, and is fixed', {
   timeout: 300_000,
 }, async () => {
-  const { run, edit } = project('produce/invalid-acks');
+  const { run, edit } = project();
   await run(init);
-  expect(await run(firstRun)).toContain(blocksOf(2, 'text')[0].split('\n')[0]);
+  expectPrinted(await run(firstRun), blocksOf(2, 'text')[0]);
 
   edit(bugOn);
   const failed = await run(blocksOf(3, 'sh')[0], 1);
@@ -93,9 +93,10 @@ test.concurrent('steps 2 to 5: the starter passes, fails with the bug, and is fi
 test.concurrent('steps 6 and 7: a broker with the bug passes with its baseline', {
   timeout: 300_000,
 }, async () => {
-  const { cwd, startNode, run, edit } = project('guarantees/killed-leader');
-  const [ownCommand, doctor, quickRun] = blocksOf(6, 'sh');
-  await run(`${init}mkdir .ktck`);
+  const { cwd, startNode, run, edit } = project();
+  // tests/package runs the starter for one node, and tests/subjects/first-steps.long.test.ts runs `smoke`.
+  const [, ownCommand, doctor, , quickRun, list] = blocksOf(6, 'sh');
+  await run(init);
   edit(bugOn);
   // The script of the starter takes the place of the user's broker, and gets its flags from the variables.
   writeScript(join(cwd, 'my-broker'), `set --\n${readFileSync(startNode, 'utf8')}`);
@@ -103,6 +104,7 @@ test.concurrent('steps 6 and 7: a broker with the bug passes with its baseline',
 
   expectPrinted(await run(doctor), blocksOf(6, 'text')[0]);
   await run(quickRun, 1);
+  expect(await run(list)).toMatch(/^1 .* GUA-014 /m);
   const [update, withBaseline] = blocksOf(7, 'sh');
   const [added, passed] = blocksOf(7, 'text');
   expectPrinted(await run(update), added);
@@ -121,6 +123,6 @@ test.each([
   'ktck reference refuses %s, which would run without a bug',
   { timeout: 60_000 },
   async (flags, message) => {
-    expect(await project('').run(`ktck reference ${flags}`, 64)).toContain(message);
+    expect(await project().run(`ktck reference ${flags}`, 64)).toContain(message);
   },
 );
