@@ -5,7 +5,7 @@
 package conformance
 
 import (
-	"encoding/json/v2"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -87,7 +87,7 @@ func ktck(t *testing.T, into any, args ...string) error {
 	command.Dir = project
 	command.Stderr = t.Output()
 	output, exitErr := command.Output()
-	decodeErr := json.Unmarshal(output, into, json.MatchCaseInsensitiveNames(true))
+	decodeErr := json.Unmarshal(output, into)
 	if exitErr != nil {
 		return fmt.Errorf("ktck %s: %w", args[0], exitErr)
 	}
