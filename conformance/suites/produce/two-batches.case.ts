@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
-import { batch, concat, records } from '../../testkit/records/batches.ts';
+import { batch, concat, flipBit, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'produce/two-batches',
@@ -14,12 +14,19 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);
-    const two = concat(batch(records(2, now)), batch(records(3, now, 's')));
-    const attempt = { what: 'two batches', version: Number(axis.version) };
-    const result = await expectRefused(context, 'PRD-012', topic, two, attempt);
-    expect('PRD-024', result.errorCode, 'error code for two batches', { api: 'Produce' }).isError(
-      'INVALID_RECORD',
-    );
+    const version = Number(axis.version);
+    const [first, second] = [batch(records(2, now)), batch(records(3, now, 's'))];
+    // A broker that appends batch by batch has stored the first one when it finds the damage.
+    const seconds = { valid: second, damaged: flipBit(second, second.length - 2, 0) };
+
+    await context.eachExample(Object.entries(seconds), async ([kind, bytes]) => {
+      const what = `a batch and a ${kind} second one`;
+      const result = await expectRefused(context, 'PRD-012', topic, concat(first, bytes), { what, version });
+      if (bytes !== second) return;
+      expect('PRD-024', result.errorCode, 'error code for two batches', { api: 'Produce' }).isError(
+        'INVALID_RECORD',
+      );
+    });
     await client.expectAlive();
   },
 });

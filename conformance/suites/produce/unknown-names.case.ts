@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
-/** A well-formed topic id that no topic has. */
-const nobodysId = 'S6fzKX5hQ0eYdGkzcnV0dw';
+/** Well-formed topic ids that no topic has. */
+const unknownIds = ['S6fzKX5hQ0eYdGkzcnV0dw', 'AAAAAAAAQAGAAAAAAAB3Aw'];
 
 export default defineCase({
   id: 'produce/unknown-names',
@@ -20,30 +20,37 @@ export default defineCase({
     const missing = topicName('missing');
     const byId = version >= 13;
     const known = byId ? { topicId } : { name: topic };
-    const unknown = byId ? [{ topicId: nobodysId }] : [{ name: missing }, { name: 'no/such topic' }];
+    const unknown = byId
+      ? unknownIds.map((id) => ({ topicId: id }))
+      : [{ name: missing }, { name: 'no/such topic' }];
     const targets = [
-      { ...known, index: 1_000 },
-      { ...known, index: -1 },
-      ...unknown.map((name) => ({ ...name, index: 0 })),
+      { ...known, indexes: [1_000, -1] },
+      ...unknown.map((name) => ({ ...name, indexes: [0] })),
     ];
 
-    await eachExample(targets, async ({ index, ...name }) => {
-      const topicData = [{ ...name, partitionData: [{ index, records: bytes }] }];
-      const answer = await client.call('Produce', version, {
-        transactionalId: null,
-        acks: 1,
-        timeoutMs: 5_000,
-        topicData,
-      });
-      const [entry] = answer.responses;
-      const [partition] = entry?.partitionResponses ?? [];
-      const what = `${Object.values(name)[0]} partition ${index}`;
-      const code =
-        byId && Object.values(name)[0] === nobodysId ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION';
-      expect('PRD-025.1', partition?.errorCode, `error code of ${what}`).isError(code);
-      expect('PRD-029', partition?.baseOffset, `base offset of ${what}`).equals(-1n);
-      expect('PRD-029', partition?.logAppendTimeMs, `log append time of ${what}`, 'time').equals(-1n);
-      evidence('refused');
+    // Each topic alone, and then all in one request.
+    await eachExample([...targets.map((target) => [target]), targets], async (together) => {
+      const topicData = together.map(({ indexes, ...name }) => ({
+        ...name,
+        partitionData: indexes.map((index) => ({ index, records: bytes })),
+      }));
+      const body = { transactionalId: null, acks: 1, timeoutMs: 5_000, topicData };
+      const { responses } = await client.call('Produce', version, body);
+
+      for (const { indexes, ...name } of together)
+        for (const index of indexes) {
+          const named = Object.values(name)[0]!;
+          const partition = responses
+            .filter((entry) => (byId ? entry.topicId : entry.name) === named)
+            .flatMap(({ partitionResponses }) => partitionResponses)
+            .find((row) => row.index === index);
+          const what = `${named} partition ${index}`;
+          const code = unknownIds.includes(named) ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION';
+          expect('PRD-025.1', partition?.errorCode, `error code of ${what}`).isError(code);
+          expect('PRD-029', partition?.baseOffset, `base offset of ${what}`).equals(-1n);
+          expect('PRD-029', partition?.logAppendTimeMs, `log append time of ${what}`, 'time').equals(-1n);
+          evidence('refused');
+        }
     });
     const metadata = client.version('Metadata', 8);
     const everything = {
