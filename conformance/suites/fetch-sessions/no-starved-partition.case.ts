@@ -21,9 +21,11 @@ export default defineCase({
     const read = topics.map((topic) => ({ topic, offset: 0n }));
     const session = await openSession(client, untestable, { read, maxBytes: 1 });
     const starved = new Set(topics);
+    let served = read;
     for (let count = 0; count < mostFetches && starved.size > 0; count++) {
-      const { partitions } = await session.fetch({ read, maxBytes: 1 });
-      const served = read.filter(({ topic }) => partitions.get(`${topic}-0`)?.offsets.length);
+      // As clients do, a request lists only the partitions whose offset has changed.
+      const { partitions } = await session.fetch({ read: served, maxBytes: 1 });
+      served = read.filter(({ topic }) => partitions.get(`${topic}-0`)?.offsets.length);
       if (served.length > 1) untestable('max_bytes does not limit a response to one partition');
       for (const position of served) {
         starved.delete(position.topic);

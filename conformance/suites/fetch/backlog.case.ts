@@ -38,7 +38,7 @@ async function append(
 export default defineCase({
   id: 'fetch/backlog',
   why: 'A consumer that is behind reads closed segments in many responses, and its limits end them at any batch.',
-  checks: ['FET-047'],
+  checks: ['FET-047', 'FET-005'],
   axes: { closedBy: ['size', 'age'] },
 
   async run(context) {
@@ -66,7 +66,9 @@ export default defineCase({
         ? `max_bytes=${limit.maxBytes}`
         : `partition_max_bytes=${limit.partitionMaxBytes}`;
       const consumer = new PlainConsumer(context, topic, limit);
-      await consumer.readUpTo(endOffset, () => {
+      let largestBytes = 0;
+      await consumer.readUpTo(endOffset, ({ records, batches }) => {
+        if (batches.length > 1) largestBytes = Math.max(largestBytes, records.length);
         const values = consumer.received.map(({ value }) => value);
         expect('FET-047', values, `records that a consumer has got with ${name}`, {
           compares: 'records',
@@ -75,6 +77,9 @@ export default defineCase({
           .equals(sent.slice(0, values.length))
           .orStop();
       });
+      expect('FET-005', largestBytes, `most bytes of several batches with ${name}`, 'detail').atMost(
+        limit.maxBytes ?? limit.partitionMaxBytes!,
+      );
     });
   },
 });
