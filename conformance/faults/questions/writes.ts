@@ -15,7 +15,8 @@ const flaws = [
 
 /**
  * Checks that leaders recognize retries, refuse wrong sequences and epochs, and accept new batches. One
- * producer writes only before the situation, so its state must outlast all that follows.
+ * producer writes only before the situation, so its state must outlast all that follows. Another one gets its
+ * id before the situation, and writes only after it.
  */
 export async function writes(scene: Scene): Promise<Moments> {
   const { workload, brokers } = scene;
@@ -26,6 +27,7 @@ export async function writes(scene: Scene): Promise<Moments> {
   await dormant?.writeAll(lasting, 1);
   dormant?.raiseEpoch();
   await dormant?.writeAll(lasting, 2);
+  const late = dormant && (await workload.newIdempotentWriter());
 
   return {
     async settled(all) {
@@ -48,10 +50,11 @@ export async function writes(scene: Scene): Promise<Moments> {
         );
 
       // Some leader epochs have no records.
-      await workload.fill(
-        logs.filter((_, at) => (at + workload.audits) % 3 > 0),
-        2,
-      );
+      const written = logs.filter((_, at) => (at + workload.audits) % 3 > 0);
+      const ofLate = written.filter((log) => lasting.includes(log));
+      await late?.writeAll(ofLate, 1);
+      await late?.retryAll(ofLate);
+      await workload.fill(written, 2);
     },
   };
 }
