@@ -378,10 +378,10 @@ export const txn = area('TXN', {
     source: [`${STATE}#loadTransactionMetadata`],
   }),
   'TXN-028': must({
-    title: 'A request of another producer leaves the open transaction as it is',
+    title: 'A request of another producer leaves the transaction as it is',
     text: `AddPartitionsToTxn, AddOffsetsToTxn and EndTxn up to version 4 with an older or a later epoch MUST be refused as in TXN-003, and
-      so MUST InitProducerId with another producer id. These requests, and those that TXN-008 refuses, MUST NOT change the open
-      transaction.`,
+      so MUST InitProducerId with another producer id. These requests, and those that TXN-003 or TXN-008 refuses, MUST NOT
+      change the open transaction or begin one.`,
     why: 'A producer that was presumed dead could commit half of the transaction of its successor.',
     profile: 'protocol',
     harm: 'data',

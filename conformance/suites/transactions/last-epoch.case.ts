@@ -39,9 +39,10 @@ async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch
 export default defineCase({
   id: 'transactions/last-epoch',
   why: 'With an epoch for each transaction, a busy producer uses up its epochs within an hour.',
-  checks: ['TXN-039', 'TXN-008', 'TXN-028', 'TXN-004'],
+  checks: ['TXN-039', 'TXN-008', 'TXN-028', 'TXN-004', 'TXN-010'],
   apis: { ...transactionApis, InitProducerId: 3 },
   needs: ['lifecycle'],
+  optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
   destructive: true,
 
   async run(context) {
@@ -52,12 +53,14 @@ export default defineCase({
       restarting: lastEpoch - 1,
       recovering: lastEpoch,
       abandoning: lastEpoch,
+      expiring: lastEpoch,
       ending: lastEpoch,
     };
     const identities = new Map<string, ProducerId>();
     const coordinators = new Set<number>();
     for (const [name, producerEpoch] of Object.entries(epochs)) {
-      const { transactionalId, producerId } = await openProducer(context, { name });
+      const timeoutMs = name === 'expiring' ? 1_000 : 60_000;
+      const { transactionalId, producerId } = await openProducer(context, { name, timeoutMs });
       await storeEpoch(context, transactionalId, producerEpoch);
       identities.set(name, { producerId, producerEpoch });
       coordinators.add(await client.coordinatorOf('transaction', transactionalId));
@@ -133,6 +136,11 @@ export default defineCase({
       'markers of that transaction',
       'records',
     ).equals(['ABORT']);
+
+    await (await reopen('expiring')).add(other);
+    expect('TXN-010.1', await markersIn(client, other, 0, 2), 'markers after a timeout in the last epoch', {
+      consequence: 'stall',
+    }).equals(['ABORT', 'ABORT']);
 
     if ((client.versions('EndTxn')?.max ?? 0) < 5) return;
     const ending = await reopen('ending');

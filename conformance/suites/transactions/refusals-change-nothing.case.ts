@@ -2,23 +2,31 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { groupIdFor } from '../../driver/client/ids.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
-import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const id = 'TXN-028';
 const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
 
-/** Prepares an open transaction of a producer with two earlier epochs, and the requests of others. */
-async function openTransaction(context: CaseContext) {
-  const { client, topicName } = context;
-  const topic = topicName();
-  await client.createTopic(topic, { partitions: 2 });
-  const producer = await openProducer(context);
-  await producer.init();
-  await producer.init();
+/** The partition in which the predecessor has left a transaction open. */
+const abandoned = 2;
+
+async function begin(producer: TransactionalProducer, topic: string): Promise<void> {
   await producer.add(topic, 0);
   await producer.write(topic, 'a');
+}
+
+/** Prepares a producer that has fenced its predecessor, and the requests of others. */
+async function successor(context: CaseContext) {
+  const { client, axis, topicName } = context;
+  const topic = topicName();
+  await client.createTopic(topic, { partitions: 3 });
+  const predecessor = await openProducer(context);
+  await predecessor.add(topic, abandoned);
+  await predecessor.write(topic, 'left open', { partition: abandoned });
+  const producer = await openProducer(context);
+  if (axis.successor === 'busy') await begin(producer, topic);
   const { producerId, producerEpoch, transactionalId } = producer;
 
   const requestsOf = (whose: string, other: TransactionalProducer, error: Refusal['error']): Refusal[] => [
@@ -37,8 +45,31 @@ async function openTransaction(context: CaseContext) {
     { id, what: `a commit with ${whose}`, error, send: async () => (await other.tryEnd(true)).errorCode },
     { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
   ];
+  // Produce v12 also adds its partition to the transaction.
+  const produceVersions = new Set([classic.Produce, 12].map((most) => client.version('Produce', most)));
+  const writes = [...produceVersions].map(
+    (version): Refusal => ({
+      id,
+      what: `Produce v${version} of the predecessor`,
+      error: 'INVALID_PRODUCER_EPOCH',
+      send: async () =>
+        (await predecessor.tryWrite(topic, 'late', { partition: abandoned, version })).errorCode,
+    }),
+  );
+  // With the epoch just before the current one, EndTxn v5 may be answered as a retry.
+  const isRetry = predecessor.producerEpoch === producerEpoch - 1;
+  const ends = (isRetry ? [] : [true, false]).map(
+    (committed): Refusal => ({
+      id,
+      what: `${committed ? 'a commit' : 'an abort'} of the predecessor`,
+      error: fenced,
+      send: async () => (await predecessor.tryEnd(committed, client.version('EndTxn', 5))).errorCode,
+    }),
+  );
   const otherProducer = producer.claiming({ producerId: producerId + 1_000_000n });
   const refusals: Refusal[] = [
+    ...writes,
+    ...ends,
     ...requestsOf('the epoch before', producer.claiming({ producerEpoch: producerEpoch - 1 }), fenced),
     ...requestsOf('the next epoch', producer.claiming({ producerEpoch: producerEpoch + 1 }), fenced),
     ...requestsOf('another producer id', otherProducer, 'INVALID_PRODUCER_ID_MAPPING'),
@@ -56,7 +87,7 @@ async function openTransaction(context: CaseContext) {
         (
           await producer.tryAdd([
             [topic, 1],
-            [topic, 2],
+            [topic, 3],
           ])
         )[`${topic}-1`],
     },
@@ -66,14 +97,16 @@ async function openTransaction(context: CaseContext) {
 
 export default defineCase({
   id: 'transactions/refusals-change-nothing',
-  why: 'A request of a former producer must not end or extend the open transaction of its successor.',
+  why: 'A request of a former producer must not begin, extend or end a transaction of its successor.',
   checks: ['TXN-028', 'TXN-007'],
   since: '3.0',
   apis: { ...transactionApis, InitProducerId: 3, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
+  axes: { successor: ['idle', 'busy'] },
 
   async run(context) {
-    const { client, expect } = context;
-    const { topic, producer } = await expectRefusals(context, openTransaction);
+    const { client, expect, axis } = context;
+    const { topic, producer } = await expectRefusals(context, successor);
+    if (axis.successor === 'idle') await begin(producer, topic);
 
     // The first partition is named again, beside a new one.
     await producer.add(topic, 0, 1);
