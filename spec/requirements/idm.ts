@@ -292,4 +292,17 @@ export const idm = area('IDM', {
     seenBy: ['wire'],
     source: ['spec/fixtures/client-requests.json'],
   }),
+  'IDM-023': must({
+    title: 'Producer state is deleted with its topic',
+    text: `A topic that is created under the name of a deleted one MUST append a batch with sequence 0, whatever its
+      producer has written to the deleted topic.`,
+    why: `franz-go begins at sequence 0 after it has purged a topic. Its batch would be refused, or be acknowledged as a
+      duplicate and not be stored.`,
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'ordinary',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['https://github.com/twmb/franz-go/commit/3825bbc1'],
+  }),
 });
