@@ -11,6 +11,7 @@ const withOneMore = (...words) => score([...passing, result('produce/read-your-w
 
 test('rises when a test passes, also one of several variants of a case', () => {
   expect(withOneMore('pass')).toEqual({ passed: 3, total });
+  expect(withOneMore('pass', { gaps: [{ cause: 'not-offered' }] }).passed).toBe(3);
   expect(score([...passing, result('produce/invalid-acks', 'fail')])).toEqual({ passed: 2, total });
 });
 
@@ -19,7 +20,7 @@ test.each([
   ['fails as the baseline says', 'fail', { problems: [{ kind: 'violation', excuse: { by: 'baseline' } }] }],
   ['is skipped', 'untestable'],
   ['does not apply, because its API is hidden', 'inapplicable'],
-  ['leaves out the step with a hidden API', 'pass', { gaps: [{ cause: 'not-offered' }] }],
+  ['leaves a wrong answer undecided', 'pass', { gaps: [{ cause: 'undecided' }] }],
   ['ends at a warning', 'warn', { endedEarly: true }],
 ])('is the same as without a test if it %s', (_, ...words) => {
   expect(withOneMore(...words.slice(0, 2))).toEqual(score(passing));

@@ -8,6 +8,7 @@
  */
 
 import { type CaseOutline, isOwnCase } from '../case.ts';
+import { isUndecided } from '../driver/gaps.ts';
 import { countBy } from '../driver/grouped.ts';
 import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
@@ -28,9 +29,9 @@ function casesFor(kind: string): readonly CaseOutline[] {
   return cases.filter(({ id }) => !isOwnCase(id));
 }
 
-/** Whether the test has passed and has left out no step. A step that it leaves out might have failed. */
+/** Whether the test has passed. One that has left a wrong answer undecided has not. */
 const hasPassed = ({ verdict, endedEarly, gaps = [] }: CaseResult): boolean =>
-  (verdict === 'pass' || (verdict === 'warn' && !endedEarly)) && gaps.length === 0;
+  (verdict === 'pass' || (verdict === 'warn' && !endedEarly)) && !gaps.some(isUndecided);
 
 /** Counts the tests that have passed, and those that a subject with all APIs and versions would have. */
 export function scoreOf({ header, cases }: Pick<Report, 'header' | 'cases'>): Score {
