@@ -46,6 +46,7 @@ export default defineCase({
       2 * longestIntervalMs,
       async () => await partitionState(client, topic),
       ({ leader }) => leader !== -1,
+      { intervalMs: (pauses) => Math.min(100 * 2 ** pauses, 1_000) },
     );
     if (elected.leader === -1 && intervalMs === undefined)
       untestable(`no leader was elected yet, and the subject does not describe ${interval}`);
