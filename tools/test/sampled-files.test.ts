@@ -10,7 +10,7 @@ const timings = {
   'tests/subjects/seen-once.long.test.ts': 60,
 };
 
-test('three seeds in a row run each slow file once, and leave out no guard or short file', () => {
-  const leftOut = [7, 8, 9].flatMap((seed) => leftOutFiles(timings, seed));
-  expect(leftOut.sort()).toEqual(sampled.flatMap((file) => [file, file]));
+test('six seeds in a row run each slow file once, and leave out no guard or short file', () => {
+  const leftOut = [7, 8, 9, 10, 11, 12].flatMap((seed) => leftOutFiles(timings, seed));
+  expect(leftOut.sort()).toEqual(sampled.flatMap((file) => Array(5).fill(file)));
 });
