@@ -20,8 +20,8 @@ const isLicenseOfNode = (path: string): boolean =>
   readFileSync(path, 'utf8').startsWith('Node.js is licensed for use as follows');
 
 /**
- * Returns the licence that the builds of nodejs.org have beside their folder `bin`. Many installations drop it,
- * and then it is downloaded into `folder`, from the npm package of the same release.
+ * Returns the licence that the builds of nodejs.org have beside their folder `bin`. Many installations drop
+ * it, and then it is downloaded into `folder`, from the npm package of the same release.
  */
 export function findLicense(folder: string): string {
   const installed = join(process.execPath, '../../LICENSE');
