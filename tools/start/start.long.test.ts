@@ -120,7 +120,7 @@ describe('a run', () => {
     expect(text).toMatch(/✓ Records +1 requirement met/);
     expect(statementOf(report)).toMatchObject({
       command: 'npm start',
-      summary: expect.stringMatching(/meets 2\..*one test decides each requirement/),
+      summary: expect.stringMatching(/one test decides each requirement.*Requirements met: 2\./),
     });
   });
 
