@@ -16,7 +16,7 @@ import { reassign } from '../steps/moves.ts';
 import type { State } from '../workload/state.ts';
 import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
 
-/** A request that each broker must come to answer in the same way. */
+/** A request that each broker must eventually answer in the same way. */
 export interface Query {
   readonly requirement: 'GUA-010' | 'TOP-010.2' | 'QTA-023';
   read(node: number): Promise<unknown>;
