@@ -10,7 +10,6 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import type { CaseOutline } from '../../conformance/case.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import { isLibraryOperation, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { restartTest } from '../../conformance/judging/result.ts';
@@ -187,7 +186,7 @@ function explainApi({ name, key, releases }: ApiRow, suite: readonly CaseOutline
     ...section('The lowest version with which common clients can use a feature', featuresOfApi(name)),
     ...section('Clients send to Apache Kafka', sent),
     ...[`${name}Request`, `${name}Response`].flatMap(messageLines),
-    ...[...grouped([...new Set([...ofProtocol, ...all])], (id) => requirements[id].profile)].flatMap(
+    ...[...Map.groupBy([...new Set([...ofProtocol, ...all])], (id) => requirements[id].profile)].flatMap(
       ([profile, ids]) =>
         section(
           `Requirements of the profile ${profile}`,

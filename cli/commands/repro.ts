@@ -6,7 +6,6 @@
  */
 
 import { Command } from 'commander';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import { traceFrame } from '../../conformance/judging/diagnosis/checked-field.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
@@ -211,7 +210,7 @@ function shortStories(
   frames: ReadonlyMap<string, Uint8Array>,
 ): string {
   const screen = standardScreen('stdout');
-  const stories = [...grouped(results, ({ caseId }) => caseId).values()].map((own) => {
+  const stories = [...Map.groupBy(results, ({ caseId }) => caseId).values()].map((own) => {
     const result = mostTelling(firstValuesLast(own))[0]!;
     const told = shortStory({ result, attempt: attempts.of(result), frames }, screen);
     return own.length > 1
@@ -227,7 +226,7 @@ function shortStories(
 /** Orders results so that the last one has the first value of each axis, but the newest version. */
 function firstValuesLast(results: readonly CaseResult[]): CaseResult[] {
   const valuesOf = ({ axes: { version: _, ...others } }: CaseResult): string => JSON.stringify(others);
-  return [...grouped(results, valuesOf).values()].reverse().flat();
+  return [...Map.groupBy(results, valuesOf).values()].reverse().flat();
 }
 
 /** Formats one run of a case in full: its accounts, requirements, frames, checks and the verdict. */

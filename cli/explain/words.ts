@@ -5,7 +5,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CaseOutline } from '../../conformance/case.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import { operationsOfChapter } from '../../conformance/driver/library/mechanisms.ts';
 import {
   type GlossaryRow,
@@ -104,7 +103,7 @@ const tourLines = ({ anchor, steps }: Tour): string[] =>
 
 /** Lists the files that implement most of these requirements. */
 const fileLines = (ids: readonly string[]): string[] =>
-  [...grouped(ids.flatMap(marksOfRequirement), ({ path }) => path)]
+  [...Map.groupBy(ids.flatMap(marksOfRequirement), ({ path }) => path)]
     .map(([path, marks]) => ({ path, marked: [...new Set(marks.map(({ id }) => id))] }))
     .sort((a, b) => b.marked.length - a.marked.length)
     .slice(0, shownFiles)

@@ -8,7 +8,6 @@
  */
 import { isIP } from 'node:net';
 import { hostAndPort, isLoopback, tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import {
   clientListener,
@@ -148,8 +147,8 @@ const publishingServices = (all: readonly Service[]): Service[] =>
 function onlyCluster(all: readonly Service[]): string[] {
   const likely = likelyBrokers(all);
   const candidates = likely.length > 0 ? likely : publishingServices(all);
-  const clusters = [...grouped(candidates, (service) => clusterOf(service, all)).values()].map((services) =>
-    services.map(({ name }) => name),
+  const clusters = [...Map.groupBy(candidates, (service) => clusterOf(service, all)).values()].map(
+    (services) => services.map(({ name }) => name),
   );
   if (clusters.length === 0)
     throw new CommandError(

@@ -7,7 +7,6 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { Document, isScalar, parseDocument, visit } from 'yaml';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import {
   type Baseline,
   type BaselineRow,
@@ -128,7 +127,7 @@ export function writeBaseline(path: string, baseline: Baseline): void {
     },
   });
 
-  const suites = [...grouped(tested ?? [], (name) => name.split('/')[0]).values()];
+  const suites = [...Map.groupBy(tested ?? [], (name) => name.split('/')[0]).values()];
   const testedLines = suites.map((names) => `  ${names.map(quoted).join(', ')}`);
   const text = document
     .toString({ lineWidth: 0, flowCollectionPadding: false })

@@ -3,7 +3,6 @@
  * checks, and its requirements.
  */
 
-import { grouped } from '../../conformance/driver/grouped.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { secondsText } from '../../conformance/judging/timeline/account.ts';
@@ -55,7 +54,7 @@ function fitted(text: string, { columns }: Pick<Screen, 'columns'>, count = 1, i
 
 /** Formats the shown checks, each below the request and response that it is about. */
 function checkLines({ checks, count }: CheckedAttempt, screen: Screen): string[] {
-  const byExchange = [...grouped(checks, ({ exchange }) => String(exchange?.ordinal)).values()];
+  const byExchange = [...Map.groupBy(checks, ({ exchange }) => String(exchange?.ordinal)).values()];
   const linesOfEach = Math.min(3, Math.floor(requestLines / byExchange.length));
   const lines = byExchange.flatMap((own) => [
     ...exchangeLines(own[0]!.exchange).flatMap((line) => fitted(line, screen, linesOfEach, 10)),
@@ -99,7 +98,7 @@ const logLines = ({ evidence }: CaseResult, frames: Story['frames'], screen: Scr
  * Each requirement that has not passed, and those of the shown checks, each with its line in the reference.
  */
 function requirementLines({ checks }: CaseResult, shown: readonly ShownCheck[], screen: Screen): string[] {
-  const byRequirement = [...grouped(checks, ({ req }) => req)].map(([id, own]) => ({
+  const byRequirement = [...Map.groupBy(checks, ({ req }) => req)].map(([id, own]) => ({
     id,
     check: own.find(({ verdict }) => verdict !== 'pass') ?? own[0]!,
   }));

@@ -11,7 +11,6 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { availableBytes, type CpuShare, cpuShare } from '../../adapters/common/machine-share.ts';
 import { processTable } from '../../adapters/common/process-table.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 
 const sampleMs = 300;
 /** A load counts for about this long, because a cluster is idle while it waits for a failover. */
@@ -100,7 +99,7 @@ function loadBetween(from: Sample, to: Sample, mostOthers: number): Load {
  */
 export function ownUsage(): Usage {
   const all = processTable();
-  const children = grouped(all, ({ parent }) => String(parent));
+  const children = Map.groupBy(all, ({ parent }) => String(parent));
   const own = all.filter(({ pid }) => pid === process.pid);
   for (const { pid } of own) own.push(...(children.get(String(pid)) ?? []));
 

@@ -5,7 +5,6 @@
  *         partitions of each topic, as a situation alone does. The journal reads the others back.
  */
 
-import { grouped } from '../driver/grouped.ts';
 import { chooseRoles, createStates, partitionsFor, type Roles, writeFirstRecords } from './filling.ts';
 import { plainState, states } from './states.ts';
 import { moveLeaders } from './steps/moves.ts';
@@ -129,7 +128,7 @@ export class SharedTopics {
       replicas: log.replicas,
       leader: views.get(log)?.leader ?? this.#firstLeaders.get(log)!,
     }));
-    const topics = [...grouped(placed, ({ log }) => log.partition.topic).values()];
+    const topics = [...Map.groupBy(placed, ({ log }) => log.partition.topic).values()];
 
     const roles = await chooseRoles(workload, topics[0]!, isController);
     const selected = topics.flatMap((partitions) => partitionsFor(roles, partitions));

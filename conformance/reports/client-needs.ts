@@ -7,7 +7,6 @@
 
 import { type FeatureId, isOfFeatures } from '../../spec/features/index.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { grouped } from '../driver/grouped.ts';
 import type { VersionRange } from '../driver/subject/ranges.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
 import { playedClients } from '../testkit/emulated-clients/clients.ts';
@@ -109,7 +108,7 @@ export function blockingApiText(
   const byWork = inOrder
     .map((work) => ({ work, cells: blocked.filter(({ feature }) => feature === work) }))
     .filter(({ cells }) => cells.length > 0);
-  const parts = [...grouped(byWork, ({ cells }) => whoText(cells))].map(
+  const parts = [...Map.groupBy(byWork, ({ cells }) => whoText(cells))].map(
     ([who, same]) => `${listed(same.map(({ work }) => work))} for ${who}`,
   );
 

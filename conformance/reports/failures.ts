@@ -12,7 +12,6 @@ import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { type Consequence, consequences } from '../driver/checks/meaning.ts';
-import { grouped } from '../driver/grouped.ts';
 import { wrongLog } from '../driver/responses/wrong-response.ts';
 import { unreadableKey } from '../judging/acknowledged/unreadable.ts';
 import { isGone } from '../judging/attempts.ts';
@@ -135,7 +134,7 @@ export function failuresOf(result: CaseResult): Failure[] {
   const firsts = broken.filter(({ followUpOf }) => !followUpOf);
   const isFollowUp = (check: CheckResult): boolean =>
     firsts.some((cause) => cause.req === check.followUpOf && explainsFollowUp(cause, check));
-  const byRequirement = grouped(
+  const byRequirement = Map.groupBy(
     broken.filter((check) => !(isFollowUp(check) && firsts.some(({ req }) => req === check.req))),
     (check) =>
       isCutShort(check)

@@ -3,7 +3,6 @@
  * and one line for each kind of skipped ones.
  */
 
-import { grouped } from '../driver/grouped.ts';
 import type { Report } from '../judging/report.ts';
 import type { FeatureResult } from '../judging/verdict/assessment.ts';
 import { coreMechanisms } from '../judging/verdict/core-faults.ts';
@@ -41,7 +40,7 @@ export function featureTable(report: Report, screen: Screen): string {
     ...shown.map(
       (result) => featureLine(result, width, screen) + grey(' '.repeat(width + 6), faultsText(result)),
     ),
-    ...[...grouped(skipped, ({ state }) => state)].map(([state, own]) =>
+    ...[...Map.groupBy(skipped, ({ state }) => state)].map(([state, own]) =>
       grey(`  - skipped, ${state}: `, own.length === 1 ? nameWithReason(own[0]!) : titlesOf(own).join(', ')),
     ),
     grey(`  - left out by ${report.summary.leftOut?.reason}: `, titlesOf(leftOut).join(', ')),

@@ -5,7 +5,6 @@
 import type { Feature } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
-import { grouped } from '../driver/grouped.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
 import type { Harm } from '../judging/problem.ts';
 import type { ClientCell, Header, Suggestion, Summary } from '../judging/report.ts';
@@ -341,7 +340,7 @@ function exampleOf(failures: readonly Failure[]): Failure {
 /** Lists the cases of a group with their numbers of failed tests, that of the example first. */
 function casesOf(group: readonly Failure[], example: Failure): Finding['cases'] {
   const results = [...new Set([example, ...group].flatMap(({ result }) => result ?? []))];
-  return [...grouped(results, ({ caseId }) => caseId)]
+  return [...Map.groupBy(results, ({ caseId }) => caseId)]
     .map(([id, own]) => ({ id, axes: own[0]!.axes, failures: own.length }))
     .sort(
       (a, b) => Number(b.id === example.caseId) - Number(a.id === example.caseId) || b.failures - a.failures,

@@ -7,7 +7,6 @@
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
-import { grouped } from '../driver/grouped.ts';
 import { type Failure, isLoss, isWrongData, severityOf } from './failures.ts';
 import { representativesIn } from './same-contradiction.ts';
 import { sameRefusalsIn } from './same-error.ts';
@@ -23,9 +22,9 @@ const lostTopic: RequirementId = 'ACK-001';
  */
 export function groupedByCause(failures: readonly Failure[]): Map<string, Failure[]> {
   const firsts = failures.filter(({ followUpOf }) => followUpOf === undefined);
-  const byKey = grouped(firsts, ({ key }) => key);
-  const byResult = grouped(firsts, ({ result }) => result);
-  const byValue = grouped(firsts, wrongValueOf);
+  const byKey = Map.groupBy(firsts, ({ key }) => key);
+  const byResult = Map.groupBy(firsts, ({ result }) => result);
+  const byValue = Map.groupBy(firsts, wrongValueOf);
   const representativeOf = representativesIn(firsts);
   const sameRefusalsAs = sameRefusalsIn(firsts);
 
@@ -51,7 +50,7 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
       .find(({ key, isListed }) => !seen.includes(key) && (!isListed || failure.isListed));
     return cause ? rootOf(cause, [...seen, cause.key]) : failure.key;
   };
-  return grouped(failures, (failure) => rootOf(failure, failure.followUpOf ? [] : [failure.key]));
+  return Map.groupBy(failures, (failure) => rootOf(failure, failure.followUpOf ? [] : [failure.key]));
 }
 
 /**

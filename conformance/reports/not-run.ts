@@ -2,7 +2,6 @@
 
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { grouped } from '../driver/grouped.ts';
 import type { Header, LeftOut, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
@@ -72,7 +71,7 @@ const shownReasons = 3;
 export function skipLines(results: readonly CaseResult[]): string[] {
   const skipped = results.filter(({ verdict }) => verdict === 'untestable');
   if (results.every(isSkipped)) return []; // The headline has the reason.
-  return [...grouped(skipped, ({ reason }) => reason)]
+  return [...Map.groupBy(skipped, ({ reason }) => reason)]
     .sort(([, a], [, b]) => b.length - a.length)
     .slice(0, shownReasons)
     .map(([reason, own]) => `${counted(own.length, 'test')}: ${reason}`);

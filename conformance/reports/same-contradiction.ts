@@ -6,7 +6,6 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
-import { grouped } from '../driver/grouped.ts';
 import type { LogContradiction } from '../driver/responses/contradictions.ts';
 import { ofLogs } from '../judging/diagnosis/dependence.ts';
 import { isOfChecker } from '../judging/verdict/data.ts';
@@ -77,7 +76,7 @@ const comparesRecords = ({ exchange, difference }: Failure): boolean =>
 export function representativesIn(failures: readonly Failure[]): (failure: Failure) => Failure | undefined {
   const ownOf = (failure: Failure): LogContradiction | undefined =>
     causeAmong(failure.result?.contradictions ?? [], failure);
-  const groups = grouped(failures, ownOf);
+  const groups = Map.groupBy(failures, ownOf);
   const common: LogContradiction[] = [];
   for (const [name, group] of groups) {
     if (name === undefined) continue;

@@ -5,7 +5,6 @@
  *         many causes, and joins nothing.
  */
 import { isAboutData } from '../driver/checks/consequences.ts';
-import { grouped } from '../driver/grouped.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
 import { isTemporaryError, mayMeanLoss } from '../judging/verdict/rule.ts';
 import type { Failure } from './failures.ts';
@@ -16,7 +15,7 @@ import type { Failure } from './failures.ts';
  * that a test only relies on has got this error too.
  */
 export function sameRefusalsIn(failures: readonly Failure[]): (failure: Failure) => Failure[] {
-  const byRefusal = grouped(failures, refusalOf);
+  const byRefusal = Map.groupBy(failures, refusalOf);
   const isOfAnyRequest = ({ requirement }: Failure): boolean => requirement === readableResponse;
 
   return (failure) => {

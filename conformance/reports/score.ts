@@ -8,8 +8,8 @@
  */
 
 import { type CaseOutline, isOwnCase } from '../case.ts';
+import { countBy } from '../driver/count-by.ts';
 import { isUndecided } from '../driver/gaps.ts';
-import { countBy } from '../driver/grouped.ts';
 import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { caseIndex } from '../runner/case-index.ts';

@@ -8,7 +8,6 @@
 
 import { featureOf } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { grouped } from '../driver/grouped.ts';
 import { isGone } from '../judging/attempts.ts';
 import { isRowOfApi, rowOfRequirement, wholeRowsOf } from '../judging/baseline.ts';
 import { isEnforced } from '../judging/claims.ts';
@@ -209,7 +208,7 @@ function groupsOf(items: readonly Item[], standing: Standing, rows: readonly Exp
   const ofApis = rows
     .filter((row) => row.api && standingOf([row]) === standing)
     .map((row) => ({ row, item: [] }));
-  return [...grouped([...ofApis, ...pairs], ({ row }) => `${row.reason} ${row.issue}`).values()].map(
+  return [...Map.groupBy([...ofApis, ...pairs], ({ row }) => `${row.reason} ${row.issue}`).values()].map(
     (own) => ({
       reason: own[0]!.row.reason,
       issue: own[0]!.row.issue,
@@ -277,12 +276,14 @@ export function statementOf(report: Report): Statement {
     (a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature),
   );
   const crashes = crashItems(report);
-  const clients = [...grouped(shownCells(report) ?? [], ({ client }) => client)].map(([client, cells]) => {
-    const byStanding = grouped(cells, (cell): string => standingOfCell(cell, items, report));
-    const featuresOf = (standing: string): string =>
-      listed((byStanding.get(standing) ?? []).map(({ feature }) => feature));
-    return { client, columns: [...standings, 'not offered'].map(featuresOf) };
-  });
+  const clients = [...Map.groupBy(shownCells(report) ?? [], ({ client }) => client)].map(
+    ([client, cells]) => {
+      const byStanding = Map.groupBy(cells, (cell): string => standingOfCell(cell, items, report));
+      const featuresOf = (standing: string): string =>
+        listed((byStanding.get(standing) ?? []).map(({ feature }) => feature));
+      return { client, columns: [...standings, 'not offered'].map(featuresOf) };
+    },
+  );
   const sections = Object.entries(sectionTitles).map(([standing, title]) => ({
     title,
     groups: groupsOf([...crashes, ...items], standing as Standing, rows),

@@ -5,7 +5,6 @@
  * Shape   pure functions. judging/verdict/comparison.ts says when a failure is fixed.
  */
 
-import { grouped } from '../driver/grouped.ts';
 import { hasRequiredGap, isIntermittent } from '../judging/attempts.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
 import { isOutcome } from '../judging/problem.ts';
@@ -120,7 +119,7 @@ function shownIn({ members }: Finding): Shown[][] {
   const sorted = all.toSorted(
     (a, b) => isGenerated(a) - isGenerated(b) || a.before.durationMs - b.before.durationMs,
   );
-  return [...grouped(sorted, ({ id }) => id).values()];
+  return [...Map.groupBy(sorted, ({ id }) => id).values()];
 }
 
 /**
@@ -142,7 +141,7 @@ export function verificationOf(
   { cases, summary }: Findable,
   repetitions: readonly CaseResult[] = [],
 ): Verification {
-  const runs = grouped([...cases, ...repetitions], nameOf);
+  const runs = Map.groupBy([...cases, ...repetitions], nameOf);
   const parts = [
     ...shownIn(entry).map((group) => ({
       requirement: isOutcome(group[0]!.id) ? undefined : group[0]!.id,

@@ -10,7 +10,6 @@ import type { Profile } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { Axis, CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
 import type { UntestableCause } from '../driver/endings.ts';
-import { grouped } from '../driver/grouped.ts';
 import { type Subject, securityCapabilities } from '../driver/subject/operations.ts';
 import { onlyRemovedVersions, specifiedRange, zstdApis } from '../driver/subject/ranges.ts';
 import { appliesTo } from '../driver/subject/releases.ts';
@@ -158,7 +157,7 @@ export function groupCases(
   mayShareFaults = false,
 ): Group[] {
   const byCluster = (some: readonly CaseDefinition[]): Omit<Group, 'shared'>[] =>
-    [...grouped(some, (definition) => clusterKeyOf(definition, subject))]
+    [...Map.groupBy(some, (definition) => clusterKeyOf(definition, subject))]
       .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
       .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members }));
 

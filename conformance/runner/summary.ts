@@ -1,6 +1,6 @@
 /** Summarises a run: verdicts by level and mechanism, and the state of every requirement. */
 
-import { countBy, grouped } from '../driver/grouped.ts';
+import { countBy } from '../driver/count-by.ts';
 import type { Summary } from '../judging/report.ts';
 import { type CaseResult, type Verdict, verdicts } from '../judging/result.ts';
 import { assess, type RunFacts } from '../judging/verdict/assessment.ts';
@@ -12,7 +12,7 @@ type Counts = Partial<Record<Verdict, number>>;
 const countsOf = (results: readonly CaseResult[]): Counts => countBy(results, ({ verdict }) => verdict);
 
 const countsBy = (all: readonly CaseResult[], keyOf: (one: CaseResult) => string): Record<string, Counts> =>
-  Object.fromEntries([...grouped(all, keyOf)].map(([key, own]) => [key, countsOf(own)]));
+  Object.fromEntries([...Map.groupBy(all, keyOf)].map(([key, own]) => [key, countsOf(own)]));
 
 /**
  * Builds the summary of a report: the counts of verdicts, the states of requirements, the slowest cases and
@@ -57,6 +57,6 @@ export function byRequirement<Item>(
   idsOf: (item: Item) => readonly string[],
 ): (id: string) => Item[] {
   const pairs = items.flatMap((item) => [...new Set(idsOf(item))].map((id) => ({ id, item })));
-  const byId = grouped(pairs, ({ id }) => id);
+  const byId = Map.groupBy(pairs, ({ id }) => id);
   return (id) => (byId.get(id) ?? []).map(({ item }) => item);
 }

@@ -7,7 +7,6 @@
 
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { type CaseOutline, zooKeeperFormOf } from '../case.ts';
-import { grouped } from '../driver/grouped.ts';
 import type { Subject } from '../driver/subject/operations.ts';
 import { type Claims, isEnforced } from '../judging/claims.ts';
 import { decidingCases } from '../judging/verdict/deciding-cases.ts';
@@ -53,7 +52,7 @@ export function untestableLines(
   });
   if (untestable.length === 0) return [];
 
-  const groups = [...grouped(untestable, ({ lack }) => lack)].sort(([, a], [, b]) => b.length - a.length);
+  const groups = [...Map.groupBy(untestable, ({ lack }) => lack)].sort(([, a], [, b]) => b.length - a.length);
   return [
     '',
     `At least ${untestable.length} of the ${ids.length} requirements of the profile isr cannot be tested:`,

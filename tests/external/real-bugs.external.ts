@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import { exitCodes } from '../../cli/exit.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
@@ -75,7 +74,7 @@ async function missesOf(bugs: readonly RealBug[]): Promise<Map<RealBug, string>>
   const runs = bugs.flatMap((bug) =>
     bug.foundBy ? [bug.affected, bug.fixed].map((release) => ({ bug, release })) : [],
   );
-  for (const same of grouped(runs, ({ bug, release }) => `${release} ${bug.seed ?? 1}`).values()) {
+  for (const same of Map.groupBy(runs, ({ bug, release }) => `${release} ${bug.seed ?? 1}`).values()) {
     const [{ release, bug: first }] = same as [(typeof runs)[number]];
     const states = await statesOn(
       release,

@@ -5,7 +5,6 @@
  *         threads.
  */
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import type { NpmStart } from '../../conformance/judging/report.ts';
 import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { clusterKeyOf } from '../../conformance/runner/plan.ts';
@@ -29,13 +28,15 @@ const caseIdOf = (test: string): string => test.split('[')[0]!;
 
 /** Cases that can share a cluster stay together. */
 const byCluster = (cases: readonly CaseOutline[]): CaseOutline[][] => [
-  ...grouped(cases, (each) => (each.destructive ? each.id : clusterKeyOf(each as CaseDefinition))).values(),
+  ...Map.groupBy(cases, (each) =>
+    each.destructive ? each.id : clusterKeyOf(each as CaseDefinition),
+  ).values(),
 ];
 
 export function batchesOf({ tests, hasAllCases }: NpmStart, suite: readonly CaseOutline[]): Batch[] {
-  const listed = grouped([...new Set(Object.values(tests).flat())], caseIdOf);
-  const byRow = grouped(Object.entries(tests), ([id]) => featureOf(id)!.id);
-  const others = grouped(
+  const listed = Map.groupBy([...new Set(Object.values(tests).flat())], caseIdOf);
+  const byRow = Map.groupBy(Object.entries(tests), ([id]) => featureOf(id)!.id);
+  const others = Map.groupBy(
     suite.filter(({ id }) => hasAllCases && !listed.get(id)?.includes(id)),
     ({ checks }) => featureOfCase(checks)?.id ?? rowOrder.at(-1)!,
   );

@@ -9,7 +9,6 @@
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
@@ -132,7 +131,7 @@ export function chooseQuickTests(sources: Sources): Record<string, RequirementId
     if (best) chosen.push({ id, test: best.test });
   }
 
-  const byTest = [...grouped(chosen, ({ test }) => test)].sort(([a], [b]) => (a < b ? -1 : 1));
+  const byTest = [...Map.groupBy(chosen, ({ test }) => test)].sort(([a], [b]) => (a < b ? -1 : 1));
   return Object.fromEntries(
     byTest.map(([test, own]) => [test, [...new Set(own.map(({ id }) => id))].sort()]),
   );

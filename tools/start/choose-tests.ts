@@ -8,7 +8,6 @@
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { grouped } from '../../conformance/driver/grouped.ts';
 import type { NpmStart } from '../../conformance/judging/report.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
@@ -66,7 +65,7 @@ function preferringNewest(mutants: readonly Mutant[]): readonly Mutant[] {
 
 export function chooseTests({ cases, mutants, recorded, deciding }: Sources): NpmStart['tests'] {
   const byId = new Map(cases.map((each) => [each.id, each]));
-  const byRequirement = grouped(
+  const byRequirement = Map.groupBy(
     mutants.filter(({ requirement, killedBy }) =>
       byId.get(killedBy)?.checks.some((id) => id === requirement),
     ),

@@ -5,7 +5,6 @@
 import type { Tree, Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
 import { rowsOf } from '../client/destinations.ts';
-import { grouped } from '../grouped.ts';
 import { detail, type Exchange, type Report, type WrongResponse } from './wrong-response.ts';
 
 /** A list of the request, and the list of the response that answers it. */
@@ -140,7 +139,7 @@ function rowsByName(rows: readonly Tree[], field: string, nested?: string): Map<
     same.length > 1 && nested
       ? { ...same[0], [nested]: same.flatMap((row) => rowsOf(row[nested])) }
       : same[0]!;
-  return new Map([...grouped(rows, (row) => row[field])].map(([name, same]) => [name, joined(same)]));
+  return new Map([...Map.groupBy(rows, (row) => row[field])].map(([name, same]) => [name, joined(same)]));
 }
 
 const isGiven = (value: Value | undefined): boolean => value !== undefined;

@@ -12,8 +12,8 @@ import { consequenceOf, consequenceOfObservation, isAboutData } from '../../driv
 import { isClusterField, isOffsetAhead, isOffsetBehind } from '../../driver/checks/difference.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Consequence } from '../../driver/checks/meaning.ts';
+import { countBy } from '../../driver/count-by.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
-import { countBy, grouped } from '../../driver/grouped.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { columns } from '../../testkit/emulated-clients/columns.ts';
 import type { CheckResult } from '../result.ts';
@@ -57,7 +57,7 @@ function withFailedConnection(checks: CheckResult[]): CheckResult[] {
  * Returns the first twenty failures, and of the others the first with each name and each possible problem.
  */
 function shownOf(failed: readonly Observation[], causeOf: Causes['causeOf']): Observation[] {
-  const alike = grouped(failed, (each) => {
+  const alike = Map.groupBy(failed, (each) => {
     const { requirement, at, clause, difference, lastFault, excusedBy } = each;
     const harm = [consequenceOfObservation(each), isOffsetAhead(difference), !difference?.records?.repeated];
     return JSON.stringify([

@@ -17,7 +17,6 @@ import { same, show } from '../../driver/checks/values.ts';
 import type { RecentExchanges, TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
 import type { Gap } from '../../driver/gaps.ts';
-import { grouped } from '../../driver/grouped.ts';
 import type { Reach, Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
 import type { CheckResult } from '../result.ts';
 import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
@@ -295,7 +294,7 @@ export function gapsOfWrongResponses(
       ({ requirement }) => !checks.some(({ req, verdict }) => req === requirement && verdict !== 'pass'),
     );
 
-  const alike = grouped(uncounted, (each) => `${each.requirement} ${each.clause} ${each.consequence}`);
+  const alike = Map.groupBy(uncounted, (each) => `${each.requirement} ${each.clause} ${each.consequence}`);
   return [...alike.values()].map(([first]) => {
     const { requirement, clause, at, actual, expected } = first!;
     return {

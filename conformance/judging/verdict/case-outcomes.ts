@@ -5,7 +5,7 @@
 
 import type { Fault } from '../../../spec/requirements/faults.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { countBy, grouped } from '../../driver/grouped.ts';
+import { countBy } from '../../driver/count-by.ts';
 import { failedChecks, hasRequiredGap, isFollowUp } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { RequirementState } from '../report.ts';
@@ -132,4 +132,4 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
 
 /** Groups the results by case id, and combines those of each case into its outcome. */
 export const caseOutcomes = (results: readonly CaseResult[], claims?: Claims): CaseOutcomes =>
-  new Map([...grouped(results, ({ caseId }) => caseId)].map(([id, own]) => [id, outcomeOf(own, claims)]));
+  new Map([...Map.groupBy(results, ({ caseId }) => caseId)].map(([id, own]) => [id, outcomeOf(own, claims)]));

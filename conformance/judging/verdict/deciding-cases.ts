@@ -2,7 +2,6 @@
  * The cases that can meet each requirement, and the feature of each case. `npm run update` derives both from
  * the mutants and cases.
  */
-import { grouped } from '../../driver/grouped.ts';
 import table from './deciding-cases.json' with { type: 'json' };
 
 /**
@@ -12,6 +11,6 @@ import table from './deciding-cases.json' with { type: 'json' };
  */
 export const decidingCases: Readonly<Record<string, readonly (readonly string[])[]>> = table.requirements;
 
-const byFeature = grouped(Object.entries(table.features), ([, feature]) => feature);
+const byFeature = Map.groupBy(Object.entries(table.features), ([, feature]) => feature);
 
 export const casesOfFeature = (id: string): string[] => (byFeature.get(id) ?? []).map(([caseId]) => caseId);

@@ -5,7 +5,6 @@
  *         earlier run.
  */
 
-import { grouped } from '../../driver/grouped.ts';
 import { distinctShown } from '../acknowledged/state/effects.ts';
 import { totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, isViolation } from '../diagnosis/checks.ts';
@@ -35,7 +34,7 @@ export const kindOfHarm = (check: CheckResult): string =>
   `${check.req} ${check.key} ${consequenceOfCheck(check)}`;
 
 const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] =>
-  [...grouped(items, keyOf).values()].map(([first]) => first!);
+  [...Map.groupBy(items, keyOf).values()].map(([first]) => first!);
 
 /**
  * Joins the parts, of which there is at least one. The result has the verdict and the command of the worst

@@ -1,6 +1,5 @@
 /** Changes a baseline to the results of one or more runs of the same subject. */
 
-import { grouped } from '../../driver/grouped.ts';
 import {
   type Baseline,
   type BaselineRow,
@@ -53,7 +52,7 @@ interface Found {
  */
 export function changed(baseline: Baseline, update: Update): Baseline {
   const { results, subject, reason } = update;
-  const runs = grouped(results, nameOf);
+  const runs = Map.groupBy(results, nameOf);
   const found = results.flatMap((result) =>
     openProblemsOf(settled(result, { ...(subject && { subject }) }))
       .filter(isListable)
@@ -128,7 +127,7 @@ function rowsToRecord(
     ({ problem, result }) => !rowFor({ ...baseline, failures: others }, problem, listable(result)),
   );
 
-  const ofProblems = [...grouped(open, ({ problem }) => keyOfProblem(problem)).values()].flatMap(
+  const ofProblems = [...Map.groupBy(open, ({ problem }) => keyOfProblem(problem)).values()].flatMap(
     (same): [BaselineRow, Found[]][] => {
       const { problem, result } = same[0]!;
       const own = same.filter((each) => each.problem.kind !== 'wrong-answer');
@@ -279,7 +278,7 @@ function withGaps({ gaps: former = {}, ...baseline }: Baseline, runs: Runs): Bas
       return { test, count: now.length > 0 ? Math.min(...now) : (former[test] ?? 0) };
     }),
   );
-  const gaps = [...grouped(counts, ({ test }) => test)]
+  const gaps = [...Map.groupBy(counts, ({ test }) => test)]
     .map(([test, own]) => [test, Math.min(...own.map(({ count }) => count))] as const)
     .filter(([, count]) => count > 0);
   return gaps.length > 0 ? { ...baseline, gaps: Object.fromEntries(gaps) } : baseline;

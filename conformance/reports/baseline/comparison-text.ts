@@ -1,6 +1,5 @@
 /** What the terminal says about a run with a baseline. */
 
-import { grouped } from '../../driver/grouped.ts';
 import type { Baseline } from '../../judging/baseline.ts';
 import { failsRun, idOfProblem, type Problem } from '../../judging/problem.ts';
 import type { Header } from '../../judging/report.ts';
@@ -14,7 +13,7 @@ import { changesText, skippedTest, undecidedTest } from '../diff/changes-text.ts
  * The results must have been settled with this baseline.
  */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): Change[] {
-  const runs = grouped(results, nameOf);
+  const runs = Map.groupBy(results, nameOf);
   const absent = baseline.failures
     .flatMap((row) => (row.cases ?? []).map((test) => changeOfRow(baseline, row, test, runs.get(test) ?? [])))
     .filter(({ state }) => state !== 'still failing');

@@ -4,7 +4,6 @@
  * had a row for each diagnosis of a requirement, and kept the failed checks of each test.
  */
 
-import { grouped } from '../../driver/grouped.ts';
 import { type Baseline, type BaselineRow, idOfRow, isRowOfApi } from '../../judging/baseline.ts';
 import type { Outcome } from '../../judging/problem.ts';
 import { idOf } from '../../judging/result.ts';
@@ -41,7 +40,7 @@ export function upgradedBaseline(stored: StoredBaseline): Baseline {
     .flatMap(({ cases = [] }) => cases.flatMap((name) => [name, idOf(name)]));
 
   const former = failures.filter((row) => row.diagnosis && !isOfSkip(row)).map(converted);
-  const alike = grouped(former, (row) =>
+  const alike = Map.groupBy(former, (row) =>
     JSON.stringify([idOfRow(row), row.reason, row.issue, row.onPurpose]),
   );
   const joined = [...alike.values()].map((rows) => ({

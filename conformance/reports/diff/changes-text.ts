@@ -1,7 +1,6 @@
 /** Formats a comparison with a baseline or an earlier report: its counts, and one line for each change. */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { isOutcome, outcomes } from '../../judging/problem.ts';
 import type { CaseResult } from '../../judging/result.ts';
 import { type Change, nameOf, type State, worstState } from '../../judging/verdict/comparison.ts';
@@ -37,7 +36,7 @@ interface Summed {
 
 /** Sums the changes up by requirement. A test that did not run, or passed too seldom, does not hide a fix. */
 export function byRequirement(all: readonly Change[]): Summed[] {
-  return [...grouped(all, ({ id }) => id)]
+  return [...Map.groupBy(all, ({ id }) => id)]
     .sort(([a], [b]) => a.localeCompare(b, 'en'))
     .map(([id, changes]) => {
       const telling = changes.filter(({ cause }) => cause === undefined || cause === 'not checked');
@@ -81,7 +80,7 @@ function reasonsOf(all: readonly Summed[]): string[] {
       state === 'not tested' ? cause : cause === 'not checked' && !(id in requirements),
     ),
   );
-  const texts = [...grouped(open, ({ why }) => why)].map(([why, own]) => {
+  const texts = [...Map.groupBy(open, ({ why }) => why)].map(([why, own]) => {
     const tests = someOf([...new Set(own.map(({ test }) => test))], 2);
     const ids = [...new Set(own.flatMap(({ id }) => (id in requirements ? id : [])))];
     return `${ids[0] ? `${someOf(ids, shownIds)} (${tests})` : tests}: ${why}`;

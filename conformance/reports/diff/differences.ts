@@ -6,7 +6,6 @@
  *         gives exit code 0.
  */
 
-import { grouped } from '../../driver/grouped.ts';
 import { hasVerdict, isGone, isRandomScenario } from '../../judging/attempts.ts';
 import { type Baseline, emptyBaseline, listable, rowFor } from '../../judging/baseline.ts';
 import { failsRun, idOfProblem, isOutcome, type Problem } from '../../judging/problem.ts';
@@ -41,7 +40,7 @@ export interface Differences {
 
 /** Compares the reports. A known bug is compared like any other failure. */
 export function differencesOf(before: Report, now: Report): Differences {
-  const runs = grouped(now.cases, nameOf);
+  const runs = Map.groupBy(now.cases, nameOf);
   const absent = before.cases
     .flatMap((result) => formerFailures(result, runs.get(nameOf(result)) ?? []))
     .filter(({ state }) => state !== 'still failing');
@@ -106,7 +105,7 @@ function formerFailures(before: CaseResult, runs: readonly CaseResult[]): Change
  */
 export function presentFailures(earlier: readonly CaseResult[], later: readonly CaseResult[]): Difference[] {
   const baseline = baselineOf(earlier);
-  const runs = grouped(earlier, nameOf);
+  const runs = Map.groupBy(earlier, nameOf);
   return later.flatMap((result) =>
     comparedProblems(result).map((problem): Difference => {
       const [id, test] = [idOfProblem(problem), nameOf(result)];

@@ -4,7 +4,6 @@
  */
 
 import type { VNode } from 'preact';
-import { grouped } from '../../driver/grouped.ts';
 import { leftOutOf } from '../../judging/attempts.ts';
 import type { Report } from '../../judging/report.ts';
 import type { Verdict } from '../../judging/result.ts';
@@ -161,7 +160,7 @@ function skipped({ cases }: Report): VNode[] {
 
 /** Renders tests grouped by their reasons, the most frequent first. */
 function reasonList(title: string, tests: readonly { caseId: string; reason: string }[]): VNode[] {
-  const items = [...grouped(tests, ({ reason }) => reason)]
+  const items = [...Map.groupBy(tests, ({ reason }) => reason)]
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([reason, own]) =>
       h('details', {}, [

@@ -6,7 +6,6 @@
  */
 
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
-import { grouped } from '../../driver/grouped.ts';
 import type { ClientCell } from '../../judging/report.ts';
 import type { KnownFault } from '../../judging/result.ts';
 import { knownFaults } from '../../judging/verdict/known-faults.ts';
@@ -183,7 +182,7 @@ function undecidedList(ledger: Ledger, { verdicts }: Product): string[] {
   const undecided = requirementsOfLines(verdicts.cases ?? {}).filter(
     ({ id, reason }) => reason && verdicts.requirements[id] === 'undecided',
   );
-  const items = [...grouped(undecided, ({ reason }) => reason)].map(
+  const items = [...Map.groupBy(undecided, ({ reason }) => reason)].map(
     ([reason, some]) =>
       `- ${some.map(({ id }) => requirementLink(ledger, id, toRoot)).join(', ')}: ${reason}.`,
   );

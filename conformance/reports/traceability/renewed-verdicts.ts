@@ -2,7 +2,6 @@
  * Renews committed verdicts in part: says which cases have to run, and joins their results with those of the
  * others. Pure functions.
  */
-import { grouped } from '../../driver/grouped.ts';
 import { parseCaseLine, statesOfLines } from './case-line.ts';
 import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
 
@@ -26,7 +25,10 @@ export interface MeasuredRun {
 
 /** The runs that the verdicts come from, the largest first. */
 export function runsOf({ cases = {} }: CommittedVerdicts): MeasuredRun[] {
-  const runs = grouped(Object.values(cases).map(parseCaseLine), ({ date, commit }) => `${date} ${commit}`);
+  const runs = Map.groupBy(
+    Object.values(cases).map(parseCaseLine),
+    ({ date, commit }) => `${date} ${commit}`,
+  );
   return [...runs.values()]
     .map((own) => ({ date: own[0]!.date, commit: own[0]!.commit, cases: own.length }))
     .sort((a, b) => b.cases - a.cases);

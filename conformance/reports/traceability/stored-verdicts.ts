@@ -6,7 +6,6 @@
  *         are derived from the cases when the file is read, because the deciding cases may have changed. The
  *         file of a client has these states instead of cases and runs.
  */
-import { grouped } from '../../driver/grouped.ts';
 import { parseCaseLine, statesOfLines } from './case-line.ts';
 import type { CommittedVerdicts } from './verdict-file.ts';
 
@@ -29,7 +28,7 @@ export function toStored(verdicts: CommittedVerdicts): StoredVerdicts {
   if (verdicts.cases === undefined) return verdicts;
   const rows = Object.entries(verdicts.cases).map(([id, line]) => ({ id, line, ...parseCaseLine(line) }));
 
-  const runs = [...grouped(rows, ({ date, commit }) => `${date} ${commit}`).values()]
+  const runs = [...Map.groupBy(rows, ({ date, commit }) => `${date} ${commit}`).values()]
     .sort((a, b) => b.length - a.length)
     .map((own, at) => ({
       date: own[0]!.date,

@@ -6,7 +6,6 @@
  *         found, and the exchange.
  */
 
-import { grouped } from '../../driver/grouped.ts';
 import { isFollowUp, isGone } from '../../judging/attempts.ts';
 import { isViolation, readableResponse } from '../../judging/diagnosis/checks.ts';
 import type { ClientCell, Report } from '../../judging/report.ts';
@@ -100,7 +99,7 @@ export function committedVerdicts(
     state === 'covered-fail' && isViolatedByKnownFaults(id, some) ? 'known-fault' : state,
   ];
   const states = new Map(assess({ header, cases }).requirements.map(({ id, state }) => [id, state]));
-  const byCase = grouped(results, ({ caseId }) => caseId);
+  const byCase = Map.groupBy(results, ({ caseId }) => caseId);
   const ofSuite = results.filter(({ caseId }) => caseId !== restartTest);
   const lines = [...caseOutcomes(originOf ? ofSuite : [], claims)].map(([id, outcome]) => {
     const own = Object.entries(outcome.states).map((each) => stateIn(byCase.get(id)!, ...each));
@@ -163,7 +162,7 @@ const apiOf = ({ req, exchange }: CheckResult): string | undefined =>
   req === 'META-002' || req === readableResponse ? exchange?.api : undefined;
 
 function failuresOf(results: readonly CaseResult[]): CommittedFailure[] {
-  const groups = grouped(
+  const groups = Map.groupBy(
     results.flatMap(violationsOf),
     (each) => `${each.requirement} ${each.verdict} ${each.cause}`,
   );
@@ -187,7 +186,7 @@ function failuresOf(results: readonly CaseResult[]): CommittedFailure[] {
 
 /** The first violation of those that say the same most often. */
 function mostFrequent(violations: readonly Violation[]): Violation {
-  const same = grouped(violations, ({ found }) => shapeOf(found));
+  const same = Map.groupBy(violations, ({ found }) => shapeOf(found));
   return [...same.values()].reduce((most, each) => (each.length > most.length ? each : most))[0]!;
 }
 

@@ -5,7 +5,6 @@
 
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { isViolation } from '../../judging/diagnosis/checks.ts';
 import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
 import type { CheckResult, Evidence } from '../../judging/result.ts';
@@ -129,7 +128,7 @@ export function clientEvidence(
   store: FrameStore,
   everything: boolean,
 ): Evidence[] {
-  const symptoms = [...grouped(checks.filter(isViolation), ({ symptom }) => symptom).values()].map(
+  const symptoms = [...Map.groupBy(checks.filter(isViolation), ({ symptom }) => symptom).values()].map(
     ([first]) => first,
   );
   const client = clientOf(testBed, symptoms[0]);
@@ -225,7 +224,9 @@ function linesAroundViolation(lines: readonly TimelineLine[], most: number): Acc
  */
 function shortened(timeline: readonly TimelineLine[], hasFocus: boolean): AccountLine[] {
   const telling = timeline.filter(({ isRoutine, isKept }) => isKept || !isRoutine);
-  const groups = grouped(telling, (line) => (line.who === 'client' ? `${line.isAfter} ${line.text}` : line));
+  const groups = Map.groupBy(telling, (line) =>
+    line.who === 'client' ? `${line.isAfter} ${line.text}` : line,
+  );
   const lines = [...groups.values()]
     .map((same) => {
       const line = same.find(({ mark }) => mark) ?? same.at(hasFocus && !same[0]!.isAfter ? -1 : 0)!;

@@ -18,7 +18,6 @@ import {
   endingOf,
   type Unexpected,
 } from '../../driver/endings.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { requirementOf } from '../../judging/diagnosis/checks.ts';
 import { changesNothing } from '../../judging/diagnosis/dependence.ts';
@@ -111,7 +110,7 @@ export class Examples {
       const { api, error } = exchangeOf(framesOfEnding(ending.diagnosis, ending.after)) ?? {};
       return `${requirementOf(this.#case, ending)} ${ending.diagnosis} ${api} ${error}`;
     };
-    return [...grouped(all, causeOf).values()].map(([first]) => first!);
+    return [...Map.groupBy(all, causeOf).values()].map(([first]) => first!);
   }
 
   /**

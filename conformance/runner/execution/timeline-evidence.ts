@@ -3,7 +3,6 @@
 import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { consequences } from '../../driver/checks/meaning.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { unreadableKey } from '../../judging/acknowledged/unreadable.ts';
 import { checkedFrames } from '../../judging/diagnosis/checked-field.ts';
 import { isCutShort } from '../../judging/diagnosis/checks.ts';
@@ -69,7 +68,7 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
     .filter(counts)
     .sort((a, b) => severityOf(a) - severityOf(b));
   const firstOfEach = (keyOf: (each: Observation) => string): Observation[] =>
-    [...grouped(failed, keyOf).values()].map(([first]) => first!);
+    [...Map.groupBy(failed, keyOf).values()].map(([first]) => first!);
   const worst = firstOfEach((each) => symptomOf(each) ?? each.requirement);
   // An entry may show a milder failure, which then needs the account of its own partition.
   const milder = firstOfEach((each) => harmKeyOf(each.requirement, consequenceOfObservation(each))).filter(

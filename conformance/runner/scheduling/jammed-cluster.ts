@@ -5,7 +5,6 @@
  * Shape   pure functions.
  */
 
-import { grouped } from '../../driver/grouped.ts';
 import { failedChecks } from '../../judging/attempts.ts';
 import type { CaseResult } from '../../judging/result.ts';
 
@@ -24,6 +23,6 @@ export function victimsFirst<Attempt extends { readonly result: CaseResult }>(
   attempts: readonly Attempt[],
 ): Attempt[] {
   const hung = attempts.filter(({ result }) => hasHungRequest(result));
-  const byCase = [...grouped(hung, ({ result }) => result.caseId).values()];
+  const byCase = [...Map.groupBy(hung, ({ result }) => result.caseId).values()];
   return [...attempts.filter((each) => !hung.includes(each)), ...byCase.reverse().flat()];
 }

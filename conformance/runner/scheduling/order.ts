@@ -7,7 +7,6 @@
 
 import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseFacts, CaseOutline } from '../../case.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
 import { columnOf } from '../../testkit/emulated-clients/columns.ts';
 import type { AxisValues } from '../plan.ts';
@@ -24,7 +23,7 @@ const coreWeight = 4;
 /** A column of the table of clients says more about ordinary applications than any other case. */
 const worthOfColumn = 1_000;
 
-const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
+const findsByCase = Map.groupBy(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
 const isOfCoreMechanism = ({ checks }: Pick<CaseFacts, 'checks'>): boolean =>
   coreMechanisms.some((id) => id === featureOfCase(checks)?.id);

@@ -7,7 +7,6 @@
  */
 
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { sequencesWithIsr } from '../../faults/rounds/short-sequences.ts';
 import { isClaimed } from '../../judging/claims.ts';
 import { isFirstTest } from '../../judging/verdict/first-tests.ts';
@@ -170,7 +169,7 @@ export const inOrderOfSuite = (cases: readonly CaseDefinition[], { subject }: Li
  */
 export function withOwnSettings(entry: Entry, { subject }: Pick<RunOptions, 'subject'>): Entry[] {
   if (!hasSettingsOfKind(entry, subject)) return [];
-  const sets = grouped(entry.parts, ({ definition }) => JSON.stringify(configOf(definition, subject)));
+  const sets = Map.groupBy(entry.parts, ({ definition }) => JSON.stringify(configOf(definition, subject)));
   return [...sets.values()].map((parts) => ({
     ...entry,
     config: configOf(parts[0]!.definition, subject),
@@ -245,11 +244,11 @@ class EntryMaker {
   /** Divides the parts among clusters. The entries have the order of their first parts. */
   entriesOf(parts: readonly Part[]): Entry[] {
     const { subject, isConcurrent, leastNodes } = this.#facts;
-    const byCase = grouped(parts, ({ definition }) => definition);
+    const byCase = Map.groupBy(parts, ({ definition }) => definition);
     const places = new Map([...byCase.keys()].map((definition, at) => [definition, at]));
 
     // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
-    const sets = grouped([...byCase.keys()], ({ isDrawn }) => Boolean(isDrawn && subject.openAnother));
+    const sets = Map.groupBy([...byCase.keys()], ({ isDrawn }) => Boolean(isDrawn && subject.openAnother));
     const groups = [...sets.values()].flatMap((cases) =>
       withSharedClusters(groupCases(cases, subject, isConcurrent), leastNodes),
     );
@@ -302,7 +301,7 @@ const mayDamage = ({ cases }: Group): boolean => cases.some((each) => each.mayDa
 
 /** Joins the shared groups that differ only in a number of brokers which the subject exceeds anyway. */
 function withSharedClusters(groups: readonly Group[], leastNodes: number): Group[] {
-  const alike = grouped(groups, (group) =>
+  const alike = Map.groupBy(groups, (group) =>
     group.shared && !mayDamage(group) ? clusterKey(group, leastNodes) : group,
   );
   return [...alike.values()].map((some) => ({ ...some.at(-1)!, cases: some.flatMap(({ cases }) => cases) }));
@@ -313,7 +312,7 @@ function withSharedClusters(groups: readonly Group[], leastNodes: number): Group
  * comes first, and entries that may damage their cluster come last.
  */
 function byCluster(entries: readonly Entry[], { leastNodes }: ListFacts): Entry[] {
-  const together = [...grouped(entries, (entry) => clusterKey(entry, leastNodes)).values()].flat();
+  const together = [...Map.groupBy(entries, (entry) => clusterKey(entry, leastNodes)).values()].flat();
   return descending(together, (entry) => (mayDamage(entry) ? -1 : Number(isOrdinary(entry))));
 }
 

@@ -9,7 +9,6 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/report.ts';
@@ -216,7 +215,7 @@ export class Run {
     if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
 
     const list = (plan?.(cases) ?? [{ cases }]).flatMap((pass) => this.#listOf(pass.cases));
-    this.#parts = grouped(
+    this.#parts = Map.groupBy(
       list.flatMap(({ parts }) => parts),
       ({ definition }) => definition.id,
     );

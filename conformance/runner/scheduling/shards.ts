@@ -7,7 +7,6 @@
  */
 import type { CaseDefinition, CaseOutline } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { type Durations, plannedMs } from '../durations.ts';
 import { clusterKeyOf } from '../plan.ts';
 
@@ -35,7 +34,7 @@ export function casesOfShard<Case extends CaseOutline>(
 ): Case[] {
   const loads = Array.from({ length: count }, () => 0);
   const mine = new Set<string>();
-  const longestFirst = [...grouped(cases, unitOf)]
+  const longestFirst = [...Map.groupBy(cases, unitOf)]
     .map(([unit, members]) => ({ unit, ms: Math.max(...members.map((each) => plannedMs(each, durations))) }))
     .sort((a, b) => b.ms - a.ms || (a.unit < b.unit ? -1 : 1));
   for (const { unit, ms } of longestFirst) {

@@ -9,7 +9,6 @@
  */
 
 import { CaseEnded } from '../../driver/endings.ts';
-import { grouped } from '../../driver/grouped.ts';
 import { intercepting } from '../../driver/subject/intercepting.ts';
 import type { OperationName, Subject } from '../../driver/subject/operations.ts';
 
@@ -159,7 +158,7 @@ export class FaultBarrier {
     this.#timer = undefined;
     if (waiting.length === 0) return;
 
-    const [most, ...others] = [...grouped(waiting, ({ pending }) => pending[0]!.key).values()].sort(
+    const [most, ...others] = [...Map.groupBy(waiting, ({ pending }) => pending[0]!.key).values()].sort(
       (a, b) => b.length - a.length,
     );
     if (others.length === 0) void this.#perform(most!);

@@ -12,7 +12,6 @@ import { isAboutData } from '../../../driver/checks/consequences.ts';
 import { isOffsetAhead } from '../../../driver/checks/difference.ts';
 import type { Consequence } from '../../../driver/checks/meaning.ts';
 import { type Gap, isUndecided } from '../../../driver/gaps.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import {
   failedChecks,
   hasVerdict,
@@ -53,7 +52,7 @@ export function findProblems(result: CaseResult, claims?: Claims): FoundProblem[
   // An excuse for a problem of one attempt must not cover the same problem of another one.
   const keyOf = ({ problem, attempt }: FoundProblem): string =>
     `${problem.kind} ${keyOfProblem(problem)} ${attempt.verdict}`;
-  return [...grouped(all, keyOf).values()].map((same) => ({
+  return [...Map.groupBy(all, keyOf).values()].map((same) => ({
     ...same[0]!,
     checks: [...new Set(same.flatMap(({ checks }) => checks))],
   }));

@@ -5,7 +5,6 @@
  */
 
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import { hasVerdict, isGone } from '../../attempts.ts';
 import type { ApiVersions, Baseline } from '../../baseline.ts';
 import { type Claims, isEnforced } from '../../claims.ts';
@@ -34,8 +33,8 @@ function showsWhetherItApplies(result: CaseResult): boolean {
  * leaves it. Cases that did not run, or have ended before they showed whether they apply, stay as they are.
  */
 export function testedAfter(before: readonly string[], results: readonly CaseResult[]): string[] {
-  const listed = grouped(before, idOf);
-  for (const [id, own] of grouped(results.filter(showsWhetherItApplies), ({ caseId }) => caseId)) {
+  const listed = Map.groupBy(before, idOf);
+  for (const [id, own] of Map.groupBy(results.filter(showsWhetherItApplies), ({ caseId }) => caseId)) {
     const skipped = own.filter(isSkipped);
     const ran = new Set(own.map(nameOf));
     const names = [...(listed.get(id) ?? []), ...ran];

@@ -6,7 +6,6 @@
 
 import { type Feature, featureOf, features } from '../../../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import { failedChecks, isGone } from '../../attempts.ts';
 import { isEnforced } from '../../claims.ts';
 import type { RequirementState, Summary } from '../../report.ts';
@@ -76,7 +75,7 @@ export function advertisedBy({ header }: RunFacts): Advertised | undefined {
 export function featureResults(run: Run): FeatureResult[] {
   const { header, cases, outcomes } = run;
   const selected = new Map(cases.map((result) => [result.caseId, featureOfResult(result)]));
-  const byFeature = grouped(run.requirements, ({ id }) => featureOf(id)?.id ?? '');
+  const byFeature = Map.groupBy(run.requirements, ({ id }) => featureOf(id)?.id ?? '');
   const newlyFailed = cases.filter((result) => !failsAsExpected(result)).flatMap(failedChecks);
 
   const all = [...features, undefined].map((feature): FeatureResult => {

@@ -3,7 +3,6 @@
  * still violate it. No flag of `ktck` selects this rule, because so few tests would miss many bugs of a
  * broker other than the reference.
  */
-import { grouped } from '../../../driver/grouped.ts';
 import type { NpmStart } from '../../report.ts';
 import { type CaseResult, caseName } from '../../result.ts';
 import { caseOutcomes, checkedState } from '../case-outcomes.ts';
@@ -26,7 +25,7 @@ export interface NpmStartOutcome {
  * each. A requirement whose tests were all skipped is in neither set.
  */
 export function npmStartOutcome({ tests }: NpmStart, run: RunFacts): NpmStartOutcome {
-  const byCase = grouped(run.cases, ({ caseId }) => caseId);
+  const byCase = Map.groupBy(run.cases, ({ caseId }) => caseId);
   const resultsOf = (test: string): CaseResult[] => {
     const own = byCase.get(test.split('[')[0]!) ?? [];
     if (own.every(isSkipped)) return own;

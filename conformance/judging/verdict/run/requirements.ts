@@ -7,7 +7,6 @@ import { featureOf } from '../../../../spec/features/index.ts';
 import { faultsOfRequirement } from '../../../../spec/requirements/faults.ts';
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
 import { zooKeeperFormOf } from '../../../case.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { decidingCases } from '../deciding-cases.ts';
 import { unplayedText } from '../unplayed-faults.ts';
@@ -52,7 +51,7 @@ export function requirementStates(
   const checks = [...outcomes].flatMap(([caseId, { states }]) =>
     Object.entries(states).map(([id, state]) => ({ id, caseId, state })),
   );
-  const byRequirement = grouped(checks, ({ id }) => id);
+  const byRequirement = Map.groupBy(checks, ({ id }) => id);
 
   /** Returns the case, and its form for ZooKeeper mode if that has applied to the subject. */
   const formsOf = (caseId: string): string[] => {

@@ -9,7 +9,6 @@ import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { CaseExpect, Expect } from '../../../driver/checks/expect.ts';
 import type { Consequence } from '../../../driver/checks/meaning.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import type { CheckedId, ClientCase, ClientContext } from '../client-case.ts';
 import { expectNone, type Violation } from '../expect-none.ts';
 import { errorsIn } from '../proxy/answers.ts';
@@ -145,7 +144,7 @@ export function expectInvariants(
 export async function runWithInvariants(definition: ClientCase, context: ClientContext): Promise<void> {
   const { expect, proxy, subject, testBed } = context;
   const broken = (): Finding[] =>
-    [...grouped(testBed.clients, (each) => each.proxy).values()].flatMap(brokenInvariants);
+    [...Map.groupBy(testBed.clients, (each) => each.proxy).values()].flatMap(brokenInvariants);
   await definition.run(context).catch((error: unknown) => {
     if (error instanceof CaseEnded && error.ending.kind === 'inconclusive')
       expectInvariants(expect, broken());

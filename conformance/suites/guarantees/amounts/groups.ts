@@ -7,7 +7,6 @@ import {
   UNKNOWN_MEMBER_ID,
 } from '../../../../spec/protocol/generated/error-codes.ts';
 import { unexpected } from '../../../driver/endings.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import { ClassicRequests } from '../../../testkit/groups/classic-requests.ts';
 import { offsetsOf } from '../../../testkit/groups/commits.ts';
 import { askingEach, type OpenResources } from './resources.ts';
@@ -28,7 +27,7 @@ async function commit(sender: Sender, groupId: string, place: Place, offset: num
 
 /** Sends one OffsetFetch, and returns the committed offset of each partition. */
 async function committed(sender: Sender, groupId: string, places: readonly Place[]): Promise<number[]> {
-  const asked = [...grouped(places, ({ topic }) => topic)].map(([name, own]) => ({
+  const asked = [...Map.groupBy(places, ({ topic }) => topic)].map(([name, own]) => ({
     name,
     partitionIndexes: own.map(({ partition }) => partition),
   }));

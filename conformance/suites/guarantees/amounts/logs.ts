@@ -5,7 +5,6 @@ import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/gener
 import type { ProduceResult } from '../../../driver/client/client.ts';
 import { fetchBody, produceBody, readProduce } from '../../../driver/client/data-requests.ts';
 import { partitionErrors } from '../../../driver/client/retriable-errors.ts';
-import { grouped } from '../../../driver/grouped.ts';
 import { batchesOf, type FetchedRow } from '../../../testkit/cluster/partition-requests.ts';
 import { IdempotentProducer } from '../../../testkit/producers/idempotent-producer.ts';
 import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
@@ -44,7 +43,7 @@ async function fetchAt(
 ): Promise<(FetchedRow | undefined)[]> {
   const version = sender.context.client.version('Fetch', 12);
   const bodyOf = (position: Position) => fetchBody(version, { ...position, id: '', isolationLevel });
-  const topics = [...grouped(positions, ({ topic }) => topic)].map(([topic, own]) => ({
+  const topics = [...Map.groupBy(positions, ({ topic }) => topic)].map(([topic, own]) => ({
     topic,
     partitions: own.flatMap((position) => bodyOf(position).topics![0]!.partitions!),
   }));
@@ -70,7 +69,7 @@ async function numbersIn(sender: Sender, places: readonly Place[], isolationLeve
     hasAdvanced = false;
     for (const each of open) each.leader = await sender.leaderOf(each.topic, each.partition, false);
 
-    for (const [leader, positions] of grouped([...open], (each) => each.leader)) {
+    for (const [leader, positions] of Map.groupBy([...open], (each) => each.leader)) {
       const rows = await fetchAt(sender, leader, positions, isolationLevel);
       for (const [at, position] of positions.entries()) {
         const row = rows[at];
