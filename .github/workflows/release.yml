@@ -1,4 +1,4 @@
-# Attaches the archives to the release of a tag such as v0.1.0; see CONTRIBUTING.md.
+# Attaches the archives to the release of a tag such as v0.2.0; see CONTRIBUTING.md.
 name: Release
 on:
   push:

@@ -15,7 +15,7 @@ export const embeddedCluster: Adapter = {
     const sockets = socketOperations((node) => nodes.find(({ id }) => id === node)!);
     return subjectOf({
       name: 'kafka-tck reference',
-      version: '0.1.0',
+      version: '0.2.0',
       address,
       capabilities: ['wire', 'config', 'nodes'],
       clock: 'real',

@@ -18,7 +18,7 @@ import { storageOperations } from './storage.ts';
 
 const library = defineLibrary({
   name: 'reference-library',
-  version: '0.1.0',
+  version: '0.2.0',
   operations: {
     ...recordOperations,
     ...messageOperations,

@@ -62,7 +62,7 @@ export async function openMutant(
   };
   return {
     name: `mutant ${mutant.id}`,
-    version: '0.1.0',
+    version: '0.2.0',
     address,
     capabilities: new Set(capabilitiesOf(referenceAddress(queryOfMode(mutant.mode)))),
     ...(mutant.mode === 'combined' && { linksCarryMetadata: true }),

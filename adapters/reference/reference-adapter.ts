@@ -52,7 +52,7 @@ export const referenceAdapter: Adapter = {
     );
     const inner = subjectOf({
       name: 'kafka-tck reference',
-      version: '0.1.0',
+      version: '0.2.0',
       address,
       capabilities: capabilitiesOf(parsed),
       clock: 'virtual',

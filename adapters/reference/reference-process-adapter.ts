@@ -42,7 +42,7 @@ export const referenceProcessAdapter: Adapter = {
     };
     return subjectOf({
       name: 'kafka-tck reference (process)',
-      version: '0.1.0',
+      version: '0.2.0',
       address,
       capabilities: [...capabilitiesOf({ isZk }).filter((each) => each !== 'powerLoss'), 'tls'],
       clock: 'real',
