@@ -1,7 +1,6 @@
 /** Tests that a request beyond the limits of a subject is not sent. */
 import { expect, test } from 'vitest';
 import { produceBody } from '../../conformance/driver/client/data-requests.ts';
-import { toBase64 } from '../../conformance/driver/subject/perform.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';
 import { encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -23,7 +22,7 @@ const subject = withLimits(
 );
 
 const isSent = async (payload: Uint8Array): Promise<boolean> =>
-  'ok' in (await subject.call('wire.send', { connection: 1, bytes: toBase64(framed(payload)) }));
+  'ok' in (await subject.call('wire.send', { connection: 1, bytes: framed(payload).toBase64() }));
 const request = (api: string, body: Tree): Uint8Array =>
   encodeRequest(api, 3, body, { correlationId: 1, clientId: 'x' });
 

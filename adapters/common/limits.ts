@@ -33,7 +33,7 @@ export function withLimits(subject: Subject, limits: Limits): Subject {
     if (operation === 'wire.open' && maxConnectionsPerSecond) await awaitTurn(maxConnectionsPerSecond);
     const request =
       operation === 'wire.send'
-        ? readable(() => decodeRequest(bytesOf(bytes).subarray(lengthBytes)))
+        ? readable(() => decodeRequest(Uint8Array.fromBase64(bytes).subarray(lengthBytes)))
         : undefined;
     const reason = request && excessOf(request, limits);
     if (reason) return { unsupported: { feature: 'limits', reason } };
@@ -95,15 +95,15 @@ class TopicCount {
   received(connection: number, frame: string): void {
     const open = this.#open.get(connection);
     if (!open) return;
-    const response = readable(() => decodeResponse('CreateTopics', open.request.version, bytesOf(frame)));
+    const response = readable(() =>
+      decodeResponse('CreateTopics', open.request.version, Uint8Array.fromBase64(frame)),
+    );
     if (!response || response.header.correlationId !== open.request.header.correlationId) return;
     this.#open.delete(connection);
     for (const { name, errorCode } of rowsOf(response.body.topics))
       if (!mayExist.includes(errorCode) && open.added.includes(name)) this.#names.delete(name);
   }
 }
-
-const bytesOf = (base64: string): Uint8Array => new Uint8Array(Buffer.from(base64, 'base64'));
 
 /** Cases also send bytes that are no request. */
 function readable<Message>(decode: () => Message): Message | undefined {

@@ -99,8 +99,7 @@ function requesterOn(frames: Frames, timeoutMs: number): LoginConnection {
   const sendFrame: LoginConnection['sendFrame'] = async (payload) => frames.send(framed(payload));
   const receiveFrame: LoginConnection['receiveFrame'] = async () => {
     const answer = await frames.receive(timeoutMs);
-    if ('frame' in answer)
-      return { kind: 'frame', frame: new Uint8Array(Buffer.from(answer.frame, 'base64')) };
+    if ('frame' in answer) return { kind: 'frame', frame: Uint8Array.fromBase64(answer.frame) };
     return { kind: 'closed' in answer ? 'closed' : 'timeout' };
   };
   const tryRequest = async (api: string, version: number, body: Tree): Promise<Reply> => {

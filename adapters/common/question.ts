@@ -4,7 +4,6 @@
  * Errors  those of the operations, and `WireError` for a response that cannot be read.
  */
 import type { OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../../conformance/driver/subject/perform.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -31,10 +30,12 @@ export async function answerTo(
   const { connection } = await perform('wire.open', { node });
   try {
     const payload = encodeRequest(api, version, body, { correlationId: 1, clientId: 'ktck' });
-    await perform('wire.send', { connection, bytes: toBase64(framed(payload)) });
+    await perform('wire.send', { connection, bytes: framed(payload).toBase64() });
     const answer = await perform('wire.receive', { connection, timeoutMs });
     if ('closed' in answer) return 'closed';
-    return 'timedOut' in answer ? 'timed out' : decodeResponse(api, version, fromBase64(answer.frame)).body;
+    return 'timedOut' in answer
+      ? 'timed out'
+      : decodeResponse(api, version, Uint8Array.fromBase64(answer.frame)).body;
   } finally {
     await perform('wire.close', { connection });
   }

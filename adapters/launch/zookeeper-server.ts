@@ -45,7 +45,7 @@ async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkRepl
     line.send(Buffer.from(framed(payload)));
     const answer = await line.receive(answerTimeoutMs);
     if (!('frame' in answer)) throw new Error('no answer');
-    return new Uint8Array(Buffer.from(answer.frame, 'base64'));
+    return Uint8Array.fromBase64(answer.frame);
   };
 
   try {

@@ -17,7 +17,6 @@ import {
   logConfig,
   startManager,
 } from '../../reference/testing/disk-log.ts';
-import { fromBase64 } from './base64.ts';
 import { diskWith, pathOf, read, write } from './killed-disk.ts';
 
 const checkpoint = 'data/cleaner-offset-checkpoint';
@@ -81,8 +80,12 @@ export function lookedUp({
 }: LibraryArgs<'offsetMap.lookup'>): LibraryOk<'offsetMap.lookup'> {
   const map = new OffsetMap(memoryBytes, 1);
   for (const entry of entries) {
-    const key = fromBase64(entry.key);
+    const key = Uint8Array.fromBase64(entry.key);
     map.put(key, 0, key.length, Number(entry.offset));
   }
-  return { offsets: lookups.map((key) => String(map.get(fromBase64(key), 0, fromBase64(key).length))) };
+  return {
+    offsets: lookups.map((key) =>
+      String(map.get(Uint8Array.fromBase64(key), 0, Uint8Array.fromBase64(key).length)),
+    ),
+  };
 }

@@ -2,7 +2,6 @@
 import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
 import type { SimDisk } from '../../reference/hosts/sim/sim-disk.ts';
 import { at, newDisk, startManager } from '../../reference/testing/disk-log.ts';
-import { fromBase64 } from './base64.ts';
 
 export const pathOf = (baseOffset: string | number, suffix: string): string =>
   `data/t-0/${String(baseOffset).padStart(20, '0')}.${suffix}`;
@@ -25,6 +24,7 @@ export function diskWith(segments: LibraryArgs<'log.compact'>['segments']): SimD
   startManager(disk).close({ brokerEpoch: 1 }, at());
   disk.remove('data/.kafka_cleanshutdown');
   disk.makeDirectory('data/t-0');
-  for (const { baseOffset, log } of segments) write(disk, pathOf(baseOffset, 'log'), fromBase64(log));
+  for (const { baseOffset, log } of segments)
+    write(disk, pathOf(baseOffset, 'log'), Uint8Array.fromBase64(log));
   return disk;
 }

@@ -8,7 +8,6 @@ import type { LogManager } from '../../reference/storage/directories/log-manager
 import { isLogError, type LogError } from '../../reference/storage/log/log-results.ts';
 import type { PartitionLog } from '../../reference/storage/log/partition-log.ts';
 import { at, logConfig, mustBe, put, startLog } from '../../reference/testing/disk-log.ts';
-import { fromBase64, toBase64 } from './base64.ts';
 
 let manager: LogManager | undefined;
 let log: PartitionLog | undefined;
@@ -53,7 +52,7 @@ export const logOperations: LibraryFunctions = {
     ({ log, manager } = startLog(abandonableDisk(directory), { config }));
     return { logStartOffset: String(log.logStartOffset), logEndOffset: String(log.logEndOffset) };
   },
-  'log.append': ({ batch }) => ({ baseOffset: String(put(log!, fromBase64(batch)).firstOffset) }),
+  'log.append': ({ batch }) => ({ baseOffset: String(put(log!, Uint8Array.fromBase64(batch)).firstOffset) }),
   'log.read': ({ offset: from, maxBytes }) => {
     const { logStartOffset, logEndOffset } = log!;
     if (Number(from) < logStartOffset || Number(from) > logEndOffset)
@@ -63,7 +62,7 @@ export const logOperations: LibraryFunctions = {
       );
     const limits = { maxBytes, minOneBatch: true, upperBoundOffset: logEndOffset };
     const { region } = mustBe(log!.read(offset(Number(from)), limits));
-    return { batches: region ? toBase64(readRegion(region)) : '' };
+    return { batches: region ? readRegion(region).toBase64() : '' };
   },
   'log.truncate': ({ offset: target }) => truncated(log!.truncateTo(offset(Number(target)), at())),
   'log.restartAt': ({ offset: start }) => truncated(log!.restartAt(offset(Number(start)), at())),

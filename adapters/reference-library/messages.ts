@@ -5,7 +5,6 @@ import { int64 } from '../../reference/core/protocol/int64.ts';
 import { planMessage, type StructPlan, type TypePlan } from '../../reference/core/protocol/schema.ts';
 import { isDefault } from '../../reference/core/protocol/tags.ts';
 import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
-import { fromBase64, toBase64 } from './base64.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 /** By the type of a scalar; the others stay as they are. */
@@ -16,8 +15,8 @@ const toJson: Conversions = {
   uint32: String,
   float64: (value: number) => (Number.isFinite(value) ? value : String(value)),
   uuid: uuidToBase64,
-  bytes: toBase64,
-  records: toBase64,
+  bytes: (bytes: Uint8Array) => bytes.toBase64(),
+  records: (bytes: Uint8Array) => bytes.toBase64(),
 };
 
 const fromJson: Conversions = {
@@ -25,8 +24,8 @@ const fromJson: Conversions = {
   uint32: Number,
   float64: Number,
   uuid: uuidFromBase64,
-  bytes: fromBase64,
-  records: fromBase64,
+  bytes: (text: string) => Uint8Array.fromBase64(text),
+  records: (text: string) => Uint8Array.fromBase64(text),
 };
 
 function convertedFields(value: Fields, { fields }: StructPlan, conversions: Conversions): Fields {
@@ -57,11 +56,11 @@ function planOf(message: string, version: number): StructPlan {
 export const messageOperations: LibraryFunctions = {
   'message.decode': ({ message, version, bytes }) => {
     const plan = planOf(message, version);
-    const { value } = messageCodec(message, version)!.decode(fromBase64(bytes));
+    const { value } = messageCodec(message, version)!.decode(Uint8Array.fromBase64(bytes));
     return { value: convertedFields(value as Fields, plan, toJson) };
   },
   'message.encode': ({ message, version, value }) => {
     const fields = convertedFields(value, planOf(message, version), fromJson);
-    return { bytes: toBase64(messageCodec(message, version)!.encode(fields)) };
+    return { bytes: messageCodec(message, version)!.encode(fields).toBase64() };
   },
 };

@@ -14,10 +14,9 @@ import { readLegacy } from '../../reference/core/records/legacy.ts';
 import { readRecords } from '../../reference/core/records/read-batch.ts';
 import { varlongSize, writeVarlong } from '../../reference/core/records/varint.ts';
 import { compression, digest } from '../../reference/testing/disk-log.ts';
-import { fromBase64, toBase64 } from './base64.ts';
 
-const orNull = <From, To>(value: From | null, convert: (value: From) => To): To | null =>
-  value === null ? null : convert(value);
+const bytesOrNull = (text: string | null): Uint8Array | null =>
+  text === null ? null : Uint8Array.fromBase64(text);
 
 /** The reader gives records their offsets as JavaScript numbers. */
 function requireSafeOffset(bytes: Uint8Array, at: number): void {
@@ -42,11 +41,11 @@ function decodedBatch(bytes: Uint8Array, at: number): LibraryArgs<'batch.encode'
     records: records.map((record) => ({
       offset: String(record.offset),
       timestamp: String(record.timestamp),
-      key: orNull(record.key, toBase64),
-      value: orNull(record.value, toBase64),
+      key: record.key?.toBase64() ?? null,
+      value: record.value?.toBase64() ?? null,
       headers: record.headers.map(({ key, value }) => ({
         key: Buffer.from(key).toString(),
-        value: orNull(value, toBase64),
+        value: value?.toBase64() ?? null,
       })),
     })),
   };
@@ -55,51 +54,49 @@ function decodedBatch(bytes: Uint8Array, at: number): LibraryArgs<'batch.encode'
 export const recordOperations: LibraryFunctions = {
   'uuid.format': ({ bytes }) => ({ text: uuidToBase64(Buffer.from(bytes, 'base64').toString('hex')) }),
   'uuid.parse': ({ text }) => ({ bytes: Buffer.from(uuidFromBase64(text)!, 'hex').toString('base64') }),
-  'checksum.crc32c': ({ bytes }) => ({ checksum: digest.crc32c(fromBase64(bytes)) }),
+  'checksum.crc32c': ({ bytes }) => ({ checksum: digest.crc32c(Uint8Array.fromBase64(bytes)) }),
   'varint.encode': ({ value }) => {
     const bytes = new Uint8Array(varlongSize(int64(BigInt(value))));
     writeVarlong(bytes, 0, int64(BigInt(value)));
-    return { bytes: toBase64(bytes) };
+    return { bytes: bytes.toBase64() };
   },
   'batch.decode': ({ bytes: text }) => {
-    const bytes = fromBase64(text);
+    const bytes = Uint8Array.fromBase64(text);
     const { positions, corrupt } = batchesIn(bytes);
     if (corrupt) throw new LibraryError('CORRUPT', 'there is no batch');
     return { batches: positions.map((at) => decodedBatch(bytes, at)) };
   },
   'oldMessages.decode': ({ bytes: text }) => {
-    const bytes = fromBase64(text);
+    const bytes = Uint8Array.fromBase64(text);
     const messages = batchesIn(bytes).positions.flatMap((at) => {
       requireSafeOffset(bytes, at);
       const { records } = readLegacy(bytes, at, header.sizeInBytes(bytes, at), compression);
       return records.map(({ offset: position, timestamp, key, value }) => ({
         offset: String(position),
         timestamp: String(timestamp),
-        key: orNull(key, toBase64),
-        value: orNull(value, toBase64),
+        key: key?.toBase64() ?? null,
+        value: value?.toBase64() ?? null,
       }));
     });
     return { messages };
   },
   'batch.encode': ({ baseOffset, producerId, isTransactional, isControl, records, ...batch }) => ({
-    bytes: toBase64(
-      buildBatch(
-        {
-          ...batch,
-          baseOffset: int64(BigInt(baseOffset)),
-          producerId: int64(BigInt(producerId)),
-          transactional: isTransactional,
-          control: isControl,
-          records: records.map(({ offset: at, timestamp, key, value, headers }) => ({
-            offsetDelta: Number(BigInt(at) - BigInt(baseOffset)),
-            timestamp: int64(BigInt(timestamp)),
-            key: orNull(key, fromBase64),
-            value: orNull(value, fromBase64),
-            headers: headers.map((one) => ({ key: one.key, value: orNull(one.value, fromBase64) })),
-          })),
-        },
-        { digest, compression },
-      ),
-    ),
+    bytes: buildBatch(
+      {
+        ...batch,
+        baseOffset: int64(BigInt(baseOffset)),
+        producerId: int64(BigInt(producerId)),
+        transactional: isTransactional,
+        control: isControl,
+        records: records.map(({ offset: at, timestamp, key, value, headers }) => ({
+          offsetDelta: Number(BigInt(at) - BigInt(baseOffset)),
+          timestamp: int64(BigInt(timestamp)),
+          key: bytesOrNull(key),
+          value: bytesOrNull(value),
+          headers: headers.map((one) => ({ key: one.key, value: bytesOrNull(one.value) })),
+        })),
+      },
+      { digest, compression },
+    ).toBase64(),
   }),
 };

@@ -11,7 +11,6 @@ import { mustRoll } from '../../reference/storage/log/log.ts';
 import { abortedBetween } from '../../reference/storage/markers/transaction-index.ts';
 import { expiredSegments } from '../../reference/storage/retention/retention.ts';
 import { at, logConfig, newDisk, startManager } from '../../reference/testing/disk-log.ts';
-import { fromBase64, toBase64 } from './base64.ts';
 import { diskWith, pathOf, read } from './killed-disk.ts';
 
 const indexBytes = 1 << 16;
@@ -61,14 +60,14 @@ function rebuilt({
   log,
   indexIntervalBytes,
 }: LibraryArgs<'index.build'>): LibraryOk<'index.build'> {
-  const bytes = fromBase64(log);
+  const bytes = Uint8Array.fromBase64(log);
   const next = header.nextOffset(bytes, batchesIn(bytes).positions.at(-1)!);
   const disk = diskWith([
     { baseOffset, log },
     { baseOffset: String(next), log: '' },
   ]);
   startManager(disk, { config: logConfig({ 'index.interval.bytes': String(indexIntervalBytes) }) });
-  const file = (suffix: string): string => toBase64(read(disk, pathOf(baseOffset, suffix)));
+  const file = (suffix: string): string => read(disk, pathOf(baseOffset, suffix)).toBase64();
   return { offsetIndex: file('index'), timeIndex: file('timeindex') };
 }
 

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
-import { fromBase64, perform, toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { perform } from '../../conformance/driver/subject/perform.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';
 import { type Limitation, withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
@@ -55,13 +55,13 @@ async function relay(client: Socket, limited: Subject, node: number): Promise<vo
   client.on('error', () => client.destroy());
   const { connection } = await perform(limited, 'wire.open', { node });
   client.on('data', (bytes: Buffer) => {
-    perform(limited, 'wire.send', { connection, bytes: toBase64(bytes) }).catch(() => client.destroySoon());
+    perform(limited, 'wire.send', { connection, bytes: bytes.toBase64() }).catch(() => client.destroySoon());
   });
   try {
     while (!client.destroyed) {
       const received = await perform(limited, 'wire.receive', { connection, timeoutMs: 1_000 });
       if ('closed' in received) return;
-      if ('frame' in received) client.write(framed(fromBase64(received.frame)));
+      if ('frame' in received) client.write(framed(Uint8Array.fromBase64(received.frame)));
     }
   } finally {
     await perform(limited, 'wire.close', { connection });

@@ -77,7 +77,7 @@ export function simHandlers(
   ): Promise<Operations['wire.receive']['ok']> => {
     await nextTurn();
     const received = here().receive(connection, timeoutMs);
-    return 'frame' in received ? { frame: Buffer.from(received.frame).toString('base64') } : received;
+    return 'frame' in received ? { frame: received.frame.toBase64() } : received;
   };
   return {
     virtualMs: () => world?.now().monotonicMs ?? 0,
@@ -212,7 +212,7 @@ export function simHandlers(
       return { connection };
     },
     'wire.send': async ({ connection, bytes }) => {
-      here().send(connection, new Uint8Array(Buffer.from(bytes, 'base64')));
+      here().send(connection, Uint8Array.fromBase64(bytes));
       return {};
     },
     'wire.receive': async ({ connection, timeoutMs }) => await receive(connection, timeoutMs),
@@ -273,7 +273,7 @@ function diskHandlers(
         );
         file.read(position, bytes);
         file.close();
-        return { bytes: Buffer.from(bytes).toString('base64') };
+        return { bytes: bytes.toBase64() };
       }),
     'disk.write': async ({ bytes, ...args }) =>
       told(() => {
@@ -281,7 +281,7 @@ function diskHandlers(
         stopped(args).makeDirectory(path.slice(0, path.lastIndexOf('/')));
         const file = stopped(args).open(path, 'create');
         file.truncate(0);
-        file.write(0, [new Uint8Array(Buffer.from(bytes, 'base64'))]);
+        file.write(0, [Uint8Array.fromBase64(bytes)]);
         file.sync();
         file.close();
         return {};

@@ -15,9 +15,9 @@ export function simRemoteHandlers(store: () => SimRemoteStore): Handlers {
         .filter((key) => key.startsWith(prefix));
       return { objects: keys.map((key) => ({ key, sizeBytes: objectAt(key).length })) };
     },
-    'remote.read': async ({ key }) => ({ bytes: Buffer.from(objectAt(key)).toString('base64') }),
+    'remote.read': async ({ key }) => ({ bytes: objectAt(key).toBase64() }),
     'remote.write': async ({ key, bytes }) => {
-      store().setObject(key, new Uint8Array(Buffer.from(bytes, 'base64')));
+      store().setObject(key, Uint8Array.fromBase64(bytes));
       return {};
     },
     'remote.remove': async ({ key }) => {

@@ -91,7 +91,7 @@ function textOf(item: DumpItem, file: string, flags: DumpFlags): string {
       ...(flags.full && { cutAfter: Number.MAX_SAFE_INTEGER }),
     });
   const { kind, start, end, fields, bytes } = item;
-  const hex = bytes === undefined ? {} : { hex: Buffer.from(bytes).toString('hex') };
+  const hex = bytes === undefined ? {} : { hex: bytes.toHex() };
   return `${JSON.stringify({ kind, file, start, end, ...fields, ...hex })}\n`;
 }
 

@@ -3,7 +3,7 @@
  * `TransactionIndex` and `ProducerStateManager` of the same Apache Kafka release read from it.
  */
 import { describe, expect, test } from 'vitest';
-import { fromBase64, toHex } from '../wire/bytes.ts';
+import { fromBase64 } from '../wire/bytes.ts';
 import { imageFacts, imageFiles, imageReleases, images } from './archive.ts';
 import { type DumpItem, dumpFile } from './dump.ts';
 import { itemText } from './dump-text.ts';
@@ -68,7 +68,7 @@ function expectBatches(items: readonly DumpItem[], batches: readonly BatchFacts[
   );
   for (const [at, { key, value, controlType }] of expected.entries()) {
     const fields = records[at]!.fields;
-    const hex = (half: unknown): unknown => (typeof half === 'string' ? toHex(fromBase64(half)!) : half);
+    const hex = (half: unknown): unknown => (typeof half === 'string' ? fromBase64(half)!.toHex() : half);
     if (typeof key === 'string') expect(hex(fields.key)).toBe(key);
     if (typeof value === 'string') expect(hex(fields.value)).toBe(value);
     if (controlType !== undefined) expect(fields.stored).toMatchObject({ name: controlType });

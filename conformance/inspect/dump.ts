@@ -9,7 +9,6 @@
 
 import { deleteHorizonMs, lastOffset } from '../wire/batch.ts';
 import { batchToJson } from '../wire/batch-json.ts';
-import { toBase64 } from '../wire/bytes.ts';
 import type { Json } from '../wire/json.ts';
 import type { ParsedBatch, ParsedRecord } from '../wire/parsed.ts';
 import { readSnapshot, snapshotEntryBytes, snapshotHeadBytes } from './check-snapshots.ts';
@@ -225,7 +224,7 @@ function lastSequenceOf({ baseSequence, lastOffsetDelta }: ParsedBatch): number 
 
 function recordItem({ batch, position, end }: WalkedBatch, record: ParsedRecord, topic: string): DumpItem {
   const { baseSequence, baseOffset } = batch;
-  const base64 = (bytes: Uint8Array | null): Json => (bytes === null ? null : toBase64(bytes));
+  const base64 = (bytes: Uint8Array | null): Json => (bytes === null ? null : bytes.toBase64());
   const stored = readStored(topic, batch, record);
   const sequence = baseSequence < 0 ? -1 : (baseSequence + Number(record.offset - baseOffset)) % 0x8000_0000;
   const fields = {

@@ -9,13 +9,13 @@
  */
 import { type ParsedBatch, parseBatches } from './batch.ts';
 import { type BatchSpec, buildBatch, type RecordSpec } from './build-batch.ts';
-import { fromBase64, joinBytes, toBase64 } from './bytes.ts';
+import { fromBase64, joinBytes } from './bytes.ts';
 import { type Codec, codecNames } from './compression.ts';
 import type { Json } from './json.ts';
 import { buildLegacyMessage } from './legacy.ts';
 import { WireError } from './wire-error.ts';
 
-const base64 = (bytes: Uint8Array | null): Json => (bytes === null ? null : toBase64(bytes));
+const base64 = (bytes: Uint8Array | null): Json => (bytes === null ? null : bytes.toBase64());
 
 /** One batch as JSON, its stored bytes left out. */
 export function batchToJson(batch: ParsedBatch): Json {

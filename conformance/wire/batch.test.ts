@@ -16,7 +16,7 @@ import {
   readBatches,
   specOf,
 } from './batch.ts';
-import { fromHex, toHex } from './bytes.ts';
+import { fromHex } from './bytes.ts';
 import { codecNames, compress, decompress } from './compression.ts';
 import { fixtureRows } from './fixtures.ts';
 import { buildLegacyMessage, buildWrapper } from './legacy.ts';
@@ -49,7 +49,7 @@ interface DamagedRow {
 
 function shown(bytes: Uint8Array | null): Shown {
   if (bytes === null) return null;
-  if (bytes.length <= 64) return toHex(bytes);
+  if (bytes.length <= 64) return bytes.toHex();
   return { bytes: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
@@ -92,7 +92,7 @@ function described(batch: ParsedBatch): Record<string, unknown> {
       timestamp: String(record.timestamp),
       key: shown(record.key),
       value: shown(record.value),
-      headers: record.headers.map(({ key, value }) => [key, value === null ? null : toHex(value)]),
+      headers: record.headers.map(({ key, value }) => [key, value === null ? null : value.toHex()]),
       controlType: controlTypeOf(record),
     })),
   };
@@ -141,7 +141,7 @@ describe('golden batches', () => {
     for (const [index, batch] of batches.entries()) {
       compare(batch, row.batches[index] as BatchRow);
       if (batch.magic === 2 && batch.codec === 'none')
-        expect(toHex(buildBatch(specOf(batch)))).toBe(toHex(batch.bytes));
+        expect(buildBatch(specOf(batch)).toHex()).toBe(batch.bytes.toHex());
       if (batch.magic === 2 && batch.codec !== 'none') expectSameAfterRecompression(batch);
     }
   });

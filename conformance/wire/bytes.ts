@@ -1,5 +1,4 @@
-/** Bytes and their texts: hex, base64, joining; so that no other file needs `Buffer`. */
-import { Buffer } from 'node:buffer';
+/** Joins bytes, and parses the hex and base64 that a person has typed. */
 
 /**
  * Copies the parts into one array. The result of `Buffer.concat` would share its memory with other buffers,
@@ -15,23 +14,16 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
-export const toHex = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
-
-/** `undefined` when the text is not hex; white space between bytes is allowed. */
+/** Parses hex that may contain white space. Returns `undefined` for any other text. */
 export function fromHex(text: string): Uint8Array | undefined {
   const digits = text.replace(/\s+/g, '');
   if (digits.length % 2 !== 0 || !/^[0-9a-f]*$/i.test(digits)) return undefined;
-  return new Uint8Array(Buffer.from(digits, 'hex'));
+  return Uint8Array.fromHex(digits);
 }
 
-export const toBase64 = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
-
-/** `undefined` when the text is not base64; white space is allowed, padding may be left out. */
+/** Parses base64 that may contain white space and may lack its padding. Returns `undefined` for any other text. */
 export function fromBase64(text: string): Uint8Array | undefined {
-  const letters = text.replace(/\s+/g, '');
-  if (!/^[A-Za-z0-9+/]*={0,2}$/.test(letters) || letters.replace(/=+$/, '').length % 4 === 1)
-    return undefined;
-  return new Uint8Array(Buffer.from(letters, 'base64'));
+  const letters = text.replace(/\s+/g, '').replace(/={1,2}$/, '');
+  if (letters.length % 4 === 1 || !/^[A-Za-z0-9+/]*$/.test(letters)) return undefined;
+  return Uint8Array.fromBase64(letters);
 }

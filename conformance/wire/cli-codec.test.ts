@@ -5,7 +5,6 @@
  */
 import { describe, expect, test } from 'vitest';
 import { buildBatch } from './batch.ts';
-import { toHex } from './bytes.ts';
 import {
   bytesFromText,
   bytesToText,
@@ -54,7 +53,7 @@ describe('JSON and back', () => {
       version: 9,
       header: { correlationId: 7, clientId: 'x' },
     });
-    expect(toHex(encodeFromJson({ what, version: 9 }, json))).toBe(toHex(produce));
+    expect(encodeFromJson({ what, version: 9 }, json).toHex()).toBe(produce.toHex());
   });
   test('a whole frame', () => {
     const framed = encodeFromJson(
@@ -78,7 +77,7 @@ describe('JSON and back', () => {
     expect(json).toMatchObject([
       { producerId: '3', records: [{ key: 'YQ==', value: null, timestamp: '5' }] },
     ]);
-    expect(toHex(encodeFromJson({ what: 'batch' }, json))).toBe(toHex(bytes));
+    expect(encodeFromJson({ what: 'batch' }, json).toHex()).toBe(bytes.toHex());
     expect(() => encodeFromJson({ what: 'batch' }, [{ baseOffset: 'x' }])).toThrow('batches[0].baseOffset');
     expect(() => encodeFromJson({ what: 'batch' }, [{ codec: 'brotli' }])).toThrow(
       'none, gzip, snappy, lz4, zstd',
@@ -89,7 +88,7 @@ describe('JSON and back', () => {
       { what: 'metadata' },
       { message: 'TopicRecord', version: 0, value: { name: 't' } },
     );
-    expect(toHex(stored)).toBe(`010200027400000000000000000000000000000000${'00'}`);
+    expect(stored.toHex()).toBe(`010200027400000000000000000000000000000000${'00'}`);
     expect(decodeToJson({ what: 'metadata' }, stored)).toMatchObject({
       message: 'TopicRecord',
       version: 0,
@@ -111,7 +110,7 @@ describe('JSON and back', () => {
 });
 
 test('answers every line, also after an invalid one', async () => {
-  const good = JSON.stringify({ message: 'ProduceRequest', version: 9, hex: toHex(produce) });
+  const good = JSON.stringify({ message: 'ProduceRequest', version: 9, hex: produce.toHex() });
   const lines = [
     '',
     'null',

@@ -11,7 +11,7 @@
 import { apiName } from '../../spec/protocol/api-keys.ts';
 import { messageNames } from '../../spec/protocol/messages.ts';
 import { batchesFromJson, batchesToJson } from './batch-json.ts';
-import { fromBase64, fromHex, joinBytes, toBase64, toHex } from './bytes.ts';
+import { fromBase64, fromHex, joinBytes } from './bytes.ts';
 import { encodeMessage } from './codec.ts';
 import { renderFrame } from './hexdump.ts';
 import { fromJson, type Json, tagsFromJson, tagsToJson, toJson } from './json.ts';
@@ -63,7 +63,7 @@ export function bytesFromText(text: string, form?: TextForm): Uint8Array {
 }
 
 export const bytesToText = (bytes: Uint8Array, form: TextForm): string =>
-  form === 'hex' ? toHex(bytes) : toBase64(bytes);
+  form === 'hex' ? bytes.toHex() : bytes.toBase64();
 
 const storedFamilies = ['metadata', 'group-key', 'transaction-key', 'share-key'];
 

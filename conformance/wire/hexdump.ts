@@ -6,7 +6,6 @@
  *         `>` before it.
  * Units   offsets are hexadecimal, as in the dump.
  */
-import { toHex } from './bytes.ts';
 import type { Trace, TraceNode } from './trace.ts';
 import type { Value } from './tree.ts';
 
@@ -61,10 +60,10 @@ function renderTree(trace: Trace, bytes: Uint8Array, marks: readonly Mark[] = []
     if (lines.length >= maxNodes) return;
     const flag =
       node.children.length === 0 && marks.some((mark) => touches(mark, node.offset, node.length)) ? '>' : ' ';
-    const shown = toHex(bytes.subarray(node.offset, node.offset + Math.min(node.length, 8))).replace(
-      /(..)(?=.)/g,
-      '$1 ',
-    );
+    const shown = bytes
+      .subarray(node.offset, node.offset + Math.min(node.length, 8))
+      .toHex()
+      .replace(/(..)(?=.)/g, '$1 ');
     const bytesShown = node.children.length > 0 ? '' : `${shown}${node.length > 8 ? ' …' : ''}`;
     lines.push(
       `${flag}${hex(node.offset, 6)}  ${bytesShown.padEnd(25)}  ${'  '.repeat(depth)}${label(node)}`

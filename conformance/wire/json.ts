@@ -7,7 +7,7 @@
  * Errors  `WireError` with the field path for a text that is not what its field needs; names and ranges are
  *         checked by encode.ts.
  */
-import { fromBase64, fromHex, toBase64, toHex } from './bytes.ts';
+import { fromBase64, fromHex } from './bytes.ts';
 import { type Field, messageOf } from './schema.ts';
 import type { Tree, UnknownTag, Value } from './tree.ts';
 import { WireError } from './wire-error.ts';
@@ -21,7 +21,7 @@ export const toJson = (name: string, tree: Tree): Json => structToJson(messageOf
 export const fromJson = (name: string, json: Json): Tree => structFromJson(messageOf(name).fields, json, '');
 
 export const tagsToJson = (tags: readonly UnknownTag[]): Json =>
-  tags.map(({ tag, data }) => ({ tag, hex: toHex(data) }));
+  tags.map(({ tag, data }) => ({ tag, hex: data.toHex() }));
 
 /** Reads `[{tag, hex}]`. */
 export function tagsFromJson(json: Json, path: string): UnknownTag[] {
@@ -54,7 +54,7 @@ function structToJson(fields: readonly Field[], tree: Tree): Json {
 function oneToJson(field: Field, value: Value): Json {
   if (value === null) return null;
   if (field.fields !== undefined) return structToJson(field.fields, value as Tree);
-  if (value instanceof Uint8Array) return toBase64(value);
+  if (value instanceof Uint8Array) return value.toBase64();
   if (field.type === 'int64' || field.type === 'uint32') return String(value);
   if (field.type === 'float64' && !Number.isFinite(value)) return String(value);
   return value as Json;

@@ -7,7 +7,7 @@
  * Errors  `{"error"}` on that line; the next line is decoded as usual. Bytes after the message are an error,
  *         because the result would not hold them.
  */
-import { fromHex, joinBytes, toHex } from './bytes.ts';
+import { fromHex, joinBytes } from './bytes.ts';
 import { decodeMessage, encodeMessage } from './codec.ts';
 import { type Json, tagsToJson, toJson } from './json.ts';
 import { messageOf } from './schema.ts';
@@ -40,7 +40,7 @@ export function decodeWhole(name: string, version: number, bytes: Uint8Array): D
     ...(header !== undefined && { header: headerJson(headerName, header) }),
     value: toJson(name, body.value),
     ...(body.unknownTags.length > 0 && { unknownTags: tagsToJson(body.unknownTags) }),
-    hex: toHex(joinBytes(parts)),
+    hex: joinBytes(parts).toHex(),
   };
 }
 

@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fromHex, toHex } from './bytes.ts';
+import { fromHex } from './bytes.ts';
 import { crc32, crc32c } from './crc32c.ts';
 import { specJson } from './fixtures.ts';
 import { xxh32 } from './lz4.ts';
@@ -15,7 +15,7 @@ import { utf8Bytes, Writer } from './writer.ts';
 function written(write: (writer: Writer) => void): string {
   const writer = new Writer();
   write(writer);
-  return toHex(writer.finish());
+  return writer.finish().toHex();
 }
 
 const reader = (hex: string): Reader => new Reader(fromHex(hex) as Uint8Array);

@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { messageNames, messageSchema } from '../../spec/protocol/messages.ts';
-import { fromHex, toHex } from './bytes.ts';
+import { fromHex } from './bytes.ts';
 import { decodeToJson, encodeFromJson } from './cli-codec.ts';
 import { decodeMessage, encodeMessage } from './codec.ts';
 import { specJson, type WireRow, wireRows } from './fixtures.ts';
@@ -47,7 +47,7 @@ describe('golden messages', () => {
     for (const row of rows) {
       const tree = fromJson(row.message, row.value as Json);
       const unknownTags = (row.unknownTags ?? []).map(({ tag, hex }) => ({ tag, data: bytesOf(hex) }));
-      expect(toHex(encodeMessage(row.message, row.version, tree, { unknownTags })), row.id).toBe(
+      expect(encodeMessage(row.message, row.version, tree, { unknownTags }).toHex(), row.id).toBe(
         row.hex.slice((row.headerBytes ?? 0) * 2),
       );
       expect(toJson(row.message, tree), row.id).toEqual(row.value);
@@ -66,7 +66,7 @@ describe('golden messages', () => {
           row.version,
         ]);
         expect(
-          toHex(encodeRequest(told, version, body, { correlationId, clientId, unknownTags })),
+          encodeRequest(told, version, body, { correlationId, clientId, unknownTags }).toHex(),
           row.id,
         ).toBe(row.hex);
       } else {
@@ -75,7 +75,7 @@ describe('golden messages', () => {
           correlationId: header.correlationId as number,
           unknownTags,
         });
-        expect(toHex(again), row.id).toBe(row.hex);
+        expect(again.toHex(), row.id).toBe(row.hex);
       }
     }
   });
@@ -86,7 +86,7 @@ describe('golden messages', () => {
     for (const row of stored) {
       const decoded = decodeStoredAs(row.message, bytesOf(row.stored as string));
       expect(toJson(row.message, decoded.value), row.id).toEqual(row.value);
-      expect(toHex(encodeStored(row.message, row.version, decoded.value, decoded.unknownTags)), row.id).toBe(
+      expect(encodeStored(row.message, row.version, decoded.value, decoded.unknownTags).toHex(), row.id).toBe(
         row.stored,
       );
     }
@@ -94,7 +94,7 @@ describe('golden messages', () => {
 
   test('an empty tree encodes the default values', () => {
     for (const row of rows.filter((each) => each.case === 'default')) {
-      const hex = toHex(encodeMessage(row.message, row.version, {}));
+      const hex = encodeMessage(row.message, row.version, {}).toHex();
       expect(hex, row.id).toBe(row.hex.slice((row.headerBytes ?? 0) * 2));
       const filled = decodeMessage(row.message, row.version, bytesOf(hex), { fillDefaults: true }).value;
       expect(sameValue(filled, defaultStruct(messageOf(row.message).fields, row.version)), row.id).toBe(true);
@@ -105,7 +105,7 @@ describe('golden messages', () => {
     for (const row of rows) {
       const target = { what: row.message, version: row.version };
       const json = decodeToJson(target, bytesOf(row.hex));
-      expect(toHex(encodeFromJson(target, json)), row.id).toBe(row.hex);
+      expect(encodeFromJson(target, json).toHex(), row.id).toBe(row.hex);
     }
   });
 });
@@ -165,10 +165,10 @@ describe('special cases', () => {
     expect(decoded.unknownTags.header).toEqual(tags);
     expect(decoded.body).toMatchObject({ topics: [{ name: 'a', unknownTags: tags }] });
     const line = JSON.parse(
-      decodeLine(JSON.stringify({ message: 'MetadataRequest', version: 9, hex: toHex(payload) })),
+      decodeLine(JSON.stringify({ message: 'MetadataRequest', version: 9, hex: payload.toHex() })),
     );
     expect(line).toMatchObject({
-      hex: toHex(payload),
+      hex: payload.toHex(),
       header: { unknownTags: [{ tag: 9999, hex: '010203' }] },
     });
   });
@@ -179,17 +179,17 @@ describe('special cases', () => {
       {},
       { correlationId: 1, clientId: null, apiKey: 32_000, apiVersion: -1 },
     );
-    expect(toHex(payload.subarray(0, 4))).toBe('7d00ffff');
+    expect(payload.subarray(0, 4).toHex()).toBe('7d00ffff');
   });
   test('ApiVersions responses have header version 0 in every version', () => {
     const payload = encodeResponse('ApiVersions', 3, { errorCode: 35 }, { correlationId: 5 });
-    expect(toHex(payload.subarray(0, 6))).toBe('000000050023');
+    expect(payload.subarray(0, 6).toHex()).toBe('000000050023');
   });
   test('uuids', () => {
     const { rows: uuids } = specJson<{ rows: { hex: string; text: string }[] }>('vectors/hashes/uuids.json');
     for (const { hex, text } of uuids) {
       expect(uuidText(bytesOf(hex))).toBe(text);
-      expect(toHex(uuidBytes(text) as Uint8Array)).toBe(hex);
+      expect((uuidBytes(text) as Uint8Array).toHex()).toBe(hex);
     }
     expect(uuidBytes('short')).toBeUndefined();
   });

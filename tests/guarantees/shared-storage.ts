@@ -6,7 +6,7 @@
 import { type Handlers, Refused, subjectOf } from '../../adapters/common/subject.ts';
 import { rowsOf } from '../../conformance/driver/client/destinations.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
-import { fromBase64, perform, toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { perform } from '../../conformance/driver/subject/perform.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { LimitedConnection } from '../../conformance/mutants/messages/limited-connection.ts';
@@ -174,10 +174,10 @@ export function onSharedStorage(storage: Subject, variant: Variant = {}): Subjec
     },
     'wire.send': async ({ connection, bytes }) => {
       const { messages, held } = lines.get(connection)!;
-      const passed = Buffer.from(messages.toBroker(fromBase64(bytes)));
+      const passed = Buffer.from(messages.toBroker(Uint8Array.fromBase64(bytes)));
       const isProduce = passed.length >= 6 && passed.readInt16BE(4) === produceKey;
       const readMs = held.at(-1)?.dueMs ?? (await nowMs());
-      held.push({ bytes: toBase64(passed), dueMs: readMs + (isProduce ? (variant.flushMs ?? 0) : 0) });
+      held.push({ bytes: passed.toBase64(), dueMs: readMs + (isProduce ? (variant.flushMs ?? 0) : 0) });
       await deliver();
       return {};
     },
@@ -188,7 +188,7 @@ export function onSharedStorage(storage: Subject, variant: Variant = {}): Subjec
         const received = await perform(storage, 'wire.receive', { connection, timeoutMs: stepMs });
         if ('closed' in received) return received;
         if ('frame' in received)
-          return { frame: toBase64(messages.toClient(Buffer.from(received.frame, 'base64'))) };
+          return { frame: messages.toClient(Buffer.from(received.frame, 'base64')).toBase64() };
       }
       return { timedOut: true };
     },

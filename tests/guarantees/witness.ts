@@ -10,7 +10,6 @@ import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
-import { fromBase64 } from '../../conformance/driver/subject/perform.ts';
 import { apiNameOf } from '../../conformance/driver/subject/ranges.ts';
 import { openSession } from '../../conformance/driver/subject/session.ts';
 import { fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
@@ -26,7 +25,7 @@ export class Witness {
   sent(connection: number, bytes: string): void {
     this.#unanswered.set(connection, [
       ...(this.#unanswered.get(connection) ?? []),
-      fromBase64(bytes).subarray(4),
+      Uint8Array.fromBase64(bytes).subarray(4),
     ]);
   }
 
@@ -36,7 +35,7 @@ export class Witness {
     if (api !== 'Produce' && api !== 'OffsetCommit') return;
     const [request, response] = [
       decodeRequest(sent).body,
-      decodeResponse(api, sent[3]!, fromBase64(frame)).body,
+      decodeResponse(api, sent[3]!, Uint8Array.fromBase64(frame)).body,
     ];
     if (api === 'Produce') this.#noteRecords(request, response as ResponseOf<'Produce'>);
     else this.#noteCommit(request, response as ResponseOf<'OffsetCommit'>);

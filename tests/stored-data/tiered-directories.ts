@@ -11,7 +11,6 @@ import { remoteRoot } from '../../conformance/inspect/names.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { endOfEpoch, special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { committedIn } from '../../conformance/testkit/records/read-committed.ts';
-import { toHex } from '../../conformance/wire/bytes.ts';
 
 export type Files = ReadonlyMap<string, Uint8Array>;
 
@@ -105,8 +104,8 @@ async function viewOf(client: Client, topic: string, partition: number): Promise
     readUncommitted: records.map(({ offset, timestamp, key, value, partitionLeaderEpoch }) => [
       String(offset),
       String(timestamp),
-      key && toHex(key),
-      value && toHex(value),
+      key?.toHex() ?? null,
+      value?.toHex() ?? null,
       partitionLeaderEpoch,
     ]),
     readCommittedOffsets: (await committedIn(client, topic, partition, { from })).map(({ offset }) =>

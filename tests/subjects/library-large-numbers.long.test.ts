@@ -1,7 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkedState } from '../../conformance/judging/verdict/case-outcomes.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
-import { toBase64 } from '../../conformance/wire/bytes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly, casesNamed, libraryRuns, verdictsOf } from '../support/library-runs.ts';
 import { smallLog } from '../support/small-log.ts';
@@ -117,7 +116,7 @@ test.each([
   const subject = wrapping('log.append', async ({ batch }, call) => {
     const spec = specOf(parseBatches(Buffer.from(batch, 'base64'))[0]);
     return await call({
-      batch: toBase64(buildBatch({ ...spec, baseTimestamp: stored(spec.baseTimestamp) })),
+      batch: buildBatch({ ...spec, baseTimestamp: stored(spec.baseTimestamp) }).toBase64(),
     });
   });
   expect(await run(subject, casesNamed('log/every-offset-timestamps'))).toMatchObject([result]);

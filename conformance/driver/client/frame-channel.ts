@@ -9,7 +9,7 @@ import { encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { CaseEnded, cutShort, OperationFailed, unexpected } from '../endings.ts';
 import type { Operations } from '../subject/operations.ts';
-import { fromBase64, perform, toBase64 } from '../subject/perform.ts';
+import { perform } from '../subject/perform.ts';
 import { framed, probe, type Session } from '../subject/session.ts';
 import { raisedLimitOf, requireWithinLimits } from './response-limits.ts';
 import type { Transcript, TranscriptFrame } from './transcript.ts';
@@ -92,7 +92,7 @@ export class FrameChannel {
 
   async write(bytes: Uint8Array): Promise<void> {
     this.expectsNoResponse = false;
-    await perform(this.#session.subject, 'wire.send', { connection: this.#handle, bytes: toBase64(bytes) });
+    await perform(this.#session.subject, 'wire.send', { connection: this.#handle, bytes: bytes.toBase64() });
   }
 
   /** Waits for the next frame, the end of the connection or the timeout, and notes it in the transcript. */
@@ -110,7 +110,7 @@ export class FrameChannel {
       if (timeoutMs !== 0) this.note('received', 'timeout', noBytes, waiting);
       return { kind: 'timeout' };
     }
-    const frame = fromBase64(answer.frame);
+    const frame = Uint8Array.fromBase64(answer.frame);
     // The journal reads the records of each frame that is noted.
     if (waiting) requireWithinLimits(waiting.api, waiting.version, frame);
     return { kind: 'frame', frame, noted: this.note('received', 'frame', frame, waiting) };
@@ -188,7 +188,8 @@ export class FrameChannel {
     const correlationId = this.nextCorrelationId();
     await this.write(framed(encodeRequest('ApiVersions', 0, {}, { correlationId, clientId: 'ktck' })));
     const next = await this.#receiveNext();
-    const isAnswered = 'frame' in next && correlationIdOf(fromBase64(next.frame)) === correlationId;
+    const isAnswered =
+      'frame' in next && correlationIdOf(Uint8Array.fromBase64(next.frame)) === correlationId;
     return isAnswered ? await this.#receiveNext(closingMs) : next;
   }
 

@@ -4,20 +4,19 @@
  */
 import { expect, test } from 'vitest';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
-import { fromBase64, toBase64 } from '../subject/perform.ts';
 import { CaseListener } from './listener.ts';
 import { Transcript } from './transcript.ts';
 
 test('rejects an unknown version of ApiVersions, and offers only known versions in the response to the retry', async () => {
   const request = (correlationId, apiVersion) =>
-    toBase64(encodeRequest('ApiVersions', 4, {}, { correlationId, clientId: 'node', apiVersion }));
+    encodeRequest('ApiVersions', 4, {}, { correlationId, clientId: 'node', apiVersion }).toBase64();
   const frames = [request(7, 5), request(8, 4)];
   const sent = [];
   const operations = {
     'wire.listen': () => ({ listener: 1, host: '127.0.0.1', port: 1 }),
     'wire.accept': () => ({ connection: 2 }),
     'wire.receive': () => (frames.length > 0 ? { frame: frames.shift() } : { timeout: true }),
-    'wire.send': ({ bytes }) => sent.push(fromBase64(bytes).subarray(4)),
+    'wire.send': ({ bytes }) => sent.push(Uint8Array.fromBase64(bytes).subarray(4)),
   };
   const subject = { call: async (name, args) => ({ ok: operations[name](args) }) };
   const listener = await CaseListener.open(subject, new Transcript());

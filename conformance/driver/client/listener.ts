@@ -11,7 +11,7 @@ import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 import { messageOf, versionsOf } from '../../wire/schema.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Subject } from '../subject/operations.ts';
-import { fromBase64, perform, toBase64 } from '../subject/perform.ts';
+import { perform } from '../subject/perform.ts';
 import { apiNameOf } from '../subject/ranges.ts';
 import { framed } from '../subject/session.ts';
 import type { Listener, NodeRequest } from './client.ts';
@@ -77,7 +77,7 @@ export class CaseListener implements Listener {
     const sent = api === 'ApiVersions' ? withKnownVersions(body) : body;
     const bytes = framed(encodeResponse(api, version, sent, { correlationId }));
     this.#transcript.note({ direction: 'sent', what: 'bytes', bytes, connection });
-    await perform(this.#subject, 'wire.send', { connection, bytes: toBase64(bytes) });
+    await perform(this.#subject, 'wire.send', { connection, bytes: bytes.toBase64() });
   }
 
   async hangUp({ connection }: NodeRequest): Promise<void> {
@@ -101,7 +101,7 @@ export class CaseListener implements Listener {
       const received = await perform(this.#subject, 'wire.receive', { connection, timeoutMs: 0 });
       if ('closed' in received) this.#connections.delete(connection);
       if (!('frame' in received)) return requests;
-      const bytes = fromBase64(received.frame);
+      const bytes = Uint8Array.fromBase64(received.frame);
       this.#transcript.note({ direction: 'received', what: 'bytes', bytes, connection });
       if (await this.#rejectNewerApiVersions(connection, bytes)) continue;
       const { header, body, api, version } = decodeRequest(bytes);

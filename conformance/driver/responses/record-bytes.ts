@@ -6,7 +6,6 @@
  *         caused that.
  */
 import { type ParsedRecord, readBatches } from '../../wire/batch.ts';
-import { toHex } from '../../wire/bytes.ts';
 import { labelOf, withoutSuffix } from '../../wire/labels.ts';
 import type { Value } from '../../wire/tree.ts';
 import type { LogContradiction } from './contradictions.ts';
@@ -137,7 +136,10 @@ function textConversionOf(name: string, sent?: Uint8Array | null, served?: Uint8
     sent.findIndex((byte, at) => byte !== served[at]),
   );
   const hexOf = (bytes: Uint8Array): string =>
-    toHex(bytes.subarray(from, from + shownBytes)).replace(/..\B/g, '$& ') || 'nothing';
+    bytes
+      .subarray(from, from + shownBytes)
+      .toHex()
+      .replace(/..\B/g, '$& ') || 'nothing';
   return [
     {
       actual: `${hexOf(served)} at byte ${from} of a ${name}`,

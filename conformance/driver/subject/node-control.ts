@@ -10,7 +10,7 @@ import { CaseEnded, type Ending, OperationFailed, untestable } from '../endings.
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
 import { designOf } from './design.ts';
 import { avoidsKnownBug } from './known-bugs.ts';
-import { fromBase64, perform, toBase64 } from './perform.ts';
+import { perform } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
 /**
@@ -160,8 +160,9 @@ async function waitUntilAnswering(session: Session, node: number): Promise<void>
 
 const remoteObjects = ({ subject }: Session): RemoteObjects => ({
   list: async (prefix = '') => (await perform(subject, 'remote.list', { prefix })).objects,
-  read: async (key) => fromBase64((await perform(subject, 'remote.read', { key })).bytes),
-  write: async (key, bytes) => void (await perform(subject, 'remote.write', { key, bytes: toBase64(bytes) })),
+  read: async (key) => Uint8Array.fromBase64((await perform(subject, 'remote.read', { key })).bytes),
+  write: async (key, bytes) =>
+    void (await perform(subject, 'remote.write', { key, bytes: bytes.toBase64() })),
   remove: async (key) => void (await perform(subject, 'remote.remove', { key })),
   setDown: async (isDown) => void (await perform(subject, 'remote.set', { isDown })),
 });
@@ -170,9 +171,9 @@ function nodeDisk({ subject }: Session, node: number, directory?: number): NodeD
   const at = (path: string) => (directory === undefined ? { node, path } : { node, path, directory });
   return {
     list: async (path) => (await perform(subject, 'disk.list', at(path))).entries,
-    read: async (path) => fromBase64((await perform(subject, 'disk.read', at(path))).bytes),
+    read: async (path) => Uint8Array.fromBase64((await perform(subject, 'disk.read', at(path))).bytes),
     write: async (path, bytes) =>
-      void (await perform(subject, 'disk.write', { ...at(path), bytes: toBase64(bytes) })),
+      void (await perform(subject, 'disk.write', { ...at(path), bytes: bytes.toBase64() })),
     truncate: async (path, sizeBytes) =>
       void (await perform(subject, 'disk.truncate', { ...at(path), sizeBytes })),
     remove: async (path) => void (await perform(subject, 'disk.remove', at(path))),

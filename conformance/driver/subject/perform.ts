@@ -23,9 +23,3 @@ export async function perform<Name extends OperationName>(
   if (answer.error.code === 'FRAME_TOO_LARGE') beyondLimit(answer.error.message);
   throw new OperationFailed(operation, answer.error);
 }
-
-/** Bytes as operations carry them. */
-export const toBase64 = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
-
-export const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'base64'));

@@ -27,7 +27,7 @@ import {
   type Subject,
   SubjectUnavailable,
 } from './operations.ts';
-import { fromBase64, perform, toBase64 } from './perform.ts';
+import { perform } from './perform.ts';
 import { apiNameOf, type UnservedVersions, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
 
 /** What is known of the cluster after the opening. */
@@ -193,10 +193,10 @@ export async function askOnce(
   const { connection } = await perform(subject, 'wire.open', { node });
   try {
     const payload = encodeRequest(api, version, body, { correlationId: 1, clientId: 'ktck' });
-    await perform(subject, 'wire.send', { connection, bytes: toBase64(framed(payload)) });
+    await perform(subject, 'wire.send', { connection, bytes: framed(payload).toBase64() });
     const answer = await perform(subject, 'wire.receive', { connection, timeoutMs });
     if ('closed' in answer) return 'closed';
-    return 'timedOut' in answer ? 'timeout' : fromBase64(answer.frame);
+    return 'timedOut' in answer ? 'timeout' : Uint8Array.fromBase64(answer.frame);
   } finally {
     await subject.call('wire.close', { connection });
   }

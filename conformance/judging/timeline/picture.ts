@@ -7,7 +7,6 @@
 
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { withoutCredentials } from '../../driver/security/credentials.ts';
-import { toBase64 } from '../../driver/subject/perform.ts';
 import type { EventKind, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { Sighting } from '../acknowledged/state/scope.ts';
 import { eventText, type Mark, type MarkedEvent } from './account.ts';
@@ -97,7 +96,7 @@ export function pictureOf(drawn: Drawn): Picture {
 const framesOf = ({ frames = [] }: TimelineEvent): Step['frames'] =>
   frames
     .filter(({ bytes }) => bytes.byteLength <= largestFrameBytes)
-    .map((frame) => ({ ...frame, bytes: toBase64(withoutCredentials(frame).bytes) }));
+    .map((frame) => ({ ...frame, bytes: withoutCredentials(frame).bytes.toBase64() }));
 
 const cellOf = ({ value, event, isWrong = false }: Sighting, { focus, nameOf }: Drawn): Cell => ({
   lane: nameOf(event.node),

@@ -3,7 +3,6 @@
  * unchanged.
  */
 import type { Subject } from '../../driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../../driver/subject/perform.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { forwarded } from './forwarding.ts';
 import type { Limitation } from './limitation.ts';
@@ -40,7 +39,7 @@ export function withChangedMessages(
     if (name === 'wire.close') connections.delete(args.connection);
     const given =
       name === 'wire.send' && connection
-        ? { ...args, bytes: toBase64(connection.toBroker(fromBase64(String(args.bytes)))) }
+        ? { ...args, bytes: connection.toBroker(Uint8Array.fromBase64(String(args.bytes))).toBase64() }
         : args;
     const answer = (await inner.call(name as never, given as never)) as Result;
     if (name === 'wire.open' && answer.ok)
@@ -55,7 +54,7 @@ export function withChangedMessages(
     const own = Buffer.from(answer.ok.frame, 'base64');
     const sent = forwards && connection.requestOf(own);
     const payload = sent ? await forwarded(inner, node!, sent, own) : own;
-    return { ok: { frame: toBase64(connection.toClient(payload)) } };
+    return { ok: { frame: connection.toClient(payload).toBase64() } };
   };
 
   const callReversing = async (name: string, args: Tree): Promise<Result> => {

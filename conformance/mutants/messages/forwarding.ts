@@ -8,7 +8,6 @@ import { NOT_COORDINATOR, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/
 import { destinationOf, hasError, keyOf, rowsOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../../driver/subject/perform.ts';
 import { framed } from '../../driver/subject/session.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
@@ -27,10 +26,10 @@ async function exchange(
   const opened = await cluster.call('wire.open', { node });
   if (!('ok' in opened)) return undefined;
   const { connection } = opened.ok;
-  await cluster.call('wire.send', { connection, bytes: toBase64(framed(request)) });
+  await cluster.call('wire.send', { connection, bytes: framed(request).toBase64() });
   const received = await cluster.call('wire.receive', { connection, timeoutMs });
   await cluster.call('wire.close', { connection });
-  return 'ok' in received && 'frame' in received.ok ? fromBase64(received.ok.frame) : undefined;
+  return 'ok' in received && 'frame' in received.ok ? Uint8Array.fromBase64(received.ok.frame) : undefined;
 }
 
 async function ask<Name extends Api>(

@@ -1,7 +1,6 @@
 /** A small request for each operation on a library, for `ktck doctor` and the page of operations. */
 import type { LibraryArgs, LibraryOperationName } from '../../driver/library/operations.ts';
 import { type BatchSpec, buildBatch } from '../../wire/batch.ts';
-import { toBase64 } from '../../wire/bytes.ts';
 import type { LibraryCase } from './library-case.ts';
 import { recordedExamples } from './recorded-examples.ts';
 
@@ -13,7 +12,7 @@ export interface Example {
 
 const timestamp = 1_700_000_000_000n;
 const logOf = (...batches: readonly BatchSpec[]): string =>
-  toBase64(Buffer.concat(batches.map((batch, at) => buildBatch({ ...batch, baseOffset: BigInt(at) }))));
+  Buffer.concat(batches.map((batch, at) => buildBatch({ ...batch, baseOffset: BigInt(at) }))).toBase64();
 const row = (value: string): BatchSpec => ({ records: [{ key: 'k', value, timestamp }] });
 const transaction = { transactional: true, producerId: 7n, producerEpoch: 0 };
 const abort = {

@@ -2,7 +2,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { lastOffset, type ParsedBatch, parseBatches, readBatches } from '../../wire/batch.ts';
 import { type BatchSpec, buildBatch, type RecordSpec } from '../../wire/build-batch.ts';
-import { toBase64 } from '../../wire/bytes.ts';
 import type { LibraryStage } from './library-model.ts';
 import { recordText } from './record-text.ts';
 
@@ -54,7 +53,7 @@ export async function append(state: State, count = 1, valueBytes = 0): Promise<v
 /** Appends a batch to the library's log and to the model, and checks its base offset. */
 export async function appendBatch(state: State, batch: BatchSpec): Promise<void> {
   const { stage, batches } = state;
-  const { baseOffset } = await stage.call('log.append', { batch: toBase64(buildBatch(batch)) });
+  const { baseOffset } = await stage.call('log.append', { batch: buildBatch(batch).toBase64() });
   stage.check('PRD-007', 'the base offset', baseOffset, String(endOf(state)), 'offset');
   batches.push(...parseBatches(buildBatch({ ...batch, baseOffset: endOf(state) })));
   state.written += 1;

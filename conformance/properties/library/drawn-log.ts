@@ -7,7 +7,7 @@
  */
 import { controlTypeOf, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { buildBatch, type RecordSpec } from '../../wire/build-batch.ts';
-import { joinBytes, toBase64 } from '../../wire/bytes.ts';
+import { joinBytes } from '../../wire/bytes.ts';
 import { between, type Field, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import { type Step, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';
 import { int64Boundary, type LibraryStage, type OptionalParts, renumbering } from './library-model.ts';
@@ -45,7 +45,7 @@ export const bytesOf = ({ batches }: Segment): Uint8Array => joinBytes(batches.m
 /** Converts a segment into the argument of an operation, with its bytes in base64. */
 export const fileOf = (segment: Segment): { baseOffset: string; log: string } => ({
   baseOffset: String(segment.baseOffset),
-  log: toBase64(bytesOf(segment)),
+  log: bytesOf(segment).toBase64(),
 });
 
 const idempotentProducer = 3;

@@ -4,7 +4,6 @@
  */
 
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
-import { fromBase64 } from '../../driver/subject/perform.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { offsetEntries, timeEntries } from '../../inspect/index-entries.ts';
 import { memoryTree } from '../../inspect/source.ts';
@@ -84,10 +83,13 @@ const lookUp = stepKind(
  * requirement.
  */
 export function inspectIndexes(args: LibraryArgs<'index.build'>, built: LibraryOk<'index.build'>) {
-  const [index, timeIndex] = [fromBase64(built.offsetIndex), fromBase64(built.timeIndex)];
+  const [index, timeIndex] = [
+    Uint8Array.fromBase64(built.offsetIndex),
+    Uint8Array.fromBase64(built.timeIndex),
+  ];
   const name = args.baseOffset.padStart(20, '0');
   const files = new Map([
-    [`${name}.log`, fromBase64(args.log)],
+    [`${name}.log`, Uint8Array.fromBase64(args.log)],
     [`${name}.index`, index],
     [`${name}.timeindex`, timeIndex],
   ]);

@@ -3,7 +3,6 @@
  * output.
  */
 import type { VNode } from 'preact';
-import { fromBase64 } from '../../driver/subject/perform.ts';
 import type { Evidence } from '../../judging/result.ts';
 import { type Account, accountText, markTexts, secondsText } from '../../judging/timeline/account.ts';
 import type { Cell, Picture, Step } from '../../judging/timeline/picture.ts';
@@ -87,7 +86,8 @@ function stepView(
   printing: readonly string[],
 ): VNode {
   const views = frames.map((frame) => {
-    const bytes = fromBase64(frame.bytes);
+    // `Uint8Array.fromBase64` would throw for one damaged frame of a stored report.
+    const bytes = new Uint8Array(Buffer.from(frame.bytes, 'base64'));
     const evidence = {
       ...frame,
       kind: 'frame',

@@ -14,7 +14,6 @@ import {
   prefixOf,
   type Subject,
 } from '../../driver/subject/operations.ts';
-import { fromBase64 } from '../../driver/subject/perform.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { type Change, changesIn, mayHaveApplied, type Resource, resourceText } from './setting-changes.ts';
 import { readSettings, restoreSettings, type Settings } from './setting-requests.ts';
@@ -125,7 +124,8 @@ export class ChangedSettings {
     const ok = answer.ok as { readonly connection: number; readonly frame?: string };
     if (operation === 'wire.open' && node !== this.#sessionOf()?.zookeeper)
       this.#connections.set(ok.connection, { node, unanswered: [] });
-    if (connection?.unanswered[0] && ok.frame) this.#noteResponse(connection, fromBase64(ok.frame));
+    if (connection?.unanswered[0] && ok.frame)
+      this.#noteResponse(connection, Uint8Array.fromBase64(ok.frame));
     return answer;
   }
 

@@ -5,7 +5,6 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { rowsOf } from '../../driver/client/destinations.ts';
-import { fromBase64 } from '../../driver/subject/perform.ts';
 import { apiNameOf } from '../../driver/subject/ranges.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -55,7 +54,7 @@ export function changesIn(base64: string, prefix: string): Change[] {
   const start = Buffer.from(base64.slice(0, 8), 'base64');
   if (start.byteLength < 6 || !changingApis.includes(apiNameOf(start.readInt16BE(lengthBytes)))) return [];
 
-  const payload = Buffer.from(fromBase64(base64)).subarray(lengthBytes);
+  const payload = Buffer.from(Uint8Array.fromBase64(base64)).subarray(lengthBytes);
   const request = ifReadable(() => decodeRequest(payload));
   if (request === undefined || request.body.validateOnly === true) return [];
 

@@ -13,7 +13,6 @@ import type {
   Operations,
   Subject,
 } from '../../driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../../driver/subject/perform.ts';
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 
 const endAfterMs = 5;
@@ -58,7 +57,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
   const later = (frame: Uint8Array, afterMs: number): Promise<Received> =>
     new Promise((resolve) => {
       waiting.add(resolve);
-      setTimeout(() => resolve({ frame: toBase64(frame) }), afterMs);
+      setTimeout(() => resolve({ frame: frame.toBase64() }), afterMs);
     });
   const react = (payload: Uint8Array): Promise<Received> => {
     if (!isAlive && isSlowToEnd) return Promise.resolve({ closed: true });
@@ -95,7 +94,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
       return { ok: { connection: ++connections } };
     },
     'wire.send': ({ connection, bytes }) => {
-      answers.set(connection, react(fromBase64(bytes).subarray(4)));
+      answers.set(connection, react(Uint8Array.fromBase64(bytes).subarray(4)));
       return { ok: {} };
     },
     'wire.receive': async ({ connection }) => ({ ok: await answers.get(connection)! }),

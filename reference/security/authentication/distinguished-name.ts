@@ -72,7 +72,7 @@ function attribute({ content }: Element): string {
   const keyword = KEYWORDS[identifier];
   const text = keyword === undefined ? undefined : DECODERS[value.tag]?.(value.content);
   if (text !== undefined) return `${keyword}=${escaped(text)}`;
-  const hex = Array.from(value.whole, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const hex = value.whole.toHex();
   return `${keyword ?? identifier}=#${hex}`;
 }
 

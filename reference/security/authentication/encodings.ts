@@ -5,8 +5,6 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 export const bytesOf = (text: string): Uint8Array => encoder.encode(text);
 export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);
 
-export const toBase64 = (bytes: Uint8Array): string => bytes.toBase64();
-
 /** `undefined` unless the text is base64 with its padding. */
 export function fromBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return undefined;

@@ -9,7 +9,7 @@
  *         core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala#toJsonCompatibleMap
  */
 import { type Int64, int64, MAX_INT64 } from '../../core/protocol/int64.ts';
-import { fromBase64, toBase64 } from '../../security/authentication/encodings.ts';
+import { fromBase64 } from '../../security/authentication/encodings.ts';
 import type { DelegationToken, ScramCredential } from '../../security/authentication/mechanisms/mechanism.ts';
 import { desanitize, sanitize } from './entity-names.ts';
 import { asDigits, asInt, asList, asText, readJson, readText, writeText } from './json.ts';
@@ -21,7 +21,7 @@ export const NEXT_TOKEN_CHANGE_PATH = `${TOKEN_CHANGES_PATH}/token_change_`;
 export const tokenPath = (tokenId: string): string => `${TOKENS_PATH}/${tokenId}`;
 
 export const encodeCredential = ({ salt, storedKey, serverKey, iterations }: ScramCredential): string =>
-  `salt=${toBase64(salt)},stored_key=${toBase64(storedKey)},server_key=${toBase64(serverKey)},iterations=${iterations}`;
+  `salt=${salt.toBase64()},stored_key=${storedKey.toBase64()},server_key=${serverKey.toBase64()},iterations=${iterations}`;
 
 export function decodeCredential(text: string | undefined): ScramCredential | undefined {
   const field = (name: string): string | undefined =>

@@ -7,7 +7,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { perform, toBase64 } from '../../../conformance/driver/subject/perform.ts';
+import { perform } from '../../../conformance/driver/subject/perform.ts';
 import { framed, type Session } from '../../../conformance/driver/subject/session.ts';
 import { FrameSplitter } from '../../../conformance/wire/frames.ts';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
@@ -36,7 +36,7 @@ async function relay({ subject, nodes }: Session, socket: Socket, repeatsProduce
       for (const frame of splitter.take(bytes)) {
         if (frame.readInt16BE() !== apiKeys.Produce && ++count > quickRequests)
           await perform(subject, 'time.advance', { ms: slowMs });
-        const sending = { connection, bytes: toBase64(framed(frame)) };
+        const sending = { connection, bytes: framed(frame).toBase64() };
         if (repeatsProduce && repeated === undefined && frame.readInt16BE() === apiKeys.Produce) {
           repeated = frame.readInt32BE(4);
           await perform(subject, 'wire.send', sending);

@@ -3,7 +3,7 @@
  * both modes.
  */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
-import { fromBase64, perform, toBase64 } from '../../../conformance/driver/subject/perform.ts';
+import { perform } from '../../../conformance/driver/subject/perform.ts';
 import { apiNameOf } from '../../../conformance/driver/subject/ranges.ts';
 import { decodeResponse, encodeRequest } from '../../../conformance/wire/request.ts';
 import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
@@ -51,13 +51,17 @@ async function announcedBy(cluster: (typeof clusters)[number]): Promise<Announce
   const size = cluster.mode === 'zk' ? {} : { controllers: 1 };
   const { nodes, controllers = [] } = await perform(subject, 'cluster.start', { config: {}, ...size });
   const payload = encodeRequest('ApiVersions', 0, {}, { correlationId: 1, clientId: 'ktck' });
-  const bytes = toBase64(Uint8Array.from([0, 0, 0, payload.length, ...payload]));
+  const bytes = Uint8Array.from([0, 0, 0, payload.length, ...payload]).toBase64();
   const announced: Announced[] = [];
   for (const node of [nodes[0]!.id, ...controllers]) {
     const { connection } = await perform(subject, 'wire.open', { node });
     await perform(subject, 'wire.send', { connection, bytes });
     const answer = await perform(subject, 'wire.receive', { connection, timeoutMs: 5_000 });
-    const { body } = decodeResponse('ApiVersions', 0, fromBase64((answer as { frame: string }).frame));
+    const { body } = decodeResponse(
+      'ApiVersions',
+      0,
+      Uint8Array.fromBase64((answer as { frame: string }).frame),
+    );
     announced.push(...(body.apiKeys as unknown as Announced[]));
   }
   return announced;

@@ -7,7 +7,6 @@ import {
   situationsIn,
 } from '../../../properties/library/cleaning-rules.ts';
 import { buildBatch, parseBatches } from '../../../wire/batch.ts';
-import { toBase64 } from '../../../wire/bytes.ts';
 import { specJson } from '../../../wire/fixtures.ts';
 import { fixedChecks } from '../fixed-checks.ts';
 import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
@@ -55,8 +54,8 @@ function confusableRecords(): LibraryArgs<'log.compact'> {
   const dirty = [0xfa, 0xfb].map((byte) => ({ key: Uint8Array.of(byte), value: 'v', timestamp }));
   return {
     segments: [
-      { baseOffset: '0', log: toBase64(buildBatch({ records: clean, ...withDeleteHorizon })) },
-      { baseOffset: '2', log: toBase64(buildBatch({ records: dirty, baseOffset: 2n })) },
+      { baseOffset: '0', log: buildBatch({ records: clean, ...withDeleteHorizon }).toBase64() },
+      { baseOffset: '2', log: buildBatch({ records: dirty, baseOffset: 2n }).toBase64() },
       { baseOffset: '4', log: '' },
     ],
     firstDirtyOffset: '2',
@@ -71,7 +70,7 @@ function confusableRecords(): LibraryArgs<'log.compact'> {
 function futureSegment(): LibraryArgs<'log.compact'> {
   const records = ['old', 'new'].map((value) => ({ key: 'k', value, timestamp: 1_600_000_000_700n }));
   const segments = [
-    { baseOffset: '0', log: toBase64(buildBatch({ records })) },
+    { baseOffset: '0', log: buildBatch({ records }).toBase64() },
     { baseOffset: '2', log: '' },
   ];
   return { ...confusableRecords(), segments, firstDirtyOffset: '0', now: '1600000000000' };
@@ -124,7 +123,7 @@ function supersededSegment(): LibraryArgs<'log.compact'>['segments'] {
     buildBatch({ records: [{ key, value: 'v'.repeat(400), timestamp: 1_600_000_000_000n }], baseOffset });
   const segmentAt = (baseOffset: bigint) => ({
     baseOffset: String(baseOffset),
-    log: toBase64(Buffer.concat([batchAt(baseOffset, 'a'), batchAt(baseOffset + 1n, 'b')])),
+    log: Buffer.concat([batchAt(baseOffset, 'a'), batchAt(baseOffset + 1n, 'b')]).toBase64(),
   });
   return [segmentAt(0n), segmentAt(2n), { baseOffset: '4', log: '' }];
 }

@@ -34,7 +34,6 @@ import {
   withoutSegments,
 } from '../../../properties/library/log-damage.ts';
 import { type BatchSpec, buildBatch, readBatches } from '../../../wire/batch.ts';
-import { toBase64 } from '../../../wire/bytes.ts';
 import { fixedChecks } from '../fixed-checks.ts';
 import { givenLogOf, logStage, withoutLargeOffsets } from '../given-log.ts';
 import type { LibraryCase, ModelContext } from '../library-case.ts';
@@ -337,7 +336,7 @@ const producedBatches = ({ int64, int16 }: Boundary): BatchSpec[] =>
  */
 async function accepts(context: ModelContext, batch: BatchSpec): Promise<boolean> {
   const { stage } = await newLog(logStage(context, checksOf(context, 'of a new log')), segmentBytes);
-  return await stage.call('log.append', { batch: toBase64(buildBatch(batch)) }).then(
+  return await stage.call('log.append', { batch: buildBatch(batch).toBase64() }).then(
     () => true,
     () => false,
   );

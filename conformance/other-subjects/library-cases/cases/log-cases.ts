@@ -17,7 +17,6 @@ import { buildBatch, parseBatches } from '../../../wire/batch.ts';
 import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
 
 const segmentBytes = 1_000_000;
-const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'base64'));
 
 /** A batch with one record for each value. */
 const batchOf = (...values: readonly string[]): string =>
@@ -25,7 +24,7 @@ const batchOf = (...values: readonly string[]): string =>
 
 /** The records of the batches, as offset and value. */
 const recordsIn = (batches: string): [string, string][] =>
-  parseBatches(fromBase64(batches)).flatMap(({ records }) =>
+  parseBatches(Uint8Array.fromBase64(batches)).flatMap(({ records }) =>
     records.map(({ offset, value }): [string, string] => [
       String(offset),
       Buffer.from(value ?? []).toString(),
@@ -111,7 +110,7 @@ const limited = defineLibraryCase({
     await filledLog(context);
     const { batches } = await call('log.read', { offset: '0', maxBytes: 0 });
     expect('FET-004', recordsIn(batches), 'the records with maxBytes 0').equals(records.slice(0, 1));
-    const firstBytes = fromBase64(batches).length;
+    const firstBytes = Uint8Array.fromBase64(batches).length;
     const more = await call('log.read', { offset: '0', maxBytes: firstBytes + 1 });
     expect('FET-005', recordsIn(more.batches), 'the records where one batch fits').equals(
       records.slice(0, 1),
@@ -196,7 +195,7 @@ async function afterDamage(
 ): Promise<{ logEndOffset: string; next: string }> {
   const { call, kill, directory } = context;
   await filledLog(context);
-  const [last] = parseBatches(fromBase64(batchOf(...contents.at(-1)!)));
+  const [last] = parseBatches(Uint8Array.fromBase64(batchOf(...contents.at(-1)!)));
   if (fileEndingWith(directory, last!) === undefined) await call('log.flush', {});
   await kill();
   const { path, bytes } = segmentOf(directory);

@@ -10,7 +10,6 @@ import { gzipSync } from 'node:zlib';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
 import type { Answer, ListenerChoice, OperationName, Subject } from '../../../driver/subject/operations.ts';
-import { fromBase64 } from '../../../driver/subject/perform.ts';
 import { apiNameOf } from '../../../driver/subject/ranges.ts';
 import type { Session } from '../../../driver/subject/session.ts';
 import { foundDefaults } from '../../../driver/topics/defaults.ts';
@@ -127,7 +126,7 @@ function hasCredential({ operation, args, answer }: RecordedCall): boolean {
   const { bytes, listener } = args as { bytes?: string; listener?: ListenerChoice };
   if (operation === 'wire.open') return listener?.protocol.startsWith('SASL') ?? false;
   const ok = answer && 'ok' in answer ? answer.ok : {};
-  const data = fromBase64(
+  const data = Uint8Array.fromBase64(
     bytes ?? ('frame' in ok ? String(ok.frame) : 'bytes' in ok ? String(ok.bytes) : ''),
   );
   const api = operation === 'wire.send' && data[4] === 0 ? apiNameOf(data[5] ?? 0) : undefined;

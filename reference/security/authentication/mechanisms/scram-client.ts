@@ -4,7 +4,7 @@
  * Errors  a failure if the other node does not know the password, too.
  * Source  RFC 5802
  */
-import { bytesOf, fromBase64, textOf, toBase64 } from '../encodings.ts';
+import { bytesOf, fromBase64, textOf } from '../encodings.ts';
 import type { ClientExchange, LoginPorts } from './mechanism.ts';
 import { newNonce } from './scram.ts';
 import { FEWEST_ITERATIONS, MOST_ITERATIONS, type ScramKind, scramKeys, xor } from './scram-keys.ts';
@@ -34,11 +34,11 @@ export function* scramClient(
     kind,
     cryptography,
   );
-  const final = `c=${toBase64(bytesOf(HEADER))},r=${nonce}`;
+  const final = `c=${bytesOf(HEADER).toBase64()},r=${nonce}`;
   const signed = bytesOf(`${first},${challenge},${final}`);
   const proof = xor(keys.clientKey, cryptography.hmac(kind.hash, keys.storedKey, signed));
-  const answer = yield bytesOf(`${final},p=${toBase64(proof)}`);
+  const answer = yield bytesOf(`${final},p=${proof.toBase64()}`);
 
-  const expected = bytesOf(`v=${toBase64(cryptography.hmac(kind.hash, keys.serverKey, signed))}`);
+  const expected = bytesOf(`v=${cryptography.hmac(kind.hash, keys.serverKey, signed).toBase64()}`);
   return cryptography.areEqual(expected, answer) ? undefined : { failed: 'its SCRAM signature is wrong' };
 }

@@ -8,7 +8,7 @@
  *         KIP-48
  */
 import { type Principal, userPrincipal } from '../../../core/base/principal.ts';
-import { bytesOf, textOf, toBase64, toBase64Url } from '../encodings.ts';
+import { bytesOf, textOf, toBase64Url } from '../encodings.ts';
 import {
   authorizationIdFault,
   type Credentials,
@@ -64,7 +64,7 @@ export const scramMechanism =
       if (fault !== undefined) return fault;
       const { salt, iterations } = account.credential;
       const nonce = first.nonce + newNonce(options); // AUN-014
-      const challenge = `r=${nonce},s=${toBase64(salt)},i=${iterations}`;
+      const challenge = `r=${nonce},s=${salt.toBase64()},i=${iterations}`;
       challenged = { account, nonce, transcript: `${first.bare},${challenge}` };
       return { reply: bytesOf(challenge) };
     };
@@ -96,5 +96,5 @@ function verify(text: string, { account, nonce, transcript }: Challenged, option
   const isProven = cryptography.areEqual(credential.storedKey, cryptography.hash(kind.hash, clientKey));
   if (!isProven) return invalidCredentials(kind.name); // AUN-013
   const signature = cryptography.hmac(kind.hash, credential.serverKey, signed);
-  return { reply: bytesOf(`v=${toBase64(signature)}`), principal, expiresAtWallMs };
+  return { reply: bytesOf(`v=${signature.toBase64()}`), principal, expiresAtWallMs };
 }

@@ -5,12 +5,11 @@
  *         the next lookup.
  * Source  OURS
  */
-import { toBase64 } from '../encodings.ts';
 import type { DelegationToken } from '../mechanisms/mechanism.ts';
 import type { TokenSecrets } from './token-secrets.ts';
 
 /** Half of the HMAC finds the token. The whole one is then compared in constant time. */
-const keyOf = (hmac: Uint8Array): string => toBase64(hmac.subarray(0, 32));
+const keyOf = (hmac: Uint8Array): string => hmac.subarray(0, 32).toBase64();
 
 export class TokenIndex {
   readonly #tokens = new Map<string, DelegationToken>();

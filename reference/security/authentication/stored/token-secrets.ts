@@ -7,7 +7,7 @@
  *         #prepareScramCredentials
  */
 import { type Principal, userPrincipal } from '../../../core/base/principal.ts';
-import { bytesOf, toBase64 } from '../encodings.ts';
+import { bytesOf } from '../encodings.ts';
 import type { DelegationToken, LoginPorts } from '../mechanisms/mechanism.ts';
 import type { Account } from '../mechanisms/scram.ts';
 import { FEWEST_ITERATIONS, type ScramKind, scramKeys } from '../mechanisms/scram-keys.ts';
@@ -50,7 +50,7 @@ export class TokenSecrets {
   #newAccount({ tokenId, owner, expirationTimestamp }: DelegationToken, kind: ScramKind): Account {
     const { cryptography, random } = this.#ports;
     const salt = random.bytes('scram', SALT_BYTES);
-    const password = bytesOf(toBase64(this.hmacOf(tokenId)));
+    const password = bytesOf(this.hmacOf(tokenId).toBase64());
     const salted = cryptography.stretch(kind.hash, password, salt, FEWEST_ITERATIONS);
     const { storedKey, serverKey } = scramKeys(salted, kind, cryptography);
     return {
