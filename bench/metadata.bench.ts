@@ -60,7 +60,7 @@ async function measureQuorums(): Promise<Results> {
 }
 
 /** One row for each subject and size, with a column for each product. */
-function rowsOf(
+function resultRows(
   results: Results,
   subjects: readonly string[],
   of: (measured: Measured) => ReadonlyMap<string, number>,
@@ -83,13 +83,13 @@ its figures. In [ZooKeeper mode](#elections-in-zookeeper-mode) a new controller 
 
 ${table(
   ['event', 'partitions', ...products],
-  rowsOf(results, events, ({ failoverMs }) => failoverMs),
+  resultRows(results, events, ({ failoverMs }) => failoverMs),
 )}`;
   const oneChange = `The table shows the CPU microseconds of the active controller for a request with one change, as the mean of ${changesEach} requests after an equally long warm-up.
 
 ${table(
   ['change', 'partitions', ...products],
-  rowsOf(results, changes, ({ cpuMicroseconds }) => cpuMicroseconds),
+  resultRows(results, changes, ({ cpuMicroseconds }) => cpuMicroseconds),
 )}`;
   return [
     { title: 'Failover of the active controller', text: failovers },

@@ -139,7 +139,7 @@ async function figuresOf(work: Work, cwd: string, out: string): Promise<Record<s
   };
 }
 
-async function rowsOf(name: string, clones: readonly string[]): Promise<string[][]> {
+async function measureRows(name: string, clones: readonly string[]): Promise<string[][]> {
   const work = works[name]!;
   const outputs = join(root, 'out/waiting', name);
   rmSync(outputs, { recursive: true, force: true });
@@ -164,7 +164,7 @@ async function rowsOf(name: string, clones: readonly string[]): Promise<string[]
 const { path, remove } = temporaryDirectory('ktck-waiting-');
 const clones = [cloneOf(commit, join(path, 'before')), cloneOf('HEAD', join(path, 'now'))];
 const rows: string[][] = [];
-for (const name of names) rows.push(...(await rowsOf(name, clones)));
+for (const name of names) rows.push(...(await measureRows(name, clones)));
 await remove();
 const text = `Each command is timed from the start to the end of its process, in fresh clones of two commits that take turns. The figures are medians, and the times are in seconds. The connections include the polls of starting nodes, and those of the proxies between nodes.
 

@@ -9,7 +9,7 @@ import { getHeapStatistics } from 'node:v8';
 import { withoutSecrets } from '../conformance/driver/security/secrets.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 
-export const exitCodes = { usage: 64, badData: 65, unavailable: 69, kitFault: 70, interrupted: 130 } as const;
+export const exitCodes = { usage: 64, badData: 65, unavailable: 69, kitBug: 70, interrupted: 130 } as const;
 
 /** Exits at once when the process is interrupted, so that its cleanups run before it ends. */
 export function exitWhenInterrupted(): void {
@@ -27,7 +27,7 @@ const sentences = new Set([
   'SubjectUnavailable',
   'BrokenSuite',
   'BadAdapter',
-  'AdapterFault',
+  'AdapterError',
   'UnsupportedPlatform',
 ]);
 
@@ -49,11 +49,11 @@ export function exitCodeOfError(error: unknown): number {
   if (error instanceof Error && error.name === 'BadAdapter') return exitCodes.badData;
   if (error instanceof Error && error.name === 'UnsupportedPlatform') return exitCodes.unavailable;
   if (remedyFor(error) !== undefined) return exitCodes.usage;
-  if (error instanceof SubjectUnavailable || isAdapterFault(error)) return exitCodes.unavailable;
-  return exitCodes.kitFault;
+  if (error instanceof SubjectUnavailable || isAdapterError(error)) return exitCodes.unavailable;
+  return exitCodes.kitBug;
 }
 
-const isAdapterFault = (error: unknown): boolean => error instanceof Error && error.name === 'AdapterFault';
+const isAdapterError = (error: unknown): boolean => error instanceof Error && error.name === 'AdapterError';
 
 const freeSpace = 'Free up space, or choose another location for the output and for TMPDIR.';
 const moreFiles = 'Raise the limit of open files (ulimit -n), or use fewer --jobs.';
@@ -100,7 +100,7 @@ function wholeSentenceOf(error: unknown): string {
 export function exitAfterUncaught(error: unknown): never {
   const exitCode = exitCodeOfError(error);
   const message =
-    exitCode === exitCodes.kitFault
+    exitCode === exitCodes.kitBug
       ? `An uncaught error in ktck, or in an adapter or case that it has loaded: ${withoutSecrets(inspect(error))}`
       : sentenceOf(error);
   process.stderr.write(`${message}\n`);

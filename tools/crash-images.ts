@@ -104,7 +104,7 @@ async function columnFor(address: string, only: string): Promise<Column> {
     progress: new Progress(standardScreen()),
     argv: process.argv.slice(2),
   });
-  if (outcome.report === undefined) throw new CommandError(exitCodes.kitFault, 'No report was written.');
+  if (outcome.report === undefined) throw new CommandError(exitCodes.kitBug, 'No report was written.');
   return columnOf(outcome.report);
 }
 

@@ -15,7 +15,7 @@ import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
-import { withKnownFault } from '../conformance/judging/verdict/known-faults.ts';
+import { withKnownBugs } from '../conformance/judging/verdict/known-bugs.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { isApacheKafka } from '../conformance/reports/traceability/matrix.ts';
 import { currentCommit } from '../conformance/reports/traceability/measured-commit.ts';
@@ -81,7 +81,7 @@ async function commitReport(subject: ExternalSubject, path: string): Promise<num
   if (report.header.tool.commit === 'released')
     refuse(help, `${path} names no commit: make the report in a clone.`);
   const knownAs = isApacheKafka(subject) ? `apache-kafka@${tested.version}` : address;
-  const cases = report.cases.map((result) => withKnownFault(result, knownAs));
+  const cases = report.cases.map((result) => withKnownBugs(result, knownAs));
   return await commitVerdicts(subject, { report: { ...report, cases } }, say);
 }
 

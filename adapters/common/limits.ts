@@ -5,7 +5,7 @@
  * Shape   topics count from the CreateTopics that names them until the broker refuses them or a DeleteTopics
  *         names them, so cases delete theirs.
  */
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import { type Limits, type Subject, topicLimit } from '../../conformance/driver/subject/operations.ts';
 import { decodeRequest, decodeResponse } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -53,7 +53,7 @@ function excessOf(
   if (api === 'Produce' && largestRecordBytes(body) > maxRecordBytes)
     return `the case writes more than ${maxRecordBytes} bytes at once (limits.maxRecordBytes)`;
   if (!/^Create(Topics|Partitions)$/.test(api) || replicationFactor === undefined) return undefined;
-  const other = rowsOf(body.topics)
+  const other = asList(body.topics)
     .map(replicasOf)
     .find((count) => count > 0 && count !== replicationFactor);
   return other === undefined
@@ -62,7 +62,7 @@ function excessOf(
 }
 
 const replicasOf = ({ assignments, replicationFactor }: Tree): number =>
-  rowsOf(rowsOf(assignments)[0]?.brokerIds).length || Number(replicationFactor);
+  asList(asList(assignments)[0]?.brokerIds).length || Number(replicationFactor);
 
 class TopicCount {
   readonly #most: number;
@@ -100,7 +100,7 @@ class TopicCount {
     );
     if (!response || response.header.correlationId !== open.request.header.correlationId) return;
     this.#open.delete(connection);
-    for (const { name, errorCode } of rowsOf(response.body.topics))
+    for (const { name, errorCode } of asList(response.body.topics))
       if (!mayExist.includes(errorCode) && open.added.includes(name)) this.#names.delete(name);
   }
 }
@@ -116,12 +116,12 @@ function readable<Message>(decode: () => Message): Message | undefined {
 }
 
 const namesIn = (body: Tree): unknown[] => [
-  ...rowsOf(body.topics).map(({ name }) => name),
-  ...rowsOf(body.topicNames),
+  ...asList(body.topics).map(({ name }) => name),
+  ...asList(body.topicNames),
 ];
 
 function largestRecordBytes(produce: Tree): number {
-  const partitions = rowsOf(produce.topicData).flatMap((topic) => rowsOf(topic.partitionData));
+  const partitions = asList(produce.topicData).flatMap((topic) => asList(topic.partitionData));
   const sizes = partitions.map(({ records }) => (records instanceof Uint8Array ? records.byteLength : 0));
   return sizes.reduce((largest, size) => Math.max(largest, size), 0);
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { AdapterError } from '../../conformance/driver/library/subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { greeting } from '../../reference/testing/zookeeper-rig.ts';
 import { frameOf } from '../../reference/zookeeper/client/client-codec.ts';
@@ -47,7 +47,7 @@ test('after ZooKeeper has refused a feature, operations are faults of the adapte
     await socket.toArray();
 
     const error = await subject.call('wire.open', { node: nodes[0].id }).catch((thrown) => thrown);
-    expect(error).toBeInstanceOf(AdapterFault);
+    expect(error).toBeInstanceOf(AdapterError);
     expect(error.message).toMatch(limit);
   } finally {
     await subject.stop();

@@ -3,11 +3,11 @@
  *
  * Shape   the server adds the feature to a file before it refuses the request, so the file is there before a
  *         node can fail because of it. From then on each operation of the subject throws, and no exit counts.
- * Errors  `SubjectUnavailable` in place of the start of a cluster, `AdapterFault` in place of other answers.
+ * Errors  `SubjectUnavailable` in place of the start of a cluster, `AdapterError` in place of other answers.
  */
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { AdapterError } from '../../conformance/driver/library/subject.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { LACKED_FEATURES_VARIABLE } from '../../reference/hosts/node/launch/lacked-features.ts';
 import type { LaunchOptions } from './launch-options.ts';
@@ -45,7 +45,7 @@ function withinLimits(subject: Subject, file: string): Subject {
       if (operation === 'cluster.stop' || !existsSync(file)) return;
       throw operation === 'cluster.start'
         ? new SubjectUnavailable(limitIn(file))
-        : new AdapterFault(limitIn(file));
+        : new AdapterError(limitIn(file));
     });
 
   return {

@@ -3,13 +3,13 @@
  * operation.
  *
  * Units   time limits are real milliseconds.
- * Errors  `BadAdapter` for a file that is no adapter; `AdapterFault` for one that throws, hangs or answers in
+ * Errors  `BadAdapter` for a file that is no adapter; `AdapterError` for one that throws, hangs or answers in
  *         another form. Both name the file.
  */
 
 import { existsSync } from 'node:fs';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import { AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { AdapterError } from '../../conformance/driver/library/subject.ts';
 import { keepInheritedPasswords, withoutPasswords } from '../../conformance/driver/security/passwords.ts';
 import {
   type Adapter,
@@ -64,7 +64,7 @@ const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubjec
       openLimitMs * scale,
       async () => await adapter.open(address, options),
     ).catch((error: unknown) => {
-      throw error instanceof AdapterFault ? new SubjectUnavailable(`${error.message}.`) : error;
+      throw error instanceof AdapterError ? new SubjectUnavailable(`${error.message}.`) : error;
     });
     const fault = subjectFault(subject);
     if (fault !== undefined) throw new SubjectUnavailable(`${file} did not open a subject: ${fault}.`);
@@ -99,7 +99,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     const answer = await guarded(file, operation, limitMs, async () => await subject.call(operation, args));
     const fault = brokerAnswerFault(operation, answer);
     if (fault === undefined) return answer;
-    throw new AdapterFault(`${file} answered ${operation} in the wrong format: ${fault}`);
+    throw new AdapterError(`${file} answered ${operation} in the wrong format: ${fault}`);
   };
   const { openAnother } = subject;
   const unlimited: Subject = {
@@ -144,14 +144,14 @@ async function guarded<Result>(
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     const sentence = `${file} did not finish ${what} within ${limitMs / 1000} s`;
-    timer = setTimeout(() => reject(new AdapterFault(sentence)), limitMs);
+    timer = setTimeout(() => reject(new AdapterError(sentence)), limitMs);
   });
   try {
     return await Promise.race([work(), late]);
   } catch (error) {
-    const isKnown = error instanceof AdapterFault || (error as Error)?.name === 'SubjectUnavailable';
+    const isKnown = error instanceof AdapterError || (error as Error)?.name === 'SubjectUnavailable';
     if (isKnown) throw error;
-    throw new AdapterFault(
+    throw new AdapterError(
       `${file} threw in ${what}: ${error instanceof Error ? error.message : String(error)}`,
     );
   } finally {

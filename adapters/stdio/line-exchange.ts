@@ -2,10 +2,10 @@
  * A command that answers each line on its standard input with one line on its standard output.
  *
  * Units   times are real milliseconds.
- * Errors  `AdapterFault` if it ends, does not answer, or writes something else; the command is killed then.
+ * Errors  `AdapterError` if it ends, does not answer, or writes something else; the command is killed then.
  */
 import { shown } from '../../conformance/driver/library/check-answer.ts';
-import { AdapterEnded, AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { AdapterEnded, AdapterError } from '../../conformance/driver/library/subject.ts';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 import { ProcessGroup } from '../launch/process-group.ts';
 
@@ -118,7 +118,7 @@ export class LineExchange {
     this.#wake = undefined;
   }
 
-  #ended(how: string, operation: string): AdapterFault {
+  #ended(how: string, operation: string): AdapterError {
     const half =
       this.#unreadBytes > 0
         ? ` in the middle of the line ${quoted(Buffer.concat(this.#chunks).toString())}`
@@ -130,8 +130,8 @@ export class LineExchange {
     return new AdapterEnded(this.#fault(`${how}${half}${said}`, operation).message);
   }
 
-  #fault(what: string, operation: string): AdapterFault {
-    return new AdapterFault(`${this.#source} ${what}; expected one JSON line that answers ${operation}`);
+  #fault(what: string, operation: string): AdapterError {
+    return new AdapterError(`${this.#source} ${what}; expected one JSON line that answers ${operation}`);
   }
 
   #parsed(line: string, id: number, operation: string): unknown {

@@ -4,7 +4,7 @@
  *
  * Shape   {"id", "operation", "args"} → {"id", "ok"} or {"id", "error"} or {"id", "unsupported"}; the first
  *         operation is `hello`.
- * Errors  `SubjectUnavailable` if the command does not answer `hello`; later failures are an `AdapterFault`,
+ * Errors  `SubjectUnavailable` if the command does not answer `hello`; later failures are an `AdapterError`,
  *         after which a new process starts.
  */
 import {

@@ -2,14 +2,14 @@
  * A command that reads one JSON line for each operation and answers it with one line. The first operation is
  * `hello`.
  *
- * Errors  `AdapterFault` if it ends, is silent or writes something else.
+ * Errors  `AdapterError` if it ends, is silent or writes something else.
  */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
 import { hello, libraryProtocol } from '../../conformance/driver/library/operations.ts';
 import type { Shape, ValueOf } from '../../conformance/driver/library/shapes.ts';
-import { AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { AdapterError } from '../../conformance/driver/library/subject.ts';
 import { keepInheritedPasswords } from '../../conformance/driver/security/passwords.ts';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
@@ -54,7 +54,7 @@ export class StdioCommand {
     if (validate(facts)) return facts;
     await this.kill();
     const { instancePath, message, params } = validate.errors![0]!;
-    throw new AdapterFault(
+    throw new AdapterError(
       `${this.source} answered hello with ${shown(answer)}: "ok"${instancePath.replaceAll('/', '.')} ${message}${allowedValues(params)}`,
     );
   }
@@ -62,7 +62,7 @@ export class StdioCommand {
   /** The first start. A command that cannot say hello is no subject. */
   async introduce(): Promise<Hello> {
     return await this.start().catch((error: unknown) => {
-      throw error instanceof AdapterFault ? new SubjectUnavailable(`${error.message}.`) : error;
+      throw error instanceof AdapterError ? new SubjectUnavailable(`${error.message}.`) : error;
     });
   }
 

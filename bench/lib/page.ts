@@ -61,12 +61,12 @@ const sectionIn = (sections: readonly string[], title: string): string | undefin
 export function withSections(page: string, sections: readonly string[]): string {
   const all = [...sections, ...page.split(/\n(?=## )/)];
   const kept = titles.flatMap((title) => sectionIn(all, title) ?? []);
-  const summary = summaryTable((title) => rowsOf(sectionIn(kept, title) ?? ''));
+  const summary = summaryTable((title) => tableCells(sectionIn(kept, title) ?? ''));
   return [introduction, `${summary}\n`, ...kept].join('\n');
 }
 
 /** The lines of the table in a section, as cells. */
-const rowsOf = (section: string): string[][] =>
+const tableCells = (section: string): string[][] =>
   (section.match(/^\|.*\|$/gm) ?? []).map((line) =>
     line
       .slice(1, -1)
@@ -93,8 +93,8 @@ const noteOn = (names: readonly string[], how: string): string[] =>
  * which it still has a row.
  */
 export function withRows(section: string, partial: string, how: string): string {
-  const measured = rowsOf(partial).slice(2);
-  const [head, , ...earlier] = rowsOf(section);
+  const measured = tableCells(partial).slice(2);
+  const [head, , ...earlier] = tableCells(section);
   const byKey = new Map(
     [earlier, measured].flatMap((all) => all.map((row, at) => [keyOf(row, at, all), row])),
   );
@@ -118,7 +118,7 @@ export function withRows(section: string, partial: string, how: string): string 
 
 /** Whether the tables have the same heading. Rows that compare with another commit do not fit together. */
 export const haveSameColumns = (section: string, other: string): boolean =>
-  String(rowsOf(section)[0]) === String(rowsOf(other)[0]);
+  String(tableCells(section)[0]) === String(tableCells(other)[0]);
 
 /** The command of a benchmark, without the directories of this machine. */
 export const commandOf = (name: string, args: readonly string[]): string =>

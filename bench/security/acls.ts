@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { mechanismOf } from '../../adapters/common/secured-cluster.ts';
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
@@ -44,7 +44,7 @@ export async function addAcls(broker: BenchBroker, count: number): Promise<void>
   const client = await RawClient.connect(broker.bootstrap);
   for (let at = 0; at < count; at += aclsPerRequest) {
     const { results } = await client.call('CreateAcls', 2, { creations: all.slice(at, at + aclsPerRequest) });
-    const refused = rowsOf(results).find(({ errorCode }) => errorCode !== 0);
+    const refused = asList(results).find(({ errorCode }) => errorCode !== 0);
     if (refused !== undefined)
       throw new Error(`${broker.name} answered CreateAcls with error ${refused.errorCode}`);
   }
@@ -58,7 +58,7 @@ export async function addAcls(broker: BenchBroker, count: number): Promise<void>
   };
   for (
     let tries = 1;
-    rowsOf((await client.call('DescribeAcls', 2, filter)).resources).length === 0;
+    asList((await client.call('DescribeAcls', 2, filter)).resources).length === 0;
     tries++
   ) {
     if (tries === 600) throw new Error(`${broker.name} does not describe the ACL of the producer`);

@@ -8,7 +8,7 @@
 import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
-import { AdapterFault, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
+import { AdapterError, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
@@ -127,7 +127,7 @@ async function examineLibrary(subject: LibrarySubject): Promise<boolean> {
     try {
       checkedAnswer(operation, await subject.call(operation, args as never), subject.source);
     } catch (error) {
-      if (!(error instanceof AdapterFault)) throw error;
+      if (!(error instanceof AdapterError)) throw error;
       row('wrong', error.message);
       isSound = false;
     }
@@ -162,7 +162,7 @@ async function examineClient(address: string): Promise<void> {
   try {
     requireForm('events', clientOperations.events.ok, await adapter.call('events', {}), subject.source);
   } catch (error) {
-    if (!(error instanceof AdapterFault)) throw error;
+    if (!(error instanceof AdapterError)) throw error;
     row('wrong', error.message);
     isSound = false;
   }

@@ -13,9 +13,9 @@ import type { CaseOutline } from '../../conformance/case.ts';
 import { isLibraryOperation, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { restartTest } from '../../conformance/judging/result.ts';
-import { knownFaults } from '../../conformance/judging/verdict/known-faults.ts';
+import { knownBugs } from '../../conformance/judging/verdict/known-bugs.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
-import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.ts';
+import { bugTitle, violatedBy } from '../../conformance/reports/known-bugs.ts';
 import { casesOfRequirement } from '../../conformance/reports/traceability/own-cases.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
@@ -146,9 +146,9 @@ function explainRequirement(id: RequirementId, suite: readonly Explained[]): str
     ...(ambiguity ? [`Permitted difference: ${ambiguity}`, ''] : []),
     ...section(
       'Known bugs of Apache Kafka',
-      knownFaults
+      knownBugs
         .filter((fault) => violatedBy(fault).includes(id))
-        .map((fault) => `${faultTitle(fault)} (${fault.reproducedOn.join(', ')})`),
+        .map((fault) => `${bugTitle(fault)} (${fault.reproducedOn.join(', ')})`),
     ),
     ...section(
       'Cases',

@@ -70,8 +70,8 @@ async function listFailures({ json, report, select, skip, req, level = [] }: Lis
   const { entriesIn } = await import('../run/numbered-entries.ts');
   const { entryLines, entryList } = await import('../../conformance/reports/entry-list.ts');
 
-  const { folder, findings } = entriesIn(report);
-  const entries = entryList(findings);
+  const { folder, entries: all } = entriesIn(report);
+  const entries = entryList(all);
   if (json) return void process.stdout.write(`${JSON.stringify(entries, null, 2)}\n`);
   for (const line of entryLines(entries)) process.stdout.write(`${line}\n`);
   process.stderr.write(

@@ -13,7 +13,7 @@ import { caseName } from '../../conformance/judging/result.ts';
 import { accountLines, frameTitle } from '../../conformance/reports/account-text.ts';
 import type { BugEntry } from '../../conformance/reports/bug-entries.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
-import { faultTitle } from '../../conformance/reports/known-faults.ts';
+import { bugTitle } from '../../conformance/reports/known-bugs.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
@@ -174,7 +174,7 @@ async function reproBug(bug: BugEntry, address: string | undefined, flags: Repro
   const { bugEnding, runBug } = await import('../repro/known-bug.ts');
   const { subject: _file, adapter: _adapter, report: _report, frames: showsFrames, ...rest } = flags;
   const screen = standardScreen();
-  screen.write(`${faultTitle(bug)}\n`);
+  screen.write(`${bugTitle(bug)}\n`);
 
   const isOfZk = caseIndex.brokers.some(({ id, needs }) => id === bug.case && needs?.includes('zookeeper'));
   const usual = `apache-kafka@${bug.reproduction.release}${isOfZk ? '?mode=zk' : ''}`;

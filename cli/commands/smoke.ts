@@ -11,9 +11,13 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { clientsText } from '../../conformance/reports/terminal-clients.ts';
 import { verdictWords } from '../../conformance/reports/verdict-words.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
+import { clientFeatureCase } from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
+import {
+  clientFeatureOf,
+  clientFeatures,
+  featureCases,
+} from '../../conformance/testkit/emulated-clients/client-features.ts';
 import type { ClientKey } from '../../conformance/testkit/emulated-clients/clients.ts';
-import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
-import { clientFeatures, columnOf, columns } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -72,9 +76,9 @@ async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void
     ...chosen,
     ...(flags.realClients
       ? await withRealClients(choice, chosen.adapter, flags.allowRemote)
-      : { moreCases: clientFeatures.map(columnCase), jobs: jobs.emulated }),
+      : { moreCases: clientFeatures.map(clientFeatureCase), jobs: jobs.emulated }),
     few: brokerCases,
-    briefly: (caseId) => !columnOf(caseId),
+    briefly: (caseId) => !clientFeatureOf(caseId),
     selection: { select: [], skip: [], reqs: [], levels: [] },
     allowRemote: flags.allowRemote,
     out: '.ktck/smoke',
@@ -87,10 +91,10 @@ async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void
   const results = outcome.report?.cases ?? [];
   process.stdout.write(clientsText(outcome.report && shownCells(outcome.report), standardScreen('stdout')));
   // One broken cell of each column stands for the others.
-  const broken = Object.values(columns).flatMap(
+  const broken = Object.values(featureCases).flatMap(
     ({ caseId }) => results.find((result) => result.caseId === caseId && hasFailed(result)) ?? [],
   );
-  for (const result of [...results.filter(({ caseId }) => !columnOf(caseId)), ...broken])
+  for (const result of [...results.filter(({ caseId }) => !clientFeatureOf(caseId)), ...broken])
     process.stdout.write(textOf(result));
   process.stdout.write(exitLine(outcome.summary, standardScreen('stdout')));
   process.exitCode = outcome.exitCode;

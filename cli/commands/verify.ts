@@ -10,7 +10,7 @@ import { failsAsExpected, openProblemsOf } from '../../conformance/judging/verdi
 import { patternOfCell } from '../../conformance/reports/client-cells.ts';
 import { byRequirement, countsText, titleOf } from '../../conformance/reports/diff/changes-text.ts';
 import { presentFailures } from '../../conformance/reports/diff/differences.ts';
-import { isRepeatable } from '../../conformance/reports/findings.ts';
+import { isRepeatable } from '../../conformance/reports/entries.ts';
 import { idOfFailure } from '../../conformance/reports/listed-failures.ts';
 import { listed, someOf } from '../../conformance/reports/phrases.ts';
 import {
@@ -40,7 +40,13 @@ import { verifyingRun } from '../run/repeated-run.ts';
 import { refuseUnused } from '../run/run-flags.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
-import { type Entry, entriesNamed, isEntryName, sourcesIn, sourcesOf } from '../run/verified-entries.ts';
+import {
+  entriesNamed,
+  isEntryName,
+  type ReportedEntry,
+  sourcesIn,
+  sourcesOf,
+} from '../run/verified-entries.ts';
 import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
@@ -193,7 +199,7 @@ function canWrite(folder: string): boolean {
  * Chooses the entries that one run can repeat in the time, and prints why others are skipped. A random
  * history needs the seed of its report.
  */
-function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen): Entry[] {
+function entriesToRun(named: readonly ReportedEntry[], budgetMs: number, screen: Screen): ReportedEntry[] {
   const wanted = named.filter(isRepeatable);
   for (const { title, hint } of named.filter((entry) => !isRepeatable(entry)))
     screen.write(`Skipped because ${title}. ${hint}\n`);
@@ -210,7 +216,7 @@ function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen)
       header.invocation.seed === seed || !members.some(({ result }) => result?.isDrawn),
   );
   const entries = entriesWithin(ofSeed, budgetMs);
-  const namesOf = (all: readonly Entry[], taken: readonly Entry[]): string =>
+  const namesOf = (all: readonly ReportedEntry[], taken: readonly ReportedEntry[]): string =>
     someOf(
       all.filter((each) => !taken.includes(each)).map(({ name }) => name),
       20,
@@ -224,8 +230,8 @@ function entriesToRun(named: readonly Entry[], budgetMs: number, screen: Screen)
 
 /** Builds the run that repeats these entries, with the seed and claims of their report. */
 function requestFor(
-  entries: readonly Entry[],
-  { header }: Entry,
+  entries: readonly ReportedEntry[],
+  { header }: ReportedEntry,
 ): Omit<RunRequest, 'address' | 'progress' | 'argv'> {
   const select = [
     ...new Set(
@@ -245,7 +251,7 @@ function requestFor(
 
 /** Returns the failures of the verifying run under other requirements than those of the entries. */
 function otherFailures(
-  entries: readonly Entry[],
+  entries: readonly ReportedEntry[],
   earlier: readonly CaseResult[],
   now: readonly CaseResult[],
 ): Change[] {
@@ -278,7 +284,11 @@ function othersText(others: readonly Change[], screen: Screen): string {
 }
 
 /** Formats the state of an entry. If it has several requirements, each gets its own state. */
-function verificationText({ name, title }: Entry, { state, parts }: Verification, screen: Screen): string {
+function verificationText(
+  { name, title }: ReportedEntry,
+  { state, parts }: Verification,
+  screen: Screen,
+): string {
   const detailOf = ({ requirement, state, detail }: Part): string =>
     requirement && parts.length > 1 ? `${requirement} is ${state}: ${detail}` : detail;
   const worstFirst = parts.toSorted((a, b) => Number(b.state === state) - Number(a.state === state));

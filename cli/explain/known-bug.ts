@@ -1,6 +1,6 @@
 /** Finds and explains a known bug of Apache Kafka by its id. */
 import { type BugEntry, bugEntries, entryParts } from '../../conformance/reports/bug-entries.ts';
-import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.ts';
+import { bugTitle, violatedBy } from '../../conformance/reports/known-bugs.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { section, wrap } from './layout.ts';
@@ -21,7 +21,7 @@ export function explainBug(bug: BugEntry): string {
   const wrapped = (text: string): string[] => wrap(text, 98).split('\n');
   const violated = violatedBy(bug).map((id) => `${id} ${requirements[id as RequirementId].title}`);
   return [
-    faultTitle(bug),
+    bugTitle(bug),
     `known bug of Apache Kafka · ${bug.harm}`,
     '',
     wrap(`${bug.symptom} Condition: ${bug.condition}.`),

@@ -5,7 +5,7 @@ import { asTyped } from '../../conformance/runner/command-line.ts';
 type Row = readonly [name: string, text: string];
 
 /** Makes one row for each text, of which only the first has the name. */
-const rowsOf = (name: string, texts: readonly string[], ifNone: string): Row[] =>
+const namedRows = (name: string, texts: readonly string[], ifNone: string): Row[] =>
   (texts.length > 0 ? texts : [ifNone]).map((text, at) => [at === 0 ? name : '', text]);
 
 /**
@@ -24,8 +24,8 @@ export function offerRows(offered: ReadonlySet<string>): Row[] {
   const following = all.slice(Math.max(0, all.indexOf(begun[0]!)));
   const [next] = [...begun, ...following, ...all].flatMap(({ lacks }) => lacks);
   return [
-    ...rowsOf('offers', textsOf('offers'), 'no operation that ktck knows'),
-    ...rowsOf('lacks', textsOf('lacks'), 'nothing'),
+    ...namedRows('offers', textsOf('offers'), 'no operation that ktck knows'),
+    ...namedRows('lacks', textsOf('lacks'), 'nothing'),
     ...(next ? [['add next', `${next} (${asTyped(`ktck explain ${next}`)})`] as const] : []),
   ];
 }

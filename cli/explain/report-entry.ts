@@ -5,7 +5,7 @@ import { entriesIn, entryAt } from '../run/numbered-entries.ts';
 
 /** Formats the entry with this number in full. By default it is from the report that was written last. */
 export function entryText(number: number, folder?: string): string {
-  const entries = entriesIn(folder);
-  const text = numberedText(entryAt(number, entries), standardScreen('stdout'));
-  return `${text}This is entry ${number} of ${entries.findings.length} in ${entries.folder}.\n`;
+  const report = entriesIn(folder);
+  const text = numberedText(entryAt(number, report), standardScreen('stdout'));
+  return `${text}This is entry ${number} of ${report.entries.length} in ${report.folder}.\n`;
 }

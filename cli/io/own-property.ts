@@ -6,7 +6,7 @@
  */
 import type { CaseFacts } from '../../conformance/case.ts';
 import { CaseEnded, OperationFailed } from '../../conformance/driver/endings.ts';
-import { AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { AdapterError } from '../../conformance/driver/library/subject.ts';
 
 /**
  * fast-check throws a plain `Error`, and the user may have another copy of the library, so only its text
@@ -33,7 +33,7 @@ function endingOf(error: unknown, { checks }: CaseFacts): unknown {
   if (counterexample === undefined) return error;
   const { cause } = error as Error;
   // These say nothing about the property, and have their own verdicts.
-  if (cause instanceof OperationFailed || cause instanceof AdapterFault) return cause;
+  if (cause instanceof OperationFailed || cause instanceof AdapterError) return cause;
   const ending = cause instanceof CaseEnded ? cause.ending : undefined;
   if (ending && ending.kind !== 'stopped' && ending.kind !== 'unexpected') return cause;
   const reason = (cause instanceof Error ? cause.message : String(cause)).replace(/\s+/g, ' ').trim();

@@ -1,10 +1,10 @@
 /** Finds the hosts to which a broker would send a client library, which ktck cannot keep from connecting. */
 import type { CaseContext } from '../../conformance/case.ts';
 import type { Reply } from '../../conformance/driver/client/client.ts';
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import { coordinatorErrors } from '../../conformance/driver/client/retriable-errors.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
-import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/client-features.ts';
 
 /** The key types of FindCoordinator with which the applications ask: 0 for a group, 1 for a transaction. */
 const keyTypes: Readonly<Partial<Record<ClientFeature, readonly number[]>>> = {
@@ -38,7 +38,7 @@ async function coordinatorHost({ client }: CaseContext, keyType: number, key: st
   const body = { ...(version >= 4 ? { coordinatorKeys: [key] } : { key }), ...(version >= 1 && { keyType }) };
   const connection = await client.connect();
   const rowOf = (reply: Reply) =>
-    reply.kind === 'answer' ? (rowsOf(reply.body.coordinators)[0] ?? reply.body) : undefined;
+    reply.kind === 'answer' ? (asList(reply.body.coordinators)[0] ?? reply.body) : undefined;
 
   const row = await client.within(
     thresholds.firstUseMs,

@@ -18,8 +18,8 @@
  * Errors  `Broken` if the application fails, does not end in time, or has a wrong result.
  */
 import type { Client } from '../../conformance/driver/client/client.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import type { PlayedClient } from '../../conformance/testkit/emulated-clients/clients.ts';
-import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { Broken } from '../../conformance/testkit/emulated-clients/player.ts';
 import {
   committedOffset,

@@ -9,17 +9,20 @@ import { isPermitted } from '../../adapters/tcp/tcp-address.ts';
 import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import {
+  clientFeatureCase,
+  reporting,
+} from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
+import {
+  type ClientFeature,
+  clientFeatures,
+  featureCases,
+  realLibrary,
+} from '../../conformance/testkit/emulated-clients/client-features.ts';
+import {
   type ClientKey,
   type PlayedClient,
   playedClients,
 } from '../../conformance/testkit/emulated-clients/clients.ts';
-import { columnCase, reporting } from '../../conformance/testkit/emulated-clients/column-case.ts';
-import {
-  type ClientFeature,
-  clientFeatures,
-  columns,
-  realLibrary,
-} from '../../conformance/testkit/emulated-clients/columns.ts';
 import { play } from '../../conformance/testkit/emulated-clients/features.ts';
 import { Broken, Player } from '../../conformance/testkit/emulated-clients/player.ts';
 import { advertisedHosts } from './advertised-hosts.ts';
@@ -84,7 +87,7 @@ export const realCases = (
   allowRemote: readonly string[],
 ): CaseDefinition[] =>
   clientFeatures.map((feature) => {
-    const emulated = columnCase(feature);
+    const emulated = clientFeatureCase(feature);
     const run = async (context: CaseContext): Promise<void> => {
       const facts = playedClients.find(({ key }) => key === context.axis.client)!;
       const command = commands.get(facts.key);
@@ -97,7 +100,9 @@ export const realCases = (
         );
 
       context.evidence(realLibrary);
-      await reporting(context, columns[feature].requirement, () => runReal(context, facts, feature, command));
+      await reporting(context, featureCases[feature].requirement, () =>
+        runReal(context, facts, feature, command),
+      );
     };
     return { ...emulated, run };
   });

@@ -9,12 +9,12 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import { faultsMatching, faultsShownBy } from '../../conformance/judging/verdict/known-faults.ts';
+import { bugsMatching, bugsShownBy } from '../../conformance/judging/verdict/known-bugs.ts';
 import { type BugEntry, entryMarkdown, rateText } from '../../conformance/reports/bug-entries.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
-import { faultTitle, violatedBy, withoutKnownFault } from '../../conformance/reports/known-faults.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import { bugTitle, violatedBy, withoutKnownBugs } from '../../conformance/reports/known-bugs.ts';
 import { paragraph, type Screen } from '../../conformance/reports/terminal.ts';
-import { findingsText } from '../../conformance/reports/terminal-failures.ts';
+import { entriesText } from '../../conformance/reports/terminal-failures.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { claimReportFolder } from '../run/report-folder.ts';
 import { totalLines } from '../run/run-ending.ts';
@@ -106,7 +106,7 @@ export async function runBug(bug: BugEntry, request: Omit<RunRequest, 'selection
       : tested;
 
   const ofRun = `## This run\nThe subject was \`${request.address}\`. ${resultText(bug, run)}`;
-  const parts = [`# ${faultTitle(bug)}`, entryMarkdown(bug), ofRun, contents];
+  const parts = [`# ${bugTitle(bug)}`, entryMarkdown(bug), ofRun, contents];
   writeFileSync(join(out, 'README.md'), `${parts.join('\n\n')}\n`);
   return withBugsCounted(run);
 }
@@ -123,11 +123,11 @@ function resultText(bug: BugEntry, { report, program }: BugRun): string {
   if (program?.outcome === 'reproduced') return `The test passed, but the Java program reproduced ${bug.id}.`;
 
   const failed = report?.cases.filter(({ verdict }) => verdict === 'fail') ?? [];
-  const showing = failed.find((result) => faultsShownBy(result).some(({ id }) => id === bug.id));
+  const showing = failed.find((result) => bugsShownBy(result).some(({ id }) => id === bug.id));
   if (showing?.shownFaults)
     return `${bug.id} was reproduced: see ${violatedBy(bug).join(', ')}. The test has other failures too.`;
   if (showing) return `${bug.id} was reproduced.`;
-  if (failed.flatMap(faultsMatching).some(({ id }) => id === bug.id))
+  if (failed.flatMap(bugsMatching).some(({ id }) => id === bug.id))
     return `The failure has the signature of ${bug.id}, although the subject is no release that is known for it.`;
   if (failed.length > 0) return `The test failed, but this failure is not recorded as ${bug.id}.`;
   return `This run did not show ${bug.id}. ${rateText(bug)}`;
@@ -135,9 +135,9 @@ function resultText(bug: BugEntry, { report, program }: BugRun): string {
 
 /** Returns the failures in full, the totals, and the place of the folder. */
 export function bugEnding(bug: BugEntry, run: BugRun, screen: Screen): string {
-  const report = run.report && { ...run.report, cases: run.report.cases.map(withoutKnownFault) };
+  const report = run.report && { ...run.report, cases: run.report.cases.map(withoutKnownBugs) };
   return [
-    report ? `\n${findingsText(findingsOf(report), screen)}` : '',
+    report ? `\n${entriesText(entriesOf(report), screen)}` : '',
     run.program ? `\n${run.program.output.replace(/^/gm, '  ')}\n\n` : '',
     paragraph(resultText(bug, run), screen, '  Result    '),
     totalLines({ ...run, report }, screen),

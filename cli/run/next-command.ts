@@ -4,7 +4,7 @@ import type { Report } from '../../conformance/judging/report.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
-import type { Finding } from '../../conformance/reports/findings.ts';
+import type { Entry } from '../../conformance/reports/entries.ts';
 import { notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
   asTyped,
@@ -23,14 +23,10 @@ const line = (command: string, purpose: string): string => `${command}  # ${purp
 const selecting = ['--budget', '--select', '--skip', '--rerun-failed', '--continue'];
 
 /**
- * Returns the most useful command after this run. `failures` are the findings that have decided its exit
+ * Returns the most useful command after this run. `failures` are the entries that have decided its exit
  * code, and `folder` has its report.
  */
-export function nextCommand(
-  report: Report,
-  failures: readonly Finding[],
-  folder: string,
-): string | undefined {
+export function nextCommand(report: Report, failures: readonly Entry[], folder: string): string | undefined {
   const { header, summary } = report;
   const { argv, shard, npmStart } = header.invocation;
   const verify = summary.exitCode === failed && failures.find(({ command }) => command)?.command;

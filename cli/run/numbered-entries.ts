@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Header } from '../../conformance/judging/report.ts';
-import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
+import { type Entry, entriesOf } from '../../conformance/reports/entries.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readReportSoFar } from '../io/read-report.ts';
 import { reportFoldersOf, withoutRepeats } from './subject-reports.ts';
@@ -14,7 +14,7 @@ import { reportFoldersOf, withoutRepeats } from './subject-reports.ts';
 export interface NumberedEntries {
   readonly folder: string;
   readonly header: Header;
-  readonly findings: readonly Finding[];
+  readonly entries: readonly Entry[];
 }
 
 /** Reads the entries of a report, by default of the one that was written last. */
@@ -22,18 +22,18 @@ export function entriesIn(folder = lastReportFolder()): NumberedEntries {
   const { header: stored, ...report } = readReportSoFar(folder);
   // The report may have been moved since its run.
   const header = { ...stored, invocation: { ...stored.invocation, out: folder } };
-  return { folder, header, findings: findingsOf({ ...report, header }) };
+  return { folder, header, entries: entriesOf({ ...report, header }) };
 }
 
 /** Returns the entry with this number, and refuses a number that the report lacks. */
-export function entryAt(number: number, { folder, findings }: NumberedEntries): Finding {
-  const finding = findings[number - 1];
-  if (finding === undefined)
+export function entryAt(number: number, { folder, entries }: NumberedEntries): Entry {
+  const entry = entries[number - 1];
+  if (entry === undefined)
     throw new CommandError(
       exitCodes.usage,
-      `${folder} has no entry ${number}; it has ${findings.length || 'none'}. Name another report with --report.`,
+      `${folder} has no entry ${number}; it has ${entries.length || 'none'}. Name another report with --report.`,
     );
-  return finding;
+  return entry;
 }
 
 /** Finds the report near the working directory that was written last. */

@@ -13,7 +13,7 @@ import { outputFilesIn } from './node-outputs.ts';
 import { discardReport } from './report-folder.ts';
 import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
-import type { Entry } from './verified-entries.ts';
+import type { ReportedEntry } from './verified-entries.ts';
 
 /** Three stages of tests, and the ten passes that a rare race needs, fit into this many further runs. */
 const mostRuns = 12;
@@ -24,7 +24,7 @@ const mostRuns = 12;
  */
 export async function verifyingRun(
   request: RunRequest,
-  entries: readonly Entry[],
+  entries: readonly ReportedEntry[],
   untilMs: number,
 ): Promise<SubjectRun & { readonly verified: readonly Verification[] }> {
   const common = {
@@ -74,7 +74,7 @@ export async function verifyingRun(
 }
 
 /** By case, the most rounds of faults that one of these failures has taken. */
-function roundsOf(entries: readonly Entry[]): Record<string, number> {
+function roundsOf(entries: readonly ReportedEntry[]): Record<string, number> {
   const most: Record<string, number> = {};
   for (const result of entries.flatMap(({ members }) => members.flatMap((each) => each.result ?? [])))
     most[result.caseId] = Math.max(most[result.caseId] ?? 0, roundsBegun(result));

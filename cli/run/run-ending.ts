@@ -3,30 +3,26 @@
 import type { Report, Summary } from '../../conformance/judging/report.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
-import {
-  faultBehind,
-  faultsMatching,
-  faultsShownBy,
-} from '../../conformance/judging/verdict/known-faults.ts';
+import { bugBehind, bugsMatching, bugsShownBy } from '../../conformance/judging/verdict/known-bugs.ts';
 import { shownCells } from '../../conformance/reports/client-needs.ts';
-import { findingsOfReport } from '../../conformance/reports/derived-facts.ts';
+import { entriesOfReport } from '../../conformance/reports/derived-facts.ts';
+import { type Entry, entriesOf } from '../../conformance/reports/entries.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
-import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
-import { derivationText, faultsIn, withoutKnownFault } from '../../conformance/reports/known-faults.ts';
+import { derivationText, knownBugsIn, withoutKnownBugs } from '../../conformance/reports/known-bugs.ts';
 import { isOfLibrary, mechanismTable } from '../../conformance/reports/mechanism-results.ts';
 import { nothingTestedText, notRunNotice, skipLines } from '../../conformance/reports/not-run.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import {
   isReadyMade,
   type Labelled,
-  rowsOf,
+  labelledRows,
   type SummaryRow,
   summaryRows,
 } from '../../conformance/reports/summary-rows.ts';
 import { paint, paragraph, type Screen } from '../../conformance/reports/terminal.ts';
 import { clientsText } from '../../conformance/reports/terminal-clients.ts';
-import { findingList, findingsText } from '../../conformance/reports/terminal-failures.ts';
+import { entriesText, entryListText } from '../../conformance/reports/terminal-failures.ts';
 import { isFlaky, totalsText } from '../../conformance/reports/verdict-words.ts';
 import { defaultFolder, runCommand } from '../../conformance/runner/command-line.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
@@ -51,17 +47,17 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
   // A command may have decided on another exit code than the report has.
   const report = { ...run.report, summary: run.summary };
   const { comparison = '', rows, verbose = false } = options;
-  const findings = findingsOfReport(report);
+  const entries = entriesOfReport(report);
 
   const blocks = [
     rows ?? (verbose && !isOfLibrary(report) ? featureTable(report, screen) : ''),
     verbose ? clientsText(shownCells(report), screen) : '',
-    verbose ? findingsText(findings, screen) : worstEntries(report, findings, run.folder, screen),
+    verbose ? entriesText(entries, screen) : worstEntries(report, entries, run.folder, screen),
     knownBugsText(report, screen, verbose),
     isOfLibrary(report) ? mechanismTable(report, screen) : '',
     comparison,
     answerText(report, screen),
-    rowsText(report, findings, run.folder, screen, options),
+    rowsText(report, entries, run.folder, screen, options),
   ];
   const text = blocks.flatMap((block) => (block ? `${block.trimEnd()}\n` : [])).join('\n');
   return rows === undefined ? `\n${text}` : text;
@@ -71,30 +67,30 @@ export function endingText(run: SubjectRun, screen: Screen, options: EndingOptio
  * Formats the first entries: in full if they fail the run, and otherwise in a line each. With a baseline it
  * has only those that the baseline lacks.
  */
-function worstEntries(report: Report, findings: readonly Finding[], folder: string, screen: Screen): string {
+function worstEntries(report: Report, entries: readonly Entry[], folder: string, screen: Screen): string {
   const { header, summary } = report;
-  const wanted = header.baseline ? findings.filter(isChange) : findings;
+  const wanted = header.baseline ? entries.filter(isChange) : entries;
   const failures = summary.exitCode === 0 ? [] : wanted.filter(({ verdict }) => verdict !== 'warn');
   const full = failures.slice(0, shownEntries);
-  const others = wanted.filter((finding) => !full.includes(finding));
-  if (others[0] === undefined) return findingsText(full, screen);
+  const others = wanted.filter((entry) => !full.includes(entry));
+  if (others[0] === undefined) return entriesText(full, screen);
 
   const listed = others.slice(0, shownEntries - full.length);
   const place = folder === defaultFolder(header.subject.address) ? [] : ['--report', folder];
   const more = others.length - listed.length;
   return [
-    findingsText(full, screen),
-    findingList(listed, screen),
+    entriesText(full, screen),
+    entryListText(listed, screen),
     more > 0 ? `    … and ${more} more. To list all: ${runCommand(['list', 'failures', ...place])}\n` : '',
     `    To read an entry: ${runCommand(['explain', `${others[0].number}`, ...place])}\n`,
   ].join('');
 }
 
 /**
- * Whether a finding is a change since the baseline. A baseline records no warnings, and no API that a client
+ * Whether an entry is a change since the baseline. A baseline records no warnings, and no API that a client
  * misses.
  */
-const isChange = ({ isListed, verdict }: Finding): boolean =>
+const isChange = ({ isListed, verdict }: Entry): boolean =>
   !isListed && verdict !== 'warn' && verdict !== 'breaks';
 
 const toneColours = { good: 'green', bad: 'red', unsure: 'yellow' } as const;
@@ -108,7 +104,7 @@ function answerText(report: Report, screen: Screen): string {
 /** Formats the rows of the summary. They end with the next command and the path of the report. */
 function rowsText(
   report: Report,
-  findings: readonly Finding[],
+  entries: readonly Entry[],
   folder: string,
   screen: Screen,
   options: EndingOptions,
@@ -117,10 +113,10 @@ function rowsText(
     rows.flatMap(({ label, lines }) =>
       lines.map((text, at) => format(leadOf(at === 0 ? label : ''), harmless(text))),
     );
-  const wrapped = [...summaryRows(report), ...rowsOf(remarksOn(report, options))];
+  const wrapped = [...summaryRows(report), ...labelledRows(remarksOn(report, options))];
   // A wrapped command or path cannot be pasted.
-  const unwrapped = rowsOf({
-    Next: nextCommand(report, findings.filter(isChange), folder),
+  const unwrapped = labelledRows({
+    Next: nextCommand(report, entries.filter(isChange), folder),
     Report: `${folder}/report.html`,
   });
   return [
@@ -133,19 +129,19 @@ function rowsText(
 function knownBugsText({ cases, header }: Report, screen: Screen, verbose: boolean): string {
   const named = header.invocation.select.map((pattern) => pattern.split('[')[0]);
   const shown = cases.filter(({ knownFault, caseId }) => knownFault && (verbose || named.includes(caseId)));
-  const findings = faultsIn(shown).flatMap(({ id }) => {
+  const entries = knownBugsIn(shown).flatMap(({ id }) => {
     const own = shown
-      .filter((result) => faultsShownBy(result).some((fault) => fault.id === id))
+      .filter((result) => bugsShownBy(result).some((fault) => fault.id === id))
       .map((result) => ({
-        ...withoutKnownFault(result),
-        checks: result.checks.filter((check) => (faultBehind(check, result)?.id ?? id) === id),
+        ...withoutKnownBugs(result),
+        checks: result.checks.filter((check) => (bugBehind(check, result)?.id ?? id) === id),
       }));
-    return findingsOf({ cases: own, header }).map((each) => ({
+    return entriesOf({ cases: own, header }).map((each) => ({
       ...each,
       command: runCommand(['repro', id]),
     }));
   });
-  return findingsText(findings, screen);
+  return entriesText(entries, screen);
 }
 
 /** The last lines of a command that shows no summary, and why it has tested nothing if that is so. */
@@ -190,6 +186,6 @@ function remarksOn(report: Report, { earlier, verbose }: EndingOptions): Labelle
 
 /** Names the flag for forks of Apache Kafka, if a failure of another broker looks like a known bug. */
 function derivationAdvice(report: Report): string | undefined {
-  if (isReadyMade(report) || !report.cases.some((each) => faultsMatching(each).length > 0)) return undefined;
+  if (isReadyMade(report) || !report.cases.some((each) => bugsMatching(each).length > 0)) return undefined;
   return 'If the broker derives from Apache Kafka, --derived-from RELEASE keeps its known bugs from failing the run.';
 }

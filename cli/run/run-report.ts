@@ -15,9 +15,9 @@ import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { isListed, repetitionsOf } from '../../conformance/reports/baseline/repetitions.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import type { EarlyFailures } from '../../conformance/reports/early-failures.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { entryList } from '../../conformance/reports/entry-list.ts';
-import { factSentences } from '../../conformance/reports/finding-text.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { factSentences } from '../../conformance/reports/entry-text.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import { merged } from '../../conformance/reports/merge/merge.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
@@ -80,13 +80,13 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, head
     ...(outcome.faults && { faults: outcome.faults }),
     ...(outcome.faultLimits?.length ? { faultLimits: outcome.faultLimits } : {}),
   };
-  const findings = findingsOf({ cases: results, summary: counted, ...(header && { header }) });
-  const suggestions = findings.flatMap((each) =>
+  const entries = entriesOf({ cases: results, summary: counted, ...(header && { header }) });
+  const suggestions = entries.flatMap((each) =>
     each.suggestion ? { ...each.suggestion, entry: each.name, facts: factSentences(each) } : [],
   );
   const summary = {
     ...counted,
-    entries: entryList(findings),
+    entries: entryList(entries),
     ...(suggestions.length > 0 && { suggestions }),
   };
 

@@ -19,7 +19,7 @@ import {
 } from '../../conformance/properties/scenarios/model.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { saveScenario } from '../../conformance/reports/report-folder.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { addOwnCases } from '../../conformance/runner/suite.ts';
@@ -49,7 +49,7 @@ async function causesOf(request: RunRequest, model: Model, steps: readonly Step[
   }).finally(remove);
   if (!report || request.signal?.aborted) return [];
   const cases = report.cases.filter(({ caseId }) => caseId === id);
-  return findingsOf({ cases }).map(
+  return entriesOf({ cases }).map(
     ({ requirement, title, consequence }) => `${requirement ?? title} ${consequence}`,
   );
 }

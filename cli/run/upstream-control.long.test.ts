@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ownCommand } from '../../adapters/common/own-command.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { faultyBroker } from '../../tests/support/faulty-broker.ts';
 import { proxyStarter } from '../init/starter.ts';
@@ -53,7 +53,7 @@ test.each([
   });
   expect(judged).toEqual(results);
   expect(results).toMatchObject([{ verdict }]);
-  expect(findingsOf({ cases: results }).map(({ name }) => name)).toEqual(entries);
+  expect(entriesOf({ cases: results }).map(({ name }) => name)).toEqual(entries);
 });
 
 test.each([

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import type { Header, Report } from '../../conformance/judging/report.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
-import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
+import { type Entry, entriesOf } from '../../conformance/reports/entries.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
@@ -17,8 +17,8 @@ import { readReport, readReportSoFar } from '../io/read-report.ts';
 import { readOpenFailures } from './open-failures.ts';
 import { reportFoldersOf, type SubjectName, withoutRepeats } from './subject-reports.ts';
 
-/** A finding with the header of its report. */
-export interface Entry extends Finding {
+/** An entry with the header of its report. */
+export interface ReportedEntry extends Entry {
   readonly header: Header;
 }
 
@@ -72,12 +72,15 @@ export function sourcesOf(subject: SubjectName): Sources {
 const timeOf = ({ footer }: Report): number => Date.parse(footer.finishedAt);
 
 /** Finds the entries with these names, or without names all open ones. It refuses an unknown name. */
-export function entriesNamed(names: readonly string[], { folders, numbered, open }: Sources): Entry[] {
-  const all = open.flatMap((report) => entriesOf(report, report === numbered));
+export function entriesNamed(
+  names: readonly string[],
+  { folders, numbered, open }: Sources,
+): ReportedEntry[] {
+  const all = open.flatMap((report) => reportedEntries(report, report === numbered));
   if (names.length === 0) return all;
   return names.flatMap((name) => {
     const candidates = /^\d+$/.test(name)
-      ? [entriesOf(numbered, true).filter((_, at) => at + 1 === Number(name))]
+      ? [reportedEntries(numbered, true).filter((_, at) => at + 1 === Number(name))]
       : [open, [numbered]].map((reports) => entriesCalled(name, reports));
     const found = candidates.find(({ length }) => length > 0);
     if (found) return found;
@@ -90,24 +93,24 @@ export function entriesNamed(names: readonly string[], { folders, numbered, open
 }
 
 /** Finds the entries of a requirement or of a case in these reports. */
-function entriesCalled(name: string, reports: readonly Report[]): Entry[] {
+function entriesCalled(name: string, reports: readonly Report[]): ReportedEntry[] {
   const listed = reports
-    .flatMap((report) => entriesOf(report))
+    .flatMap((report) => reportedEntries(report))
     .filter(({ requirement }) => requirement === name.toUpperCase());
   return listed.length > 0
     ? listed
-    : reports.flatMap(({ header, cases }) => entriesOf({ header, cases: resultsOf(name, cases) }));
+    : reports.flatMap(({ header, cases }) => reportedEntries({ header, cases: resultsOf(name, cases) }));
 }
 
 /**
- * Converts the findings of a report into named entries. An entry without a requirement is called by its
+ * Converts the entries of a report into named entries. An entry without a requirement is called by its
  * number, or else by its case.
  */
-const entriesOf = (report: Pick<Report, 'header' | 'cases'>, hasNumbers = false): Entry[] =>
-  findingsOf(report).map((finding) => ({
-    ...finding,
+const reportedEntries = (report: Pick<Report, 'header' | 'cases'>, hasNumbers = false): ReportedEntry[] =>
+  entriesOf(report).map((entry) => ({
+    ...entry,
     header: report.header,
-    name: hasNumbers ? finding.name : (finding.requirement ?? finding.cases[0]?.id ?? 'clients'),
+    name: hasNumbers ? entry.name : (entry.requirement ?? entry.cases[0]?.id ?? 'clients'),
   }));
 
 /** The results of these cases, or the checks of a requirement that is listed under another entry. */

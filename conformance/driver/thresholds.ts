@@ -93,7 +93,7 @@ export const thresholds = {
   /** For a broker that ktck cannot start: the time in which a supervisor restarts it. */
   returnMs: 10_000,
   /** So many broken answers end the run on a library, because each may take a new process. */
-  adapterFaults: 10,
+  adapterErrors: 10,
   /**
    * If the runner is blocked for so long, timeouts of its members and of a tested client can expire. The
    * shortest is 3 s.

@@ -13,7 +13,7 @@ import type { OwnRequirements } from '../../spec/requirements/own.ts';
 import type { Consequence } from '../driver/checks/meaning.ts';
 import type { Cause } from '../driver/endings.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
-import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/columns.ts';
+import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/client-features.ts';
 import type { Baseline } from './baseline.ts';
 import type { Harm } from './problem.ts';
 import type { CaseResult, Exchange, Verdict, Work } from './result.ts';

@@ -190,7 +190,7 @@ export interface Evidence {
 }
 
 /** A violation of a MUST by releases of Apache Kafka, as spec/known-faults.json has it. */
-export interface KnownFault {
+export interface KnownBug {
   readonly id: string;
   readonly title: string;
   /** What an application sees, and what it takes. Reports of earlier releases lack both. */
@@ -251,9 +251,9 @@ export interface CaseResult {
   /** What has gone wrong, with its excuses. Only verdict/problems/settle.ts writes it, and does so last. */
   readonly problems?: readonly Problem[];
   /** The recorded fault of the tested release that explains every failed check, alone or with others. */
-  readonly knownFault?: KnownFault;
+  readonly knownFault?: KnownBug;
   /** All recorded faults that the failed checks show, unless `knownFault` is the only one. */
-  readonly shownFaults?: readonly KnownFault[];
+  readonly shownFaults?: readonly KnownBug[];
   /** The number of the attempt that the result shows. */
   readonly attempt: number;
   readonly otherAttempts?: readonly Attempt[];

@@ -4,10 +4,10 @@
  * Source  spec/known-faults.json; spec/schemas/result.schema.json describes its fields.
  */
 import recorded from '../../spec/known-faults.json' with { type: 'json' };
-import type { KnownFault } from '../judging/result.ts';
+import type { KnownBug } from '../judging/result.ts';
 
-/** A known bug with all that a ticket needs. Stored reports may have only the fields of `KnownFault`. */
-export interface BugEntry extends KnownFault {
+/** A known bug with all that a ticket needs. Stored reports may have only the fields of `KnownBug`. */
+export interface BugEntry extends KnownBug {
   readonly symptom: string;
   readonly condition: string;
   readonly harm: string;

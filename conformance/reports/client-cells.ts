@@ -9,25 +9,25 @@ import { hasFailed } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
 import type { ClientCell } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { type PlayedClient, playedClients } from '../testkit/emulated-clients/clients.ts';
 import {
   afterBasicUse,
   type ClientFeature,
+  clientFeatureOf,
   clientFeatures,
-  columnOf,
-  columns,
+  featureCases,
   realLibrary,
   unprepared,
-} from '../testkit/emulated-clients/columns.ts';
+} from '../testkit/emulated-clients/client-features.ts';
+import { type PlayedClient, playedClients } from '../testkit/emulated-clients/clients.ts';
 import { features } from '../testkit/emulated-clients/features.ts';
 
 /** The pattern that selects the case of a cell. */
 export const patternOfCell = ({ client, feature }: Pick<ClientCell, 'client' | 'feature'>): string =>
-  `${columns[feature].caseId}[client=${playedClients.find(({ name }) => name === client)?.key}]`;
+  `${featureCases[feature].caseId}[client=${playedClients.find(({ name }) => name === client)?.key}]`;
 
 /** Converts the result of a known client's case into its cell in the table of clients. */
 export function cellOf(result: CaseResult): ClientCell | undefined {
-  const feature = columnOf(result.caseId);
+  const feature = clientFeatureOf(result.caseId);
   const client = playedClients.find(({ key }) => key === result.axes.client)?.name;
   if (!feature || !client) return undefined;
   const isReal = result.vacuity.got[realLibrary] !== undefined;
@@ -75,7 +75,7 @@ function outcomeOf(result: CaseResult, feature: ClientFeature): Omit<ClientCell,
   if (!hasFailed(result)) return { state: 'not tested', cause: reason };
   const failed = checks.filter((check) => check.verdict === 'fail');
   const hasWorked = checks.some(
-    ({ req, verdict }) => req === columns[feature].requirement && verdict === 'pass',
+    ({ req, verdict }) => req === featureCases[feature].requirement && verdict === 'pass',
   );
   // What was found afterwards is about the records of the runner, unless a commit or a topic is lost.
   if (

@@ -9,8 +9,12 @@ import { type FeatureId, isOfFeatures } from '../../spec/features/index.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { VersionRange } from '../driver/subject/ranges.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
+import {
+  type ClientFeature,
+  clientFeatures,
+  featureCases,
+} from '../testkit/emulated-clients/client-features.ts';
 import { playedClients } from '../testkit/emulated-clients/clients.ts';
-import { type ClientFeature, clientFeatures, columns } from '../testkit/emulated-clients/columns.ts';
 import { missingFor } from '../testkit/emulated-clients/features.ts';
 import { lacksText } from './causes.ts';
 import { lackingState, untestedCell } from './client-cells.ts';
@@ -99,7 +103,7 @@ export function blockingApiText(
   tested: readonly ClientCell[] = [],
 ): string | undefined {
   const wanted = allCells(advertised, tested).filter(({ feature }) =>
-    isOfFeatures(requirements[columns[feature].requirement], claimed),
+    isOfFeatures(requirements[featureCases[feature].requirement], claimed),
   );
   const [api, blocked] = worstBlock(wanted) ?? [];
   if (blocked === undefined) return undefined;

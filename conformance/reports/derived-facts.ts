@@ -2,7 +2,7 @@
 import type { Report } from '../judging/report.ts';
 import { assess } from '../judging/verdict/assessment.ts';
 import { durabilityOf } from './durability.ts';
-import { findingsOf } from './findings.ts';
+import { entriesOf } from './entries.ts';
 
 function oncePerReport<Facts>(derive: (report: Report) => Facts): (report: Report) => Readonly<Facts> {
   const known = new WeakMap<Report, Facts>();
@@ -10,5 +10,5 @@ function oncePerReport<Facts>(derive: (report: Report) => Facts): (report: Repor
 }
 
 export const assessmentOfReport = oncePerReport(assess);
-export const findingsOfReport = oncePerReport(findingsOf);
+export const entriesOfReport = oncePerReport(entriesOf);
 export const durabilityOfReport = oncePerReport(durabilityOf);

@@ -10,8 +10,8 @@ import { totalReadBack } from '../judging/attempts.ts';
 import type { ReadBack } from '../judging/result.ts';
 import { checkedState } from '../judging/verdict/case-outcomes.ts';
 import { failsAsExpected } from '../judging/verdict/problems/settle.ts';
+import type { EntrySource } from './entries.ts';
 import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
-import type { Findable } from './findings.ts';
 import { awaitsData } from './open-waits.ts';
 import { counted, listed, someOf } from './phrases.ts';
 
@@ -52,7 +52,7 @@ const ofKilledLibrary: Durability = {
  * Says whether acknowledged data has survived the run; `undefined` if nothing was lost and no selected case
  * is about durability.
  */
-export function durabilityOf({ cases, summary }: Findable): Durability | undefined {
+export function durabilityOf({ cases, summary }: EntrySource): Durability | undefined {
   const failures = [...cases.flatMap(failuresOf), ...(summary?.clients ?? []).flatMap(failuresOfCell)];
   const readBack = totalReadBack(cases);
   const counts = readBack ? ` ${countsText(readBack)}` : '';

@@ -7,8 +7,8 @@ import { failedChecks, isGone } from '../judging/attempts.ts';
 import type { Header, OpenWait } from '../judging/report.ts';
 import { type CaseResult, caseName } from '../judging/result.ts';
 import { reasonOf } from './attempts-text.ts';
+import { entriesOf } from './entries.ts';
 import { failuresOf, isLoss } from './failures.ts';
-import { findingsOf } from './findings.ts';
 import { someOf } from './phrases.ts';
 import type { Progress, Screen } from './terminal.ts';
 import { unnumberedText } from './terminal-failures.ts';
@@ -38,13 +38,13 @@ export class EarlyFailures {
     if (isGone(result) && this.#isFirst('crash')) this.#progress.note(`A crash or hang in ${test}`);
     if (!this.#progress.isVerbose) return;
 
-    for (const finding of findingsOf({ cases: [result], ...(header && { header }) })) {
-      const { verdict, requirement, title, consequence, isListed } = finding;
+    for (const entry of entriesOf({ cases: [result], ...(header && { header }) })) {
+      const { verdict, requirement, title, consequence, isListed } = entry;
       if (verdict === 'warn' || isListed || !this.#isFirst(`${requirement} ${title} ${consequence}`))
         continue;
       this.#progress.clear();
       // The command may name the number of the entry, which is known only at the end.
-      this.#screen.write(unnumberedText({ ...finding, command: undefined }, this.#screen));
+      this.#screen.write(unnumberedText({ ...entry, command: undefined }, this.#screen));
     }
   }
 

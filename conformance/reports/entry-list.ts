@@ -2,13 +2,13 @@
 
 import type { ListedEntry } from '../judging/report.ts';
 import { harmless } from '../wire/harmless.ts';
-import type { Finding } from './findings.ts';
+import type { Entry } from './entries.ts';
 import { counted } from './phrases.ts';
 import { verdictWords } from './verdict-words.ts';
 
-/** Reduces each finding to the facts of one line. A client that lacks an API counts as one test. */
-export const entryList = (findings: readonly Finding[]): ListedEntry[] =>
-  findings.map(({ number, verdict, harm, requirement, title, failures, members, isListed }) => ({
+/** Reduces each entry to the facts of one line. A client that lacks an API counts as one test. */
+export const entryList = (entries: readonly Entry[]): ListedEntry[] =>
+  entries.map(({ number, verdict, harm, requirement, title, failures, members, isListed }) => ({
     number,
     verdict,
     harm,

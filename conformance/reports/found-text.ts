@@ -6,8 +6,8 @@ import type { Difference, RecordCounts } from '../driver/checks/difference.ts';
 import { statementOfQuestion } from '../judging/diagnosis/check-names.ts';
 import type { CheckResult } from '../judging/result.ts';
 import { isOfChecker } from '../judging/verdict/data.ts';
-import { faultOfTheClient } from '../other-subjects/client-cases/expect-none.ts';
-import { theApplication } from '../testkit/emulated-clients/columns.ts';
+import { bugOfTheClient } from '../other-subjects/client-cases/expect-none.ts';
+import { theApplication } from '../testkit/emulated-clients/client-features.ts';
 
 const shortValues = 60;
 /** A longer label, such as one with the steps of a scenario, would push the values out of sight. */
@@ -26,7 +26,7 @@ const replies: Readonly<Record<string, string>> = {
 export function foundIn(check: CheckResult): string {
   const { message, difference } = check;
   const label = (check.call?.about ?? check.path)?.replace(/,$/, '') ?? 'the value';
-  if (difference === undefined || label === faultOfTheClient || label === theApplication) return message;
+  if (difference === undefined || label === bugOfTheClient || label === theApplication) return message;
   if (isOfChecker(check)) return `${label} is ${check.actual}`;
   const statement = statementOfQuestion(label, check.actual);
   if (statement !== undefined) return statement;

@@ -5,13 +5,13 @@ import { requirements } from '../../spec/requirements/index.ts';
 import { asDataChecks } from '../judging/verdict/data.ts';
 import { joinedRestart } from '../judging/verdict/restart-result.ts';
 import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
-import { linesOf } from './finding-text.ts';
-import { findingsOf } from './findings.ts';
+import { entriesOf } from './entries.ts';
+import { linesOf } from './entry-text.ts';
 
 const differs = (req, actual, expected, meaning?, more?) =>
   checked((check) => check(req, actual, 'x', meaning).equals(expected), more);
 const accepts = (req) => differs(req, 0, 2, 'error');
-const findings = (...cases) => findingsOf({ cases });
+const findings = (...cases) => entriesOf({ cases });
 const namesOf = (...cases) => findings(...cases).map(({ name }) => name);
 const lines = (...cases) =>
   Object.fromEntries(
@@ -210,7 +210,7 @@ test('an API that is absent on purpose comes after new failures', () => {
       subject: { identity: {} },
       baseline: { content: { failures: [{ api, onPurpose: true }] } },
     };
-    return findingsOf({ cases: [ordinary], summary: { clients }, header })[0].verdict;
+    return entriesOf({ cases: [ordinary], summary: { clients }, header })[0].verdict;
   };
   expect([firstWith('EndTxn'), firstWith('DeleteAcls')]).toEqual(['fail', 'breaks']);
 });

@@ -29,29 +29,29 @@ const isSameExchange = ({ exchange: one }: CheckResult, { exchange: other }: Che
  * Finds the failed check of the case itself that shows what the checker of acknowledged data has found. Each
  * has its verdict, and reports show them as one failure.
  */
-export const ownCheckFor = (finding: CheckResult, result: CaseResult): CheckResult | undefined =>
-  isOfChecker(finding)
+export const ownCheckFor = (entry: CheckResult, result: CaseResult): CheckResult | undefined =>
+  isOfChecker(entry)
     ? result.checks.find(
-        (own) => !isOfChecker(own) && !own.followUpOf && showsWrongData(own) && shows(own, finding, result),
+        (own) => !isOfChecker(own) && !own.followUpOf && showsWrongData(own) && shows(own, entry, result),
       )
     : undefined;
 
 /**
- * Whether a check of the case is at least as severe as a finding of the checker, and has seen the same
+ * Whether a check of the case is at least as severe as an entry of the checker, and has seen the same
  * response or contradiction, or a loss in the same partition or group.
  */
-function shows(own: CheckResult, finding: CheckResult, result: CaseResult): boolean {
-  if (isAnswerKey(finding.key)) return own.req === finding.req;
+function shows(own: CheckResult, entry: CheckResult, result: CaseResult): boolean {
+  if (isAnswerKey(entry.key)) return own.req === entry.req;
   // A lost topic explains what the case has seen.
-  if (finding.key === 'topic' || finding.key === 'disputed') return false;
-  if (rankOf(own) > rankOf(finding)) return false;
-  if (isSameExchange(own, finding)) return true;
+  if (entry.key === 'topic' || entry.key === 'disputed') return false;
+  if (rankOf(own) > rankOf(entry)) return false;
+  if (isSameExchange(own, entry)) return true;
 
-  const [one, other] = [own, finding].map((check) =>
+  const [one, other] = [own, entry].map((check) =>
     accountOf(result, check.req, undefined, consequenceOfCheck(check)),
   );
   // Published results and those of early releases have no timelines.
-  if (other === undefined) return own.consequence === finding.consequence || own.consequence === 'lost';
+  if (other === undefined) return own.consequence === entry.consequence || own.consequence === 'lost';
   if (one?.about !== other.about) return false;
   const [oneMs, otherMs] = [one, other].map(
     ({ lines }) => lines.find(({ mark }) => mark === 'contradiction')?.atMs,

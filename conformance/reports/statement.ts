@@ -17,14 +17,14 @@ import type { ClientCell, Report } from '../judging/report.ts';
 import type { CaseResult, CheckResult } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
 import { type Assessment, type FeatureResult, ownTitle } from '../judging/verdict/assessment.ts';
-import { faultsShownBy } from '../judging/verdict/known-faults.ts';
+import { bugsShownBy } from '../judging/verdict/known-bugs.ts';
 import { losesRecords } from '../judging/verdict/one-loss.ts';
 import { isKnown, isOwnProblem, problemsOf } from '../judging/verdict/problems/settle.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
 import { shownCells } from './client-needs.ts';
 import { assessmentOfReport } from './derived-facts.ts';
-import { faultTitle } from './known-faults.ts';
+import { bugTitle } from './known-bugs.ts';
 import { isOfLibrary, type MechanismResult, mechanismResults } from './mechanism-results.ts';
 import { leftOutCases } from './not-run.ts';
 import { counted, listed } from './phrases.ts';
@@ -124,8 +124,8 @@ function explanationOf(result: CaseResult, id?: string): Explanation | undefined
 
   const { excuse } = deciding.find(isKnown) ?? {};
   if (excuse?.by === 'baseline') return excuse.row;
-  const bug = excuse?.by === 'known-bug' && faultsShownBy(result).find((each) => each.id === excuse.bug);
-  return bug ? { reason: faultTitle(bug) } : undefined;
+  const bug = excuse?.by === 'known-bug' && bugsShownBy(result).find((each) => each.id === excuse.bug);
+  return bug ? { reason: bugTitle(bug) } : undefined;
 }
 
 /** Lists the requirements of the statement, each with its standing and explanations. */

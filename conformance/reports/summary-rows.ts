@@ -12,7 +12,7 @@ import { openProblemsOf } from '../judging/verdict/problems/settle.ts';
 import { blockingApiText } from './client-needs.ts';
 import { assessmentOfReport, durabilityOfReport } from './derived-facts.ts';
 import { excusedCountText } from './excused-events.ts';
-import { faultsIn } from './known-faults.ts';
+import { knownBugsIn } from './known-bugs.ts';
 import { leftOutCases } from './not-run.ts';
 import { counted, someOf } from './phrases.ts';
 import { scoreLine } from './score.ts';
@@ -28,7 +28,7 @@ export type Labelled = Readonly<Record<string, Line | readonly Line[]>>;
 type Line = string | false | undefined;
 
 /** Converts each label that has a text into a row. */
-export const rowsOf = (labelled: Labelled): SummaryRow[] =>
+export const labelledRows = (labelled: Labelled): SummaryRow[] =>
   Object.entries(labelled)
     .map(([label, texts]) => ({ label, lines: [texts].flat().filter((text): text is string => !!text) }))
     .filter(({ lines }) => lines.length > 0);
@@ -38,7 +38,7 @@ export function summaryRows(report: Report): SummaryRow[] {
   const { header, cases, summary } = report;
   const { identity, claims } = header.subject;
   const assessment = assessmentOfReport(report);
-  return rowsOf({
+  return labelledRows({
     Tests: [totalsText(cases), wrongAnswersText(cases)],
     Score: scoreLine(report, assessment.cuts),
     Clients: blockingApiText(identity.apiVersions, claims.features, summary.clients),
@@ -54,7 +54,7 @@ export function reportRows(report: Report): SummaryRow[] {
   const assessment = assessmentOfReport(report);
   return [
     ...summaryRows(report),
-    ...rowsOf({
+    ...labelledRows({
       Faults: [...coreFaultLines(assessment, report), roundsText(report.cases)],
       Stage: !isReadyMade(report) && assessment.nextStage?.isReached && assessment.nextStage.text,
     }),
@@ -118,7 +118,7 @@ function roundsText(cases: readonly CaseResult[]): string | undefined {
  * Names the known bugs of Apache Kafka that tests have met, and those for which they have left out a part.
  */
 function knownBugLines({ avoidedBugs }: Assessment, cases: readonly CaseResult[]): Line[] {
-  const met = faultsIn(cases).map(({ id }) => id);
+  const met = knownBugsIn(cases).map(({ id }) => id);
   return [
     met.length > 0 && `bugs of Apache Kafka that occurred, and do not fail the run: ${met.join(', ')}`,
     avoidedBugs.length > 0 &&

@@ -10,7 +10,7 @@ import { verifyCommandOf } from '../runner/command-line.ts';
 import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
 import { changed } from './baseline/changed-baseline.ts';
 import { durabilityOf } from './durability.ts';
-import { findingsOf } from './findings.ts';
+import { entriesOf } from './entries.ts';
 import { defaultBudgetMs, entriesWithin, firstTestsOf, verificationOf } from './verification.ts';
 
 const result = (holds: Record<string, boolean>, more = {}, meaning = undefined) =>
@@ -31,7 +31,7 @@ test.each([
   ['no longer applies', 'not tested', [ended({ kind: 'inapplicable', reason: 'x' })]],
   ['did not run', 'not tested', []],
 ])('a requirement whose test %s is %s', (_, state, cases) => {
-  const entry = findingsOf({ cases: [before] }).find(({ name }) => name === 'FET-004');
+  const entry = entriesOf({ cases: [before] }).find(({ name }) => name === 'FET-004');
   expect(verificationOf(entry, { cases }).parts).toContainEqual(
     expect.objectContaining({ requirement: 'FET-004', state }),
   );
@@ -43,7 +43,7 @@ test('a fix counts if another test of it now gets as far as a setting that the b
     { kind: 'untestable', cause: 'setting', reason: 'x' },
     { id: 'a/c', checks: ['LOF-003'] },
   );
-  const [entry] = findingsOf({ cases: failed });
+  const [entry] = entriesOf({ cases: failed });
   expect(verificationOf(entry, { cases: [result({ 'LOF-003': true }), skipped] }).parts).toMatchObject([
     { state: 'fixed', detail: expect.stringContaining('a/c is left out') },
   ]);
@@ -56,7 +56,7 @@ test.each([
   ['not tested', { state: 'not tested' }],
 ])('an entry of a client is %s after %j', (state, change) => {
   const cell = { client: 'c', feature: 'produce', state: 'breaks', lacks: ['InitProducerId'] };
-  const [entry] = findingsOf({ cases: [], summary: { clients: [cell] } });
+  const [entry] = entriesOf({ cases: [], summary: { clients: [cell] } });
   expect(verificationOf(entry, { cases: [], summary: { clients: [{ ...cell, ...change }] } }).state).toBe(
     state,
   );
@@ -66,11 +66,11 @@ test.each([
   ['GUA-064', 'fixed'],
   ['ACK-002', 'not tested'],
 ])('%s, which a passing case does not declare, is %s', (id, state) => {
-  const [entry] = findingsOf({ cases: [result({ [id]: false })] });
+  const [entry] = entriesOf({ cases: [result({ [id]: false })] });
   expect(verificationOf(entry, { cases: [result({ 'FET-004': true })] }).state).toBe(state);
 });
 
-const verifiedAfter = (earlier, ...cases) => verificationOf(findingsOf({ cases: earlier })[0], { cases });
+const verifiedAfter = (earlier, ...cases) => verificationOf(entriesOf({ cases: earlier })[0], { cases });
 
 test('an entry is fixed only when each of its tests has run again', () => {
   const inTest = (id, holds, more = {}) => ({ ...result({ 'FET-004': holds }, { id }), ...more });
@@ -80,7 +80,7 @@ test('an entry is fixed only when each of its tests has run again', () => {
         inTest(id, holds, more),
   );
   const earlier = [drawn(false), slow(false), quick(false)];
-  expect(firstTestsOf(findingsOf({ cases: earlier })[0])).toEqual(['a/b']);
+  expect(firstTestsOf(entriesOf({ cases: earlier })[0])).toEqual(['a/b']);
   expect(verifiedAfter(earlier, quick(true)).parts).toMatchObject([{ state: 'not tested', next: ['a/c'] }]);
   expect(verifiedAfter(earlier, quick(true), slow(true)).parts).toMatchObject([{ next: ['p/a'] }]);
   expect(verifiedAfter(earlier, quick(true), slow(false)).state).toBe('still failing');
@@ -91,7 +91,7 @@ test('an entry names the requirements that remain', () => {
   const [one, other] = ['FET-004', 'GRP-007'].map(
     (id) => (holds) => result({ [id]: holds }, { id: `a/${id}` }),
   );
-  const [first, second] = findingsOf({ cases: [one(false), other(false)] });
+  const [first, second] = entriesOf({ cases: [one(false), other(false)] });
   const entry = { ...first, members: [...first.members, ...second.members] };
   expect(firstTestsOf(entry)).toEqual(['a/FET-004', 'a/GRP-007']);
   expect(verificationOf(entry, { cases: [one(true), other(false)] })).toMatchObject({
@@ -147,7 +147,7 @@ test('takes the quickest case that does not depend on chance, and leaves out ent
     taking(1, 'FET-004', { isDrawn: true }),
     taking(90_000, 'GRP-007'),
   ];
-  const entries = entriesWithin(findingsOf({ cases }), 60_000);
+  const entries = entriesWithin(entriesOf({ cases }), 60_000);
   expect(entries.map(({ sample }) => sample.result.durationMs)).toEqual([5_000]);
 });
 

@@ -26,8 +26,8 @@ import {
 import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
 import { accountLines } from './account-text.ts';
+import type { Entry, EntrySource } from './entries.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
-import type { Findable, Finding } from './findings.ts';
 import { idOfFailure } from './listed-failures.ts';
 import { someOf } from './phrases.ts';
 
@@ -67,16 +67,16 @@ const usualBudgetMs = 60_000;
  * Returns the default time budget of `ktck verify`. The first entry always fits: it matters most, and a case
  * that waited for a timeout is quick after the fix.
  */
-export function defaultBudgetMs([first]: readonly Finding[]): number {
+export function defaultBudgetMs([first]: readonly Entry[]): number {
   const firstMs = first?.sample?.result.durationMs ?? 0;
   return usualBudgetMs + (firstMs > usualBudgetMs ? firstMs : 0);
 }
 
 /** The entries whose quickest tests take at most this time together; the first entries are preferred. */
-export function entriesWithin<Entry extends Finding>(findings: readonly Entry[], budgetMs: number): Entry[] {
+export function entriesWithin<Kind extends Entry>(entries: readonly Kind[], budgetMs: number): Kind[] {
   const taken = new Set<CaseResult>();
   let leftMs = budgetMs;
-  return findings.filter(({ sample }) => {
+  return entries.filter(({ sample }) => {
     if (sample === undefined || taken.has(sample.result)) return true;
     const { durationMs } = sample.result;
     if (durationMs > Math.max(leftMs, negligibleMs)) return false;
@@ -87,16 +87,16 @@ export function entriesWithin<Entry extends Finding>(findings: readonly Entry[],
 }
 
 /** Returns the tests with which the verification of an entry begins: the quickest for each requirement. */
-export const firstTestsOf = (entry: Finding): string[] => [
+export const firstTestsOf = (entry: Entry): string[] => [
   ...new Set(shownIn(entry).flatMap(([quickest]) => quickest!.select)),
 ];
 
 /** Returns the broken cells of an entry that no test stands for. */
-export const cellsWithoutTest = ({ members }: Finding): ClientCell[] =>
+export const cellsWithoutTest = ({ members }: Entry): ClientCell[] =>
   members.flatMap(({ cell, result }) => (cell && !result ? cell : []));
 
 /** Groups the failed tests of an entry by requirement. In each group a quick fixed test comes first. */
-function shownIn({ members }: Finding): Shown[][] {
+function shownIn({ members }: Entry): Shown[][] {
   const all = members.flatMap((member): Shown[] => {
     const { result: before, alsoViolates = [] } = member;
     if (before === undefined) return [];
@@ -137,8 +137,8 @@ function ownChecksOf({ requirement, symptom, exchange }: Failure): Expected['isO
  * further runs.
  */
 export function verificationOf(
-  entry: Finding,
-  { cases, summary }: Findable,
+  entry: Entry,
+  { cases, summary }: EntrySource,
   repetitions: readonly CaseResult[] = [],
 ): Verification {
   const runs = Map.groupBy([...cases, ...repetitions], nameOf);

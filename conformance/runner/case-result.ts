@@ -9,7 +9,7 @@ import { addressOfKnownBugs, derivationOf, type Identifiable } from '../driver/s
 import type { Claims } from '../judging/claims.ts';
 import { type CaseResult, type CheckResult, caseName, type Evidence } from '../judging/result.ts';
 import type { Judgement } from '../judging/verdict/attempt.ts';
-import { recognisedFaults } from '../judging/verdict/known-faults.ts';
+import { recognisedBugs } from '../judging/verdict/known-bugs.ts';
 import { withGaps, withRequiredGap } from '../judging/verdict/result-gaps.ts';
 import { originalOf } from './case-needs.ts';
 import { quoted } from './command-line.ts';
@@ -55,7 +55,7 @@ export function caseResult({
   run,
 }: ResultParts): CaseResult {
   const { verdict, checks, reason, exchange, ending, held, gaps = [] } = judgement;
-  const faults = recognisedFaults(
+  const faults = recognisedBugs(
     { caseId: definition.id, verdict, checks },
     addressOfKnownBugs(run),
     derivationOf(run)?.basis,

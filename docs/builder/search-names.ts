@@ -1,7 +1,7 @@
 /** Collects the names that the search knows, in the order in which it lists pages of the same name. */
 
 import { bugEntries } from '../../conformance/reports/bug-entries.ts';
-import { faultTitle } from '../../conformance/reports/known-faults.ts';
+import { bugTitle } from '../../conformance/reports/known-bugs.ts';
 import { glossaryRows } from '../../conformance/reports/traceability/glossary.ts';
 import { anchorOf } from '../../conformance/reports/traceability/product-page.ts';
 import { descriptionOf } from './head.ts';
@@ -25,8 +25,8 @@ export function searchNames(pages: readonly SitePage[]): NamedPage[] {
 }
 
 const knownBugs: readonly NamedPage[] = bugEntries.map((bug) => ({
-  url: `faults.html#${anchorOf(faultTitle(bug))}`,
-  title: faultTitle(bug),
+  url: `faults.html#${anchorOf(bugTitle(bug))}`,
+  title: bugTitle(bug),
   names: bug.upstream ? [bug.id, bug.upstream] : [bug.id],
   summary: bug.symptom.replaceAll('`', ''),
 }));

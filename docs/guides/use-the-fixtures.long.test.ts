@@ -11,7 +11,7 @@ const guide = readFileSync(join(import.meta.dirname, 'use-the-fixtures.md'), 'ut
 const samples = [...guide.matchAll(/`((?:fixtures|vectors)\/[\w./-]+)`:\n\n```json\n(.*?)```/gs)];
 const program = /```python\n(# test_batches\.py\n.*?)```/s.exec(guide)[1];
 
-function rowsOf(path) {
+function readFixture(path) {
   const stored = readFileSync(join(spec, path));
   const text = (path.endsWith('.gz') ? gunzipSync(stored) : stored).toString('utf8').trim();
   if (path.includes('.ndjson')) return text.split('\n').map((line) => JSON.parse(line));
@@ -26,7 +26,7 @@ test('each block of JSON names its file', () => {
 test.each(samples.map(([, path, sample]) => [path, sample]))(
   'the sample of %s is in that file',
   (path, sample) => {
-    expect(rowsOf(path).map((row) => JSON.stringify(row))).toContain(JSON.stringify(JSON.parse(sample)));
+    expect(readFixture(path).map((row) => JSON.stringify(row))).toContain(JSON.stringify(JSON.parse(sample)));
   },
 );
 

@@ -15,9 +15,9 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { withBody } from '../../conformance/mutants/messages/limitation.ts';
-import { entriesOf } from '../../conformance/reports/formats/entries.ts';
 import { type FormatName, formats } from '../../conformance/reports/formats/formats.ts';
 import { documentOf, md } from '../../conformance/reports/formats/markdown-text.ts';
+import { testRowsOf } from '../../conformance/reports/formats/test-rows.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import type { Tree, Value } from '../../conformance/wire/tree.ts';
@@ -58,12 +58,12 @@ const readers: Record<FormatName, (text: string, report: Report) => void> = {
   statement: (text) => expect(foreignTokens(text)).toEqual([]),
   clients: (text) => expect(foreignTokens(text)).toEqual([]),
   junit: (text) => expect(XmlDocument.fromString(text).find('//mark')).toHaveLength(0),
-  ctrf: (text, report) => expect(JSON.parse(text).results.tests).toHaveLength(entriesOf(report).length),
+  ctrf: (text, report) => expect(JSON.parse(text).results.tests).toHaveLength(testRowsOf(report).length),
   badge: (text) => expect(JSON.parse(text).schemaVersion).toBe(1),
   tap: (text, report) => {
     const events = Parser.parse(text, { strict: true }).map(([name]) => name);
     expect(events.filter((name) => name === 'assert' || name === 'extra')).toEqual(
-      entriesOf(report).map(() => 'assert'),
+      testRowsOf(report).map(() => 'assert'),
     );
   },
 };

@@ -21,7 +21,7 @@ import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
 import { tryOnNewTopic } from '../real-clients/features/real-clients.ts';
 import { withSubject, youngBrokers } from '../real-clients/features/young-brokers.ts';
 import { conclude } from '../support/external-session.ts';
-import { playColumns } from '../support/play-columns.ts';
+import { runClientFeatures } from '../support/run-client-features.ts';
 
 const least = 0.95;
 const atOnce = 8;
@@ -49,7 +49,7 @@ async function compare(
   { name, features = clientFeatures }: ComparedBroker,
 ): Promise<Comparison[]> {
   const claims = claimsOf({ address: name });
-  const clients = await playColumns(subject, { claims, features, jobs: atOnce });
+  const clients = await runClientFeatures(subject, { claims, features, jobs: atOnce });
   const cells = clients.filter(({ client }) => client.split(' ')[0] !== values.without);
   const session = await startCluster(subject, { config: {}, brokers: 1, release: claims.release });
   const tried = async (cell: ClientCell): Promise<Comparison> => ({

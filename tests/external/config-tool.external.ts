@@ -8,7 +8,7 @@
 import { execFile } from 'node:child_process';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import type { Partner } from '../../cli/exchange/partner.ts';
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { conclude, expectSameTexts } from '../support/external-session.ts';
 import { loggedIn, withSecuredPartner } from '../support/secured-partner.ts';
@@ -65,7 +65,7 @@ async function expectLogin(partner: Partner, isAccepted: boolean): Promise<void>
 }
 
 async function textsOn(partner: Partner): Promise<ReadonlyMap<string, string>> {
-  const [broker] = rowsOf((await partner.client.request('Metadata', 9, { topics: [] })).brokers);
+  const [broker] = asList((await partner.client.request('Metadata', 9, { topics: [] })).brokers);
   const texts = new Map<string, string>();
   for (const step of script) {
     if (typeof step === 'boolean') {

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { readReportSoFar } from '../../cli/io/read-report.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { ExternalSubject } from '../../tools/products/external-subjects.ts';
@@ -72,7 +72,7 @@ async function failing(
 
 /** How many of the first ten entries are confirmed. */
 async function confirmedOn(broker: ExternalSubject, reports: string): Promise<number> {
-  const first = findingsOf(readReportSoFar(join(reports, broker.name))).slice(0, 10);
+  const first = entriesOf(readReportSoFar(join(reports, broker.name))).slice(0, 10);
   const entries = first
     .filter(({ cells }) => cells.length === 0)
     .map((each) => each.requirement ?? each.title);

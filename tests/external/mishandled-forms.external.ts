@@ -13,9 +13,9 @@ import type { Session } from '../../conformance/driver/subject/session.ts';
 import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { StructChange } from '../../conformance/mutants/messages/struct-changes.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { clientFeatureCase } from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
-import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
-import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
 import {
   decoded,
@@ -96,7 +96,7 @@ function drawBrokers(): Broker[] {
 async function failsWithoutClients({ fault, senders }: Broker): Promise<boolean> {
   const claims = { profiles: ['protocol'], release: newestRelease } as const;
   for (const { feature, api, version, client } of senders) {
-    const cases = [recordedCase(feature), columnCase(feature)];
+    const cases = [recordedCase(feature), clientFeatureCase(feature)];
     const select = [`${cases[0]!.id}[request=${api} v${version}]`, `${cases[1]!.id}[client=${client}]`];
     const { results } = await simRun(
       await faultyBroker([fault]),

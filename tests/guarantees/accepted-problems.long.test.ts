@@ -13,7 +13,7 @@ import { continuedRun } from '../../cli/run/continued-run.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { refusingTopics, shiftedLookups } from './gate-draws.ts';
 import { ktck, newFolder, recordedGate, requestFor } from './gate-runs.ts';
 
@@ -83,7 +83,7 @@ describe('an error in the setup of some tests', () => {
   test('is one failure of its request, although a retry would pass', async () => {
     const { report, exitCode } = await runSubject(requestFor([refusing(2)], newFolder(), settings));
     expect(exitCode).toBe(1);
-    expect(findingsOf(report)).toMatchObject([
+    expect(entriesOf(report)).toMatchObject([
       { requirement: 'PIPE-011', title: 'CreateTopics is answered with INVALID_PARTITIONS', failures: 2 },
     ]);
   });

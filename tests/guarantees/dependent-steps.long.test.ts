@@ -18,7 +18,7 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { refusal } from '../../conformance/other-subjects/client-cases/proxy/answers.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';
 import * as code from '../../spec/protocol/generated/error-codes.ts';
@@ -35,7 +35,7 @@ async function runWith(bugs, ...select) {
   const { requirements } = assess({ cases });
   return {
     cases,
-    findings: findingsOf({ cases }),
+    findings: entriesOf({ cases }),
     violated: requirements.flatMap(({ id, state }) => (state === 'covered-fail' ? id : [])),
     of: (wanted) => requirements.find(({ id }) => id === wanted),
   };

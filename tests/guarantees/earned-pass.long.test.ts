@@ -21,7 +21,7 @@ import { isEnforced } from '../../conformance/judging/claims.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { summaryRows } from '../../conformance/reports/summary-rows.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
@@ -173,7 +173,7 @@ describe('a wrong answer', () => {
       problems: [{ kind: 'wrong-answer', requirement: 'FET-009' }],
     });
     expect([both.exitCode, first.gaps[0].requirements]).toEqual([1, ['FET-009']]);
-    expect(findingsOf(both.report).map(({ requirement }) => requirement)).toEqual(['FET-009']);
+    expect(entriesOf(both.report).map(({ requirement }) => requirement)).toEqual(['FET-009']);
     expect(summaryRows(both.report)[0].lines[1]).toMatch(/^\d tests? saw a wrong answer .*: FET-009$/);
 
     // A row for the bug covers the tests that only see it.

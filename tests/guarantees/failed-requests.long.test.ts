@@ -12,7 +12,7 @@ import { withNumbers, withRows } from '../../conformance/mutants/messages/limita
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { columnOf } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { clientFeatureOf } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { batch } from '../../conformance/testkit/records/batches.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
@@ -133,7 +133,7 @@ describe('a valid request that fails leaves the requirement of its case undecide
     ['InitProducerId', 'transactions'],
     ['IncrementalAlterConfigs', 'config'],
   ])('%s with UNKNOWN_SERVER_ERROR, where a case of %s checks that it succeeds', async (api, suite) => {
-    const isWanted = ({ id }) => id.startsWith(`${suite}/`) && !columnOf(id);
+    const isWanted = ({ id }) => id.startsWith(`${suite}/`) && !clientFeatureOf(id);
     const results = await resultsWith([refusing(api, 'UNKNOWN_SERVER_ERROR')], isWanted);
     const blamed = results
       .flatMap(({ checks }) => checks)

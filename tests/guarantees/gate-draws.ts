@@ -1,7 +1,7 @@
 /** Draws the defects, delays, selections and flags on which gate-laws.ts tries its laws. */
 
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import type { Sent } from '../../conformance/driver/security/refusals.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
@@ -64,7 +64,7 @@ export function refusingTopics(error: keyof typeof errorCodes, requests = Infini
     let refused = 0;
     const answer = ({ body }: Sent): Tree | undefined =>
       !body.validateOnly && refused++ < requests
-        ? { topics: rowsOf(body.topics).map(({ name }) => ({ name: name!, errorCode: errorCodes[error] })) }
+        ? { topics: asList(body.topics).map(({ name }) => ({ name: name!, errorCode: errorCodes[error] })) }
         : undefined;
     return { limitations: [{ apis: ['CreateTopics'], answer }] };
   };

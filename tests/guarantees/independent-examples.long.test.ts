@@ -7,7 +7,7 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { invalidRequest } from '../../conformance/driver/endings.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { promised } from '../../conformance/driver/waits.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import {
   allProfiles,
@@ -42,7 +42,7 @@ async function resultOf(run) {
   const definition = { id: 'a/b', why: '', checks: ['PRD-002', 'PRD-009'], run };
   const { results } = await simRun({ ...inner, call }, [definition]);
   const verdicts = results[0].checks.map(({ req, verdict }) => `${req} ${verdict}`);
-  return { ...results[0], verdicts, waitsMs, findings: findingsOf({ cases: results }) };
+  return { ...results[0], verdicts, waitsMs, findings: entriesOf({ cases: results }) };
 }
 
 const ask = (over, clientId) =>

@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { knownFaults, withKnownFault } from '../../conformance/judging/verdict/known-faults.ts';
+import { knownBugs, withKnownBugs } from '../../conformance/judging/verdict/known-bugs.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { openInSharedThread } from '../support/shared-thread.ts';
@@ -44,7 +44,7 @@ const sameCause = {
 const mutants = (await loadMutants()).filter(
   ({ release, mode, requirement }) => !release && !mode && !ofAcknowledgedData.includes(requirement),
 );
-const pairs = knownFaults.flatMap((fault) =>
+const pairs = knownBugs.flatMap((fault) =>
   mutants
     .filter(
       ({ requirement, killedBy }) =>
@@ -108,7 +108,7 @@ describe(repeating('tests/guarantees/known-signatures.long.test.ts'), () => {
     '$mutant.id in a generated test of $fault.id',
     async ({ fault, mutant }) => {
       const results = await resultsOf(mutant, generatedTests[fault.id]);
-      const recognised = results.map((result) => withKnownFault(result, addressOf(fault)));
+      const recognised = results.map((result) => withKnownBugs(result, addressOf(fault)));
       expect(falseExcuses(mutant, recognised)).toEqual([]);
     },
   );

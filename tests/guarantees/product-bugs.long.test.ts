@@ -13,7 +13,7 @@ import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts
 import { asReal, nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { outcomeOf } from '../../conformance/reports/verdict-words.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
@@ -103,7 +103,7 @@ describe('ordinary amounts', () => {
       ['guarantees/stops-under-traffic', 'idempotence/restart[how=clean]'],
     );
     expect([violated, of('idempotence/restart').verdict]).toEqual([['ACK-003'], 'pass']);
-    expect(findingsOf({ cases: results })[0].facts.lastFault).toContain('stopped cleanly');
+    expect(entriesOf({ cases: results })[0].facts.lastFault).toContain('stopped cleanly');
   });
 
   test('a limit of topics gives a pass that names it', async () => {
@@ -176,7 +176,7 @@ describe('an older bug', () => {
     const now = await runWith([replacedAssignments, splitGroups], select);
     expect(outcomeOf(withBaseline(baseline, now.of('groups/any-connection')))).toBe('failed');
     expect(
-      findingsOf({ cases: now.results })
+      entriesOf({ cases: now.results })
         .map(({ found }) => found)
         .join(),
     ).toContain('do not share one group');

@@ -1,6 +1,6 @@
 /** Bugs that other brokers have had, as layers before the simulated reference. */
 
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import type { Sent } from '../../conformance/driver/security/refusals.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
@@ -28,8 +28,8 @@ export const refusing = (api: string, error: ErrorName, isRefused: (sent: Sent) 
   });
 
 export const partitionsOf = ({ body }: Sent): Tree[] =>
-  rowsOf(body.topicData).flatMap(({ name = '', partitionData }) =>
-    rowsOf(partitionData).map((row) => ({ ...row, name })),
+  asList(body.topicData).flatMap(({ name = '', partitionData }) =>
+    asList(partitionData).map((row) => ({ ...row, name })),
   );
 
 const requestIn = ({ bytes }: Tree): Sent => decodeRequest(Buffer.from(String(bytes), 'base64').subarray(4));

@@ -8,7 +8,7 @@ import { CaseEnded, unexpected } from '../../conformance/driver/endings.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
@@ -102,7 +102,7 @@ async function run({
     report,
     exitCode: summary.exitCode,
     result: cases[1],
-    first: findingsOf({ cases, summary })[0],
+    first: entriesOf({ cases, summary })[0],
     tookS: elapsedS(),
   };
 }
@@ -243,7 +243,7 @@ describe('a case that is cut off keeps', () => {
       await untilTheEnd(context);
     };
     const { cases, summary } = (await run({ budgetS: 8, rest })).report;
-    expect(findingsOf({ cases, summary })).toMatchObject([{ requirement: 'GUA-003' }]);
+    expect(entriesOf({ cases, summary })).toMatchObject([{ requirement: 'GUA-003' }]);
   });
 
   test('overwritten records, which are lost', async () => {

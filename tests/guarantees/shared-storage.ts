@@ -4,7 +4,7 @@
  * min.insync.replicas.
  */
 import { type Handlers, Refused, subjectOf } from '../../adapters/common/subject.ts';
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
@@ -95,7 +95,7 @@ function seenAt(
       const turn = nextTurn();
       return {
         ...withRows(body, 'topics', (topic) => led(topic, turn)),
-        ...(rowsOf(body.brokers).length > 0 && { brokers: running().map(brokerOf).map(listed) }),
+        ...(asList(body.brokers).length > 0 && { brokers: running().map(brokerOf).map(listed) }),
         ...('controllerId' in body && { controllerId: node }),
       };
     },

@@ -1,5 +1,5 @@
 /** The freedoms for which neither a mutant nor a named limitation exists. */
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import { type Limitation, withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
@@ -27,7 +27,7 @@ const otherError = (apis: readonly string[], from: readonly ErrorName[], to: Err
 });
 
 const askedPartitions = (request: Tree): Tree[] =>
-  rowsOf(request.topics).flatMap(({ partitions }) => rowsOf(partitions));
+  asList(request.topics).flatMap(({ partitions }) => asList(partitions));
 
 export const ownFreedoms: readonly Freedom[] = [
   {
@@ -55,7 +55,7 @@ export const ownFreedoms: readonly Freedom[] = [
       'responses.partitions',
       (row) =>
         'abortedTransactions' in row &&
-        rowsOf(row.abortedTransactions).length === 0 && { abortedTransactions: null },
+        asList(row.abortedTransactions).length === 0 && { abortedTransactions: null },
     ),
   },
   {

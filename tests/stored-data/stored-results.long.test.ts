@@ -16,7 +16,7 @@ import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { changed } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { storedResult } from '../../conformance/reports/result-fields.ts';
 import { outcomeOf } from '../../conformance/reports/verdict-words.ts';
 import { ended, withBaseline } from '../../conformance/runner/testing/made-results.ts';
@@ -126,7 +126,7 @@ test.each(globSync('report-*.json.gz', { cwd: here }))(
     const report = readReport(path);
     const { cases: results } = report;
     const baseline = changed(emptyBaseline, { results, exists: () => true, reason: 'known' });
-    expect(findingsOf(report).length > 0).toBe(report.summary.exitCode === 1);
+    expect(entriesOf(report).length > 0).toBe(report.summary.exitCode === 1);
     expect(assess({ cases: results.map((each) => withBaseline(baseline, each)) }).exitCode).toBe(0);
   },
 );

@@ -19,7 +19,7 @@ import {
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
@@ -42,7 +42,7 @@ async function reportOf(subject, ids, options = {}) {
   const briefs = (await loadCases(ids)).map((each) => firstOfEachAxis(each, claims.release));
   const { results: cases } = await simRun(await subject, briefs, {}, { claims, ...options });
   const clients = cellsOf(cases) ?? [];
-  const findings = findingsOf({ cases, summary: { clients } });
+  const findings = entriesOf({ cases, summary: { clients } });
   return {
     cases,
     clients,

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { administrationOnOneBroker } from '../../conformance/properties/models/administration/administration.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
@@ -16,13 +16,13 @@ const code = (api, from, to) => ({
   response: ({ errorCode }) => errorCode === from && { errorCode: to },
 });
 
-async function entriesOf(faults, cases) {
+async function entriesAfterRun(faults, cases) {
   const { results } = await simRun(await faultyBroker(faults), cases, {}, { claims });
-  return findingsOf({ cases: results });
+  return entriesOf({ cases: results });
 }
 
 const namesOf = async (faults, id) =>
-  (await entriesOf(faults, await loadCases([id]))).map(({ name }) => name).sort();
+  (await entriesAfterRun(faults, await loadCases([id]))).map(({ name }) => name).sort();
 
 test('a refused Heartbeat is not blamed on JoinGroup, and absorbs no fault of SyncGroup', async () => {
   const refusing = {
@@ -42,18 +42,18 @@ test('a wrong assignment absorbs no fault of Heartbeat', async () => {
 });
 
 test('a member that is removed when another one joins is reported as such', async () => {
-  const [entry] = await entriesOf([code('Heartbeat', 27, 25)], await loadCases(['groups/heartbeats']));
+  const [entry] = await entriesAfterRun([code('Heartbeat', 27, 25)], await loadCases(['groups/heartbeats']));
   expect(entry.found).toContain('the member was removed when another one joined');
 });
 
 test('a JoinGroup that should be refused is blamed for its error code, not for its empty values', async () => {
-  const entries = await entriesOf([code('JoinGroup', 23, 0)], await loadCases(['groups/protocols']));
+  const entries = await entriesAfterRun([code('JoinGroup', 23, 0)], await loadCases(['groups/protocols']));
   expect(entries.map(({ found }) => found)).toEqual([expect.stringContaining('INCONSISTENT_GROUP_PROTOCOL')]);
 });
 
 test('a missing instance id is no fault of ordinary traffic', async () => {
   const response = ({ groupInstanceId }) => groupInstanceId && { groupInstanceId: null };
-  const [entry] = await entriesOf(
+  const [entry] = await entriesAfterRun(
     [{ api: 'JoinGroup', response }],
     await loadCases(['groups/absent-static-member']),
   );
@@ -73,6 +73,6 @@ test('a walk lists the requests that it has sent', async () => {
     { do: 'grow', topic: 0, manner: 'once', waits: true },
     { do: 'configure-topic', target: 0, changes, manner: 'once', waits: true },
   ];
-  const [entry] = await entriesOf(faults, [savedCase('own/walk', administrationOnOneBroker, steps)]);
+  const [entry] = await entriesAfterRun(faults, [savedCase('own/walk', administrationOnOneBroker, steps)]);
   expect(entry.found).toMatch(/after IncrementalAlterConfigs\(\S+ \S+ message.timestamp.type: \w+Time\)/);
 });

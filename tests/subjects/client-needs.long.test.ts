@@ -11,10 +11,10 @@ import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts
 import { blockingApiText, shownCells } from '../../conformance/reports/client-needs.ts';
 import { quickCases } from '../../conformance/runner/scheduling/quick-tests.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
-import { columns } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { featureCases } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
-import { playColumns } from '../support/play-columns.ts';
+import { runClientFeatures } from '../support/run-client-features.ts';
 import { everyNth } from '../support/sim-run.ts';
 
 /** Returns the versions that a broker with these limitations advertises. */
@@ -72,7 +72,7 @@ test('a table without a test of the producer still has its column, and a result 
 
 test('--quick has every column of the table', async () => {
   const quick = quickCases(await outlineSuite(), {}).map(({ id }) => id);
-  expect(quick).toEqual(expect.arrayContaining(Object.values(columns).map(({ caseId }) => caseId)));
+  expect(quick).toEqual(expect.arrayContaining(Object.values(featureCases).map(({ caseId }) => caseId)));
 });
 
 const limited = [
@@ -105,7 +105,7 @@ test.each(everyNth(6, limited))(
       release: newestRelease,
     });
     const claims = { profiles: ['protocol'], release: newestRelease };
-    const played = await playColumns(subject, { claims, features });
+    const played = await runClientFeatures(subject, { claims, features });
     const predicted = shownWith(
       names,
       played.map((cell) => ({ ...cell, state: 'not tested', lacks: undefined })),

@@ -10,7 +10,7 @@ import { readReport } from '../../cli/io/read-report.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { writeReport } from '../../cli/run/run-report.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { renderMarkdown } from '../../conformance/reports/formats/markdown.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import { merged } from '../../conformance/reports/merge/merge.ts';
@@ -20,7 +20,7 @@ import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
-import { playColumns } from '../support/play-columns.ts';
+import { runClientFeatures } from '../support/run-client-features.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -31,7 +31,7 @@ const limits = { timeout: 120_000 };
 
 /** The states of one column, by the first word of the client. */
 async function column(wanted, ...faults) {
-  const clients = await playColumns(await faultyBroker(faults), { ...options, features: [wanted] });
+  const clients = await runClientFeatures(await faultyBroker(faults), { ...options, features: [wanted] });
   return Object.fromEntries(clients.map(({ client, state }) => [client.split(' ')[0], state]));
 }
 
@@ -43,7 +43,10 @@ const noProducerIds = {
 test('transaction.version 2 without Produce v12 is reported as the missing version', limits, async () => {
   const older = (row) => (row.apiKey === 0 ? { ...row, maxVersion: 11 } : row);
   const fault = { api: 'ApiVersions', response: ({ apiKeys }) => apiKeys && { apiKeys: apiKeys.map(older) } };
-  const cells = await playColumns(await faultyBroker([fault]), { ...options, features: ['transactions'] });
+  const cells = await runClientFeatures(await faultyBroker([fault]), {
+    ...options,
+    features: ['transactions'],
+  });
   expect(cells.filter(({ state }) => state !== 'works')).toMatchObject([
     { client: 'Java 4.3.1', state: 'breaks', lacks: ['Produce v12'] },
     { client: 'franz-go 1.22', state: 'breaks', lacks: ['Produce v12'] },
@@ -65,7 +68,7 @@ test.each([
   ['OffsetCommit', 'groups', undefined],
 ])('if %s is refused, whether %s works in part is %s', limits, async (api, feature, worksInPart) => {
   const refuses = { api, response: (row) => 'errorCode' in row && { errorCode: 42 } };
-  const [java] = await playColumns(await faultyBroker([refuses]), { ...options, features: [feature] });
+  const [java] = await runClientFeatures(await faultyBroker([refuses]), { ...options, features: [feature] });
   expect([java.state, java.worksInPart]).toEqual(['breaks', worksInPart]);
 });
 
@@ -112,7 +115,7 @@ test('franz-go sends ApiVersions v5 with the cluster id even after a refusal', l
       ? { ok: { closed: true } }
       : await inner.call(operation, args);
   };
-  const clients = await playColumns({ ...inner, call }, { ...options, features: ['produce'] });
+  const clients = await runClientFeatures({ ...inner, call }, { ...options, features: ['produce'] });
   expect(clients.filter(({ state }) => state !== 'works')).toMatchObject([
     { client: 'franz-go 1.22', requirement: 'META-001' },
   ]);
@@ -120,7 +123,7 @@ test('franz-go sends ApiVersions v5 with the cluster id even after a refusal', l
 
 /** The cells that do not work, as `client feature state`. */
 async function exceptions(features, ...faults) {
-  const cells = await playColumns(await faultyBroker(faults), { ...options, features });
+  const cells = await runClientFeatures(await faultyBroker(faults), { ...options, features });
   return cells
     .filter(({ state }) => state !== 'works')
     .map(
@@ -205,7 +208,7 @@ test('a cell that breaks is a failure with the bytes of its request', limits, as
   expect(failed[0].evidence).toContainEqual(
     expect.objectContaining({ direction: 'sent', label: expect.stringContaining('InitProducerId') }),
   );
-  expect(findingsOf(report)).toMatchObject([{ requirement: 'IDM-022', cells: broken }]);
+  expect(entriesOf(report)).toMatchObject([{ requirement: 'IDM-022', cells: broken }]);
 });
 
 test('a missing API is named in each summary, fails nothing, and survives a merge', limits, async () => {

@@ -12,7 +12,7 @@ import {
   faultTable,
   isErrorOrOutage,
 } from '../../conformance/other-subjects/client-cases/fuzz/fault-table.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
@@ -362,13 +362,13 @@ test.each(
 
 test('the position is checked in a case that is about something else', async () => {
   const { report } = await run(exampleWith('(event) => [event, event]'), ['commit-after-last-record']);
-  expect(findingsOf(report)).toMatchObject([{ requirement: 'CLT-097', consequence: 'records' }]);
+  expect(entriesOf(report)).toMatchObject([{ requirement: 'CLT-097', consequence: 'records' }]);
 });
 
 test('a skip is named, and shown with the Fetch of its record', async () => {
   const adapter = exampleWith('(event) => (event.offset === 4 ? [] : event)');
   const { report } = await run(adapter, ['committed-offset']);
-  const [{ title, exchange, account, timeline }] = findingsOf(report);
+  const [{ title, exchange, account, timeline }] = entriesOf(report);
   expect([title, exchange.api]).toEqual(['A consumer skips records', 'Fetch']);
   expect(account.join('\n')).toMatch(/partition 0 at 3 .*offsets 3 to 5.*gets offset 5/s);
   expect(timeline.lines.findLast(({ mark }) => mark).text).toMatch(/^Fetch .*offsets 3 to 5/);
@@ -377,7 +377,7 @@ test('a skip is named, and shown with the Fetch of its record', async () => {
 test('a reused sequence is shown beside its first use', async () => {
   const address = 'builtin:mutant/CLT-034/same-id-after-a-failure';
   const { report } = await run('', ['sequence-after-a-failure'], { address });
-  const [{ account }] = findingsOf(report);
+  const [{ account }] = entriesOf(report);
   expect(account.join('\n')).toMatch(
     /"v1"\] with producer epoch 0 and sequence 1.*"v2"\] with .* sequence 1/s,
   );
@@ -388,7 +388,7 @@ test('a reused sequence is shown beside its first use', async () => {
     { ...result.checks[0], req: 'CLT-056', verdict: 'warn', symptom: 'CLT-056 lost' },
     { ...result.checks[0], consequence: 'stall', symptom: 'CLT-034 stall' },
   ];
-  expect(findingsOf({ cases: [{ ...result, checks }] }).map(({ verdict }) => verdict)).toEqual([
+  expect(entriesOf({ cases: [{ ...result, checks }] }).map(({ verdict }) => verdict)).toEqual([
     'fail',
     'warn',
   ]);
@@ -397,7 +397,7 @@ test('a reused sequence is shown beside its first use', async () => {
 test('a late response is shown beside the call that it undoes', { timeout: 120_000 }, async () => {
   const address = 'builtin:mutant/CLT-098/late-response-undoes-the-seek';
   const { report } = await run('', ['seek-at-start[held=ListOffsets-response]'], { address });
-  const [{ exchange, account }] = findingsOf(report);
+  const [{ exchange, account }] = entriesOf(report);
   expect(exchange.api).toBe('ListOffsets');
   expect(account.join('\n')).toMatch(/response is held.*calls consumer.seek.*late response/s);
 });
@@ -410,7 +410,7 @@ test('a late message is not blamed for what the event causes alone', { timeout: 
   // Each symptom of one requirement has its own entry.
   const [result] = report.cases;
   const stall = { ...result.checks[0], consequence: 'stall', symptom: 'CLT-100 stall' };
-  expect(findingsOf({ cases: [{ ...result, checks: [result.checks[0], stall] }] })).toMatchObject([
+  expect(entriesOf({ cases: [{ ...result, checks: [result.checks[0], stall] }] })).toMatchObject([
     { requirement: 'CLT-100', consequence: 'lost', name: 'CLT-100' },
     { requirement: 'CLT-100', consequence: 'stall', name: '2' },
   ]);

@@ -14,6 +14,6 @@ test('only the cases that crash the broker fail', async () => {
   const mutant = (await loadMutants()).find(({ id }) => id === 'WIRE-013-a')!;
   const cases = (await loadSuite()).filter(({ id }) => [...crashing, ...harmless].includes(id));
   expect(cases).toHaveLength(crashing.length + harmless.length);
-  const { killers, kitFaults } = await tryMutant(mutant, cases, { untilKilled: false });
-  expect({ killers, kitFaults }).toEqual({ killers: crashing, kitFaults: [] });
+  const { killers, kitBugs } = await tryMutant(mutant, cases, { untilKilled: false });
+  expect({ killers, kitBugs }).toEqual({ killers: crashing, kitBugs: [] });
 });

@@ -9,8 +9,8 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { connect } from '../../conformance/testkit/emulated-clients/api-versions.ts';
+import { clientFeatures } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
-import { clientFeatures } from '../../conformance/testkit/emulated-clients/columns.ts';
 import { features } from '../../conformance/testkit/emulated-clients/features.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
 import { Player } from '../../conformance/testkit/emulated-clients/player.ts';
@@ -21,7 +21,7 @@ import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
 import { oddities } from '../real-clients/features/oddities.ts';
 import broken from '../real-clients/features/recorded/broken-clients.json' with { type: 'json' };
 import { faultyBroker } from '../support/faulty-broker.ts';
-import { playColumns } from '../support/play-columns.ts';
+import { runClientFeatures } from '../support/run-client-features.ts';
 import { everyNth } from '../support/sim-run.ts';
 import { tapped } from '../support/tapped.ts';
 
@@ -84,7 +84,7 @@ test.each(everyNth(2, Object.entries(oddities(1))))(
       claims: { profiles: ['protocol'], release },
       features: [feature],
     };
-    const cells = await playColumns(await faultyBroker(faults), options);
+    const cells = await runClientFeatures(await faultyBroker(faults), options);
     const failing = cells.filter(({ state }) => state !== 'works');
     expect(
       failing.map(({ client, state }) => `${client} ${state}`),
@@ -98,7 +98,7 @@ test.each(clientFeatures)(
   limits,
   async (column) => {
     const broker = withLimitations(await faultyBroker([]), limitationsOf(lowestVersionsFor(column)));
-    const cells = await playColumns(broker, {
+    const cells = await runClientFeatures(broker, {
       claims: { profiles: ['protocol'], release },
       features: [column],
     });

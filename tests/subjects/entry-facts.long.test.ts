@@ -9,8 +9,8 @@ import { defineCase } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
-import { linesOf } from '../../conformance/reports/finding-text.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import { linesOf } from '../../conformance/reports/entry-text.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { aBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
@@ -32,7 +32,7 @@ async function brokerWith(bug): Promise<Subject> {
 /**
  * Runs the cases, and returns the entries, the longest simulated time of a cluster, and the started nodes.
  */
-async function entriesOf(inner: Subject, cases) {
+async function entriesAfterRun(inner: Subject, cases) {
   let longestMs = 0;
   const started: number[] = [];
   const call: Subject['call'] = async (operation, args) => {
@@ -48,7 +48,7 @@ async function entriesOf(inner: Subject, cases) {
     { claims: isrClaims },
   );
 
-  const entries = findingsOf({ cases: results }).map((finding) => ({
+  const entries = entriesOf({ cases: results }).map((finding) => ({
     ...finding,
     ...Object.fromEntries(
       Object.values(linesOf(finding))
@@ -75,7 +75,7 @@ test.each([
   [['index/across-restarts', 'fetch/backlog']],
   [['index/across-restarts', 'fetch/backlog', 'index/every-offset-and-time']],
 ])('a refused Fetch has one entry with its request in %j, and is not repeated', async (ids) => {
-  const { entries, longestMs } = await entriesOf(await refusesSmallFetches(), casesNamed(...ids));
+  const { entries, longestMs } = await entriesAfterRun(await refusesSmallFetches(), casesNamed(...ids));
 
   expect(entries).toMatchObject([
     {
@@ -119,7 +119,7 @@ const emptiedLog = defineCase({
 });
 
 test('an end that goes back below the start of a log is shown with the deletion', async () => {
-  const { entries } = await entriesOf(await brokerWith(restartsEmptyLogAtZero), [emptiedLog]);
+  const { entries } = await entriesAfterRun(await brokerWith(restartsEmptyLogAtZero), [emptiedLog]);
 
   expect(entries[0]!.events).toEqual(
     expect.arrayContaining([
@@ -165,7 +165,7 @@ test('the exit of a controller ends the waits, and has one entry with its reques
     ...casesNamed('controller/made-again-with-replicas', 'guarantees/agreement'),
     startAfterDeletion,
   ];
-  const { entries, longestMs, started } = await entriesOf(await brokerWith(endsAtDeletion), cases);
+  const { entries, longestMs, started } = await entriesAfterRun(await brokerWith(endsAtDeletion), cases);
 
   expect(entries).toMatchObject([
     { verdict: 'crash', failures: 3, Found: 'node 4 is gone: TypeError: the topic has no partitions' },
@@ -180,7 +180,7 @@ test('the exit of a controller ends the waits, and has one entry with its reques
 
 test('a follower that joins too early is named, and a leader that serves is not called lost', async () => {
   const mutant = (await loadMutants()).find(({ id }) => id === 'GUA-014-a');
-  const { entries } = await entriesOf(await brokerWith(mutant), casesNamed('isr/joining-follower'));
+  const { entries } = await entriesAfterRun(await brokerWith(mutant), casesNamed('isr/joining-follower'));
 
   expect(entries.map(({ Facts }) => Facts)).toEqual([
     'Node 1 has joined the ISR before it had the acknowledged offset 0: its last Fetch was at offset 0.',

@@ -14,8 +14,8 @@ import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { featureOfResult, isFirstTest } from '../../conformance/judging/verdict/first-tests.ts';
 import { ignoredFeatures } from '../../conformance/mutants/messages/features.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { featureLine, featureTable } from '../../conformance/reports/feature-table.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderMarkdown } from '../../conformance/reports/formats/markdown.ts';
 import { renderStatement } from '../../conformance/reports/formats/markdown-statement.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
@@ -97,7 +97,7 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
     'a broker that ignores %s fails that first, and meets none of it',
     async (id) => {
       const { report, resultOf, exitCode } = await run(`ignores-feature:${id}`, [id]);
-      const findings = findingsOf(report);
+      const findings = entriesOf(report);
       expect([exitCode, resultOf(id).state, resultOf(id).met]).toEqual([1, 'failing', 0]);
       // Only harm to acknowledged data ranks higher, such as aborted records after the last restart.
       const featureOfEntry = ({ sample }) => featureOfResult(sample.result)?.id;
@@ -115,7 +115,7 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
       'transactions/epochs',
     ]);
     expect(resultOf('transactions')).toMatchObject({ state: 'failing', met: 0 });
-    expect(findingsOf(report)[0]!.cases.map(({ id }) => id)).toContain('transactions/atomic');
+    expect(entriesOf(report)[0]!.cases.map(({ id }) => id)).toContain('transactions/atomic');
   });
 
   test('a claimed feature that is not offered, or cannot be tested, fails the run', async () => {

@@ -9,10 +9,13 @@
 import { expect, test } from 'vitest';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
-import { clientFeatures, columnOf } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { clientFeatureCase } from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
+import {
+  clientFeatureOf,
+  clientFeatures,
+} from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -149,12 +152,12 @@ test.each(everyNth(5, serious))(
     );
     const broker = await faultyBroker([...others.map(([, each]) => each), fault]);
     const all = [
-      ...clientFeatures.map(columnCase).map(withFewClients),
-      ...cases.filter(({ id }) => !columnOf(id)),
+      ...clientFeatures.map(clientFeatureCase).map(withFewClients),
+      ...cases.filter(({ id }) => !clientFeatureOf(id)),
     ];
     const { results } = await simRun(broker, all, {}, { claims });
     const report = { cases: results, summary: { clients: cellsOf(results) } };
-    const findings = findingsOf(report);
+    const findings = entriesOf(report);
     const order = findings.map(
       ({ requirement, title, found }) => `${requirement ?? title}: ${found.slice(0, 100)}`,
     );
@@ -173,7 +176,7 @@ const failuresOn = async (faults, ...ids) => {
     {},
     { claims },
   );
-  return { checks: results.flatMap(({ checks }) => checks), entries: findingsOf({ cases: results }) };
+  return { checks: results.flatMap(({ checks }) => checks), entries: entriesOf({ cases: results }) };
 };
 
 test('each failure of a random history has its own request', async () => {

@@ -3,12 +3,12 @@
  * response.
  */
 import { expect, test } from 'vitest';
-import { linesOf } from '../../conformance/reports/finding-text.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import { linesOf } from '../../conformance/reports/entry-text.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
 import { drawFault, seenCases } from '../../tools/mutants/score/field-faults.ts';
-import { entriesOf, falseLossIn, flawsOf } from '../../tools/mutants/score/field-reports.ts';
+import { entriesAfterRun, falseLossIn, flawsOf } from '../../tools/mutants/score/field-reports.ts';
 
 const fetched = 'wrong:Fetch.responses.partitions';
 const usingTheEnd = ['idempotence/no-producer-id', 'produce/acks-zero-silent', 'validation/control-batch'];
@@ -17,7 +17,7 @@ async function run(names, ids, { isWhole = false, brokers = 1 } = {}) {
   const cases = (await loadCases(ids)).map((each) => (isWhole ? each : briefly(each, names)));
   const results = await runLimited({ names, brokers }, cases);
   const failed = results.filter(({ verdict }) => verdict !== 'pass').map(({ caseId }) => caseId);
-  return { results, failed, entries: findingsOf({ cases: results }) };
+  return { results, failed, entries: entriesOf({ cases: results }) };
 }
 
 const lineOf = (entry, wanted) =>
@@ -38,7 +38,7 @@ test.each([
 
 test('kcat does not find the end of a partition without its offset', async () => {
   const name = `${fetched}.lastStableOffset:minus-one:empty`;
-  const [entry] = await entriesOf({ name, cases: [] }, 'kcat 1.7.1');
+  const [entry] = await entriesAfterRun({ name, cases: [] }, 'kcat 1.7.1');
   expect(entry.name).toBe('FET-009');
   expect(entry.cells.map(({ feature }) => feature)).toContain('consume');
 });
@@ -61,7 +61,7 @@ test.each([
   [`${fetched}.abortedTransactions:empty`, 'markers/aborted-list'],
   ['wrong:OffsetFetch.topics.partitions.committedOffset:higher', 'consumer-groups/empty-group'],
 ])('the report on %s names that field, and no loss', async (name, id) => {
-  const entries = await entriesOf({ name, cases: await loadCases([id]) }, 'librdkafka 2.16');
+  const entries = await entriesAfterRun({ name, cases: await loadCases([id]) }, 'librdkafka 2.16');
   expect(flawsOf(entries, name)).toEqual([]);
   expect(falseLossIn(entries, name)).toBeUndefined();
 });
@@ -117,7 +117,7 @@ test('drawn faults begin their reports', { timeout: 120_000 }, async () => {
   );
   for (let seed = 1; seed <= 12; seed++) {
     const draw = drawFault(seed, seen);
-    const entries = await entriesOf(draw, 'Java 4.3.1');
+    const entries = await entriesAfterRun(draw, 'Java 4.3.1');
     const command = `ktck run builtin:limited/${draw.name} --profile protocol`;
     // These few cases do not notice every fault.
     expect(entries.length > 0 ? flawsOf(entries, draw.name) : [], command).toEqual([]);

@@ -1,6 +1,6 @@
 /** A response with the address of a broker behind a proxy fails any case. */
 import { expect, test } from 'vitest';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { simRun } from '../support/sim-run.ts';
@@ -18,7 +18,7 @@ async function resultsWith(port) {
 }
 
 test('the entry shows the response that has the hidden address', async () => {
-  expect(findingsOf({ cases: await resultsWith(hidden.port) })).toMatchObject([
+  expect(entriesOf({ cases: await resultsWith(hidden.port) })).toMatchObject([
     {
       requirement: 'META-036',
       exchange: { api: 'Produce' },
@@ -46,6 +46,6 @@ test.each([
     {},
     { skipsRestarts: true, failFast: true },
   );
-  expect(findingsOf({ cases: results })).toMatchObject([{ requirement: 'META-036', exchange: { api } }]);
+  expect(entriesOf({ cases: results })).toMatchObject([{ requirement: 'META-036', exchange: { api } }]);
   expect(results.at(-1).durationMs, 'simulated time').toBeLessThan(60_000);
 });

@@ -7,8 +7,8 @@ import { afterAll, expect, test } from 'vitest';
 import { explanationOf } from '../../cli/commands/explain.ts';
 import { offerRows } from '../../cli/explain/library-offer.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import { linesOf } from '../../conformance/reports/finding-text.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import { linesOf } from '../../conformance/reports/entry-text.ts';
 import { statementOf } from '../../conformance/reports/statement.ts';
 import { endAll, start } from '../support/children.ts';
 import { briefly, casesNamed, libraryRuns } from '../support/library-runs.ts';
@@ -19,7 +19,7 @@ afterAll(endAll);
 
 /** The observed lines of the first entry, which must have exactly one mark. */
 async function entryOf(subject: LibrarySubject, caseId: string): Promise<string> {
-  const [first] = findingsOf({ cases: await run(subject, casesNamed(caseId).map(briefly)) });
+  const [first] = entriesOf({ cases: await run(subject, casesNamed(caseId).map(briefly)) });
   const entry = linesOf(first)
     .observed.map(({ label, text }) => `${label} ${text}`)
     .join('\n');

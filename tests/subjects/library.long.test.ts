@@ -15,8 +15,8 @@ import { savedLibraryCase } from '../../conformance/other-subjects/library-cases
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { libraryModels } from '../../conformance/properties/library/library-models.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import { linesOf } from '../../conformance/reports/finding-text.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import { linesOf } from '../../conformance/reports/entry-text.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { bufferedLog } from '../support/buffered-log.ts';
@@ -319,8 +319,8 @@ test.each([
   expect(withVerdict('fail', await run(subject, casesNamed(id).map(briefly)))).toEqual(['FEN-003']);
 });
 
-const entriesOf = (cases: readonly CaseResult[]): string =>
-  findingsOf({ cases })
+const entriesText = (cases: readonly CaseResult[]): string =>
+  entriesOf({ cases })
     .flatMap((finding) => Object.values(linesOf(finding)).flat())
     .map(({ label, text }) => `${label} ${text}`)
     .join('\n');
@@ -332,7 +332,7 @@ test('the entry for an erased vote has the call, both states, and the risk of tw
       answer.state.votedId = -1;
     return answer;
   });
-  expect(entriesOf(await run(subject, casesNamed('decisions/votes')))).toMatch(
+  expect(entriesText(await run(subject, casesNamed('decisions/votes')))).toMatch(
     /Before .*votedId: 3.*\nSent quorum.vote .*\nReceived .*\nAfter .*votedId: -1 <- here\n(.*\n)*Rule .*\nWhy With two leaders/,
   );
 });
@@ -409,7 +409,7 @@ test.each(['compaction/one-round', 'properties/cleaner'])(
     }));
     const failed = await run(withoutTransactions(ignoresFullMap), cases);
     expect(withVerdict('fail', failed)).toContain('CMP-019');
-    expect(entriesOf(failed)).toMatch(/\nSegment 1 \d+: '.*'=/);
+    expect(entriesText(failed)).toMatch(/\nSegment 1 \d+: '.*'=/);
   },
 );
 
@@ -422,7 +422,7 @@ test('an error in one example does not end the others', async () => {
     ['BAT-001'],
     ['BAT-003', 'BAT-004'],
   ]);
-  expect(entriesOf(results)).toMatch(/\nSent batch.decode\nBatch \d+: .*=.*\nReceived .*BROKEN/);
+  expect(entriesText(results)).toMatch(/\nSent batch.decode\nBatch \d+: .*=.*\nReceived .*BROKEN/);
 });
 
 test('the entry for a leader has a line for each event up to the wrong decision', async () => {
@@ -430,7 +430,7 @@ test('the entry for a leader has a line for each event up to the wrong decision'
     'leader.replicate',
     async (args, call) => await call({ ...args, config: { ...args.config, replicaLagTimeMaxMs: 1_000_000 } }),
   );
-  expect(entriesOf(await run(subject, casesNamed('decisions/isr-at-leader')))).toMatch(
+  expect(entriesText(await run(subject, casesNamed('decisions/isr-at-leader')))).toMatch(
     /\nLeader 1 in epoch 5, .*\nReplicas .*\nLog .*\n([\d.]+ s .*\n)+[\d.]+ s the leader looks for lagging followers: no change <- here\n/,
   );
 });

@@ -12,7 +12,7 @@ import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts'
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { sendFetch } from '../../conformance/testkit/records/waiting-fetch.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
@@ -21,7 +21,7 @@ import { GROUP_ID_NOT_FOUND, REBALANCE_IN_PROGRESS } from '../../spec/protocol/g
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
-import { playColumns } from '../support/play-columns.ts';
+import { runClientFeatures } from '../support/run-client-features.ts';
 import { allProfiles, limits, simRun } from '../support/sim-run.ts';
 import { statedAbout } from '../support/statement.ts';
 
@@ -51,7 +51,7 @@ test('keeping the sequence number when the epoch rises is a loss without any fau
   };
   const run = await runWith([{ apis: ['Produce'], answer }], 'transactions/known-clients');
   expect(durabilityOf(run).state).toBe('lost');
-  expect(findingsOf(run)[0].requirement).toBe('IDM-004');
+  expect(entriesOf(run)[0].requirement).toBe('IDM-004');
 });
 
 test('stalling after 256 requests with acks=0 fails PRD-001', limits, async () => {
@@ -164,7 +164,7 @@ test('refusing OffsetFetch for an unknown group breaks the applications that ask
         row.topics[0].partitions[0].committedOffset < 0n && { errorCode: GROUP_ID_NOT_FOUND },
     },
   ]);
-  const cells = await playColumns(broker, { claims, features: ['transactions'] });
+  const cells = await runClientFeatures(broker, { claims, features: ['transactions'] });
   expect(cells.filter(({ state }) => state !== 'works').map(({ client }) => client.split(' ')[0])).toEqual([
     'kafka-python',
     'kafkajs',
@@ -183,7 +183,7 @@ test('a response without its last field is unreadable, and has no wrong header',
   const frame = (payload, { version }) => (version === 1 ? payload.subarray(0, -4) : payload);
   const run = await runWith([{ apis: ['ApiVersions'], frame }], 'protocol/correlation-ids');
   expect(run.violated).toEqual(['PIPE-011']);
-  expect(findingsOf(run)[0].found).toContain('ApiVersions v1 cannot be read');
+  expect(entriesOf(run)[0].found).toContain('ApiVersions v1 cannot be read');
 });
 
 test.each(['guarantees/placement', 'controller/leaders-in-turn'])(

@@ -1,7 +1,7 @@
 /** Each form that a real client has sent is also sent by a case of the profile `protocol`. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { clientFeatures } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { clientFeatures } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
 import { decoded, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
 import { recordedCase } from '../../conformance/testkit/emulated-clients/recorded-case.ts';

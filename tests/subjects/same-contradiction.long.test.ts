@@ -7,7 +7,7 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { changesRecords } from '../../conformance/mutants/messages/defects.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
@@ -34,7 +34,7 @@ async function reportOf(defects, chosen = ids) {
     {},
     { claims },
   );
-  const findings = findingsOf({ cases });
+  const findings = entriesOf({ cases });
   return {
     findings,
     entries: findings.map(({ requirement, trigger }) => `${requirement} ${trigger}`).sort(),
@@ -134,7 +134,7 @@ test.each(['drops headers', 'reverses values', 'keeps values as text'])(
     const cases = await loadCases(['records/golden-batch', 'validation/headers', 'log/restarted']);
     const { results } = await simRun({ ...inner, call }, cases, {}, { claims, skipsRestarts: true });
     expect(
-      findingsOf({ cases: results }).map(({ consequence, trigger }) => `${consequence} ${trigger}`),
+      entriesOf({ cases: results }).map(({ consequence, trigger }) => `${consequence} ${trigger}`),
     ).toEqual(['lost node-loss', 'records ordinary']);
   },
 );

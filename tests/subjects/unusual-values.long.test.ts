@@ -14,7 +14,7 @@ import {
   ignoredTopicSettings,
   refusedTopicSettings,
 } from '../../conformance/mutants/messages/settings.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { INVALID_GROUP_ID, UNKNOWN_TOPIC_OR_PARTITION } from '../../spec/protocol/generated/error-codes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -37,7 +37,7 @@ async function reportOf(defects, ids: readonly string[]) {
   const subject = withLimitations(await openSimulated(claims), defects);
   const chosen = suite.filter(({ id }) => ids.includes(id));
   const { results: cases } = await simRun(subject, chosen, {}, { claims });
-  const findings = findingsOf({ cases });
+  const findings = entriesOf({ cases });
   return {
     findings,
     entries: findings.map(({ requirement, title }) => requirement ?? title).sort(),

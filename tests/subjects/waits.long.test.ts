@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
 import { preparation, promised } from '../../conformance/driver/waits.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import killedCoordinator from '../../conformance/suites/guarantees/killed-coordinator.case.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { withFaults } from '../support/faulty-broker.ts';
@@ -37,7 +37,7 @@ test('a promised state that does not come fails its requirement, also an undecla
     verdict: 'fail',
     message: 'timed out waiting for a new leader after 1 s',
   });
-  const [finding] = findingsOf({ cases: [result] });
+  const [finding] = entriesOf({ cases: [result] });
   expect(finding).toMatchObject({ requirement: 'GUA-013', rule: expect.stringContaining('as leader') });
 });
 

@@ -1,5 +1,5 @@
 /** A correct broker (GUA-002) that serves a new topic at once, and shows it in Metadata a second later. */
-import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { asList } from '../../conformance/driver/client/destinations.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
@@ -19,12 +19,12 @@ export function withLateMetadata(inner: Subject): Subject {
     partitions: [],
   });
   const response: Limitation['response'] = (body, { api, body: request }) => {
-    const topics = rowsOf(body.topics);
+    const topics = asList(body.topics);
     if (api === 'CreateTopics') {
       for (const { name, errorCode } of topics) if (!errorCode) shownAtMs.set(name, nowMs + lagMs);
       return body;
     }
-    if (rowsOf(request.topics).length === 0) return { ...body, topics: topics.filter(isShown) };
+    if (asList(request.topics).length === 0) return { ...body, topics: topics.filter(isShown) };
     return { ...body, topics: topics.map((topic) => (isShown(topic) ? topic : unknown(topic))) };
   };
   const limited = withLimitations(inner, [{ apis: ['CreateTopics', 'Metadata'], response }]);

@@ -2,10 +2,10 @@
 
 import { chanceOf, digest } from '../../conformance/driver/chance.ts';
 import { emptyBaseline } from '../../conformance/judging/baseline.ts';
-import { recognisedFaults } from '../../conformance/judging/verdict/known-faults.ts';
+import { recognisedBugs } from '../../conformance/judging/verdict/known-bugs.ts';
 import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
-import { type Findable, findingsOf } from '../../conformance/reports/findings.ts';
+import { type EntrySource, entriesOf } from '../../conformance/reports/entries.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 
 const texts = [
@@ -46,18 +46,18 @@ export function scrambled<Value>(
 /**
  * Order, groups and effects of the entries, known bugs, the baseline, and the summary without and with it.
  */
-export function decisionsOf(report: Findable): object {
+export function decisionsOf(report: EntrySource): object {
   const { cases: results } = report;
   const baseline = changed(emptyBaseline, { results, exists: () => true, reason: 'known' });
   return {
-    entries: findingsOf(report).map((each) => [
+    entries: entriesOf(report).map((each) => [
       each.requirement,
       each.cases,
       each.followers,
       each.trigger,
       each.consequence,
     ]),
-    faults: results.map((result) => recognisedFaults(result, 'apache-kafka@4.3.1').knownFault?.id),
+    faults: results.map((result) => recognisedBugs(result, 'apache-kafka@4.3.1').knownFault?.id),
     baseline: linesOf(baseline),
     summaries: [results, results.map((result) => settled(result, { baseline: { content: baseline } }))].map(
       (each) => summarise(each, [], false),

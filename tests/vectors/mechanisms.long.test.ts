@@ -12,7 +12,7 @@ import { TimeIndex } from '../../reference/storage/index/time-index.ts';
 import { LeaderEpochCache } from '../../reference/storage/log/leader-epoch-cache.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 
-const rowsOf = (path: string) =>
+const readVectors = (path: string) =>
   JSON.parse(readFileSync(join(import.meta.dirname, '../../spec/vectors', path), 'utf8')).rows;
 
 interface LookupRow {
@@ -39,7 +39,7 @@ function lookUp({ index, baseOffset, entries, target }: LookupRow): Record<strin
 }
 
 describe('IDX-006: index lookups', () => {
-  const rows: LookupRow[] = rowsOf('index/lookup.json');
+  const rows: LookupRow[] = readVectors('index/lookup.json');
   test.each(rows)('$index index with $entries.length entries, target $target', (row) => {
     expect(lookUp(row)).toEqual(row.expected);
   });
@@ -53,7 +53,7 @@ interface EpochRow {
 }
 
 describe('OLE-001 to OLE-004: end offsets of leader epochs', () => {
-  const rows: EpochRow[] = rowsOf('offsets/end-of-epoch.json');
+  const rows: EpochRow[] = readVectors('offsets/end-of-epoch.json');
   test.each(rows)('epochs $epochs, asked for $requested', ({ epochs, logEndOffset, requested, expected }) => {
     const entries = epochs.map(([epoch, start]) => ({
       epoch: leaderEpoch(epoch),

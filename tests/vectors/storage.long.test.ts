@@ -24,7 +24,7 @@ import { expiredSegments } from '../../reference/storage/retention/retention.ts'
 import { at, logConfig, startManager } from '../../reference/testing/disk-log.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 
-const rowsOf = <Row>(file: string): Row[] =>
+const readVectors = <Row>(file: string): Row[] =>
   JSON.parse(readFileSync(join(import.meta.dirname, '../../spec/vectors/storage', file), 'utf8')).rows;
 const unhex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -55,7 +55,7 @@ function placed({ puts, slots }: MapRow): MapRow['slots'] {
 }
 
 describe('CMP-013: the offset map of the cleaner', () => {
-  test.each(rowsOf<MapRow>('offset-map.json'))('$memoryBytes bytes, $size keys', (row) => {
+  test.each(readVectors<MapRow>('offset-map.json'))('$memoryBytes bytes, $size keys', (row) => {
     const map = new OffsetMap(row.memoryBytes, 1);
     expect(map.slots).toBe(row.slots.length);
     for (const [key, at] of row.puts) map.put(unhex(key), 0, key.length / 2, Number(at));
@@ -80,7 +80,7 @@ interface RetentionRow {
   readonly expected: { readonly gone: number; readonly rolled: boolean; readonly logStartOffset: string };
 }
 
-test.each(rowsOf<RetentionRow>('retention.json'))('RET-001 to RET-011: $config, $expected', (row) => {
+test.each(readVectors<RetentionRow>('retention.json'))('RET-001 to RET-011: $config, $expected', (row) => {
   const config = logConfig(row.config);
   const segments = row.segments.map(({ baseOffset, sizeBytes, largestTimestamp }) => ({
     baseOffset: Number(baseOffset),
@@ -119,7 +119,7 @@ interface RollRow {
   readonly rolls: boolean;
 }
 
-test.each(rowsOf<RollRow>('roll.json'))('LOG-004 to LOG-013: $segment $incoming', (row) => {
+test.each(readVectors<RollRow>('roll.json'))('LOG-004 to LOG-013: $segment $incoming', (row) => {
   const { segment, incoming } = row;
   const view = {
     baseOffset: Number(segment.baseOffset),
@@ -160,7 +160,7 @@ function write(disk: SimDisk, path: string, content: Uint8Array): void {
 }
 
 describe('MARK-007, MARK-008, MARK-016: transaction indexes', () => {
-  test.each(rowsOf<TransactionRow>('transaction-index.json'))('$id', ({ segments, questions }) => {
+  test.each(readVectors<TransactionRow>('transaction-index.json'))('$id', ({ segments, questions }) => {
     const disk = new SimDisk({ random: seededRandom(1) });
     startManager(disk).close({ brokerEpoch: 1 }, at());
     disk.remove('data/.kafka_cleanshutdown');
@@ -187,7 +187,7 @@ describe('MARK-007, MARK-008, MARK-016: transaction indexes', () => {
     }
   });
 
-  test.each(rowsOf<TransactionRow>('transaction-index.json'))(
+  test.each(readVectors<TransactionRow>('transaction-index.json'))(
     '$id: as the inspector has it',
     ({ segments }) => {
       const files = new Map<string, Uint8Array>();
@@ -215,7 +215,7 @@ interface EpochRow {
   readonly ended: readonly (readonly [requested: number, found: number, end: string])[];
 }
 
-test.each(rowsOf<EpochRow>('leader-epochs.json'))('CKP-006, OLE-001 to OLE-005: $operations', (row) => {
+test.each(readVectors<EpochRow>('leader-epochs.json'))('CKP-006, OLE-001 to OLE-005: $operations', (row) => {
   const cache = new LeaderEpochCache();
   for (const [nth, [name, first, second]] of row.operations.entries()) {
     if (name === 'assign') cache.assign(leaderEpoch(Number(first)), offset(Number(second)));

@@ -19,11 +19,11 @@ export const isKilledByUnitTest = ({ killedBy }: Mutant): boolean => killedBy.en
 export async function tryOnUnitTest(mutant: Mutant): Promise<Kill> {
   const { killedBy, requirement } = mutant;
   if (!(await failsWith(mutant, mutantEnvironment(mutant))))
-    return { killers: [], killed: false, kitFaults: [] };
+    return { killers: [], killed: false, kitBugs: [] };
 
   const killed = !(await failsWith(mutant, {}));
   const failedControl = killed ? undefined : `npm test -- ${killedBy} -t ${requirement} fails`;
-  return { killers: [killedBy], killed, failedControl, kitFaults: [] };
+  return { killers: [killedBy], killed, failedControl, kitBugs: [] };
 }
 
 /** Whether a test of the requirement fails. A file that does not load is no such failure. */

@@ -18,11 +18,11 @@ const controls = new Map<string, string | undefined>();
 export const isKilledByVectors = ({ killedBy }: Mutant): boolean => killedBy.startsWith('spec/vectors/');
 
 export async function tryOnVectors(mutant: Mutant): Promise<Kill> {
-  if ((await differenceOn(mutant)) === undefined) return { killers: [], killed: false, kitFaults: [] };
+  if ((await differenceOn(mutant)) === undefined) return { killers: [], killed: false, kitBugs: [] };
   if (!controls.has(mutant.killedBy))
     controls.set(mutant.killedBy, await differenceOn({ ...mutant, to: mutant.from, also: [] }));
   const failedControl = controls.get(mutant.killedBy);
-  return { killers: [mutant.killedBy], killed: failedControl === undefined, failedControl, kitFaults: [] };
+  return { killers: [mutant.killedBy], killed: failedControl === undefined, failedControl, kitBugs: [] };
 }
 
 /** Plays the vectors in a thread of their own, and returns the first difference. */

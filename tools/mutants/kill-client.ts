@@ -34,12 +34,12 @@ export async function tryOnClient({ id, requirement, killedBy, axis }: Mutant): 
   const failed = cases.find(({ checks }) =>
     checks.some(({ req, verdict }) => req === requirement && (verdict === 'fail' || verdict === 'warn')),
   );
-  const kitFaults = cases
+  const kitBugs = cases
     .filter(({ verdict }) => verdict === 'kit-fault')
     .map(({ caseId, reason }) => `${caseId}: ${reason}`);
-  if (!failed) return { killers: [], killed: false, kitFaults };
+  if (!failed) return { killers: [], killed: false, kitBugs };
 
   const control = await resultsOf(unchangedClient, caseName(failed.caseId, failed.axes));
   const [failedControl] = control.filter(({ verdict }) => verdict !== 'pass').map(lineOf);
-  return { killers: [killedBy], killed: failedControl === undefined, failedControl, kitFaults };
+  return { killers: [killedBy], killed: failedControl === undefined, failedControl, kitBugs };
 }

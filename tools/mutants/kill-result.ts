@@ -10,7 +10,7 @@ export interface Kill {
   readonly test?: string;
   /** The result of the failed test without the mutant, if that is not a pass. */
   readonly failedControl?: string | undefined;
-  readonly kitFaults: readonly string[];
+  readonly kitBugs: readonly string[];
 }
 
 /** The result for one mutant; plain data, because it passes between processes. */

@@ -147,7 +147,7 @@ async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options:
     killed: test !== undefined && failedControl === undefined,
     ...(test && !failedControl && { test }),
     failedControl,
-    kitFaults: results.filter((r) => r.verdict === 'kit-fault').map((r) => `${r.caseId}: ${r.reason ?? ''}`),
+    kitBugs: results.filter((r) => r.verdict === 'kit-fault').map((r) => `${r.caseId}: ${r.reason ?? ''}`),
   };
 }
 

@@ -5,7 +5,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { javaProgram } from '../../cli/repro/java-program.ts';
-import { knownFaults } from '../../conformance/judging/verdict/known-faults.ts';
+import { knownBugs } from '../../conformance/judging/verdict/known-bugs.ts';
 import { currentFaults, faultCounts } from './faults-page.ts';
 
 const read = (path) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
@@ -25,7 +25,7 @@ test('each counted bug that loses records or gives wrong data has a Java program
 
 test('each bug lists the releases whose published verdicts show it', () => {
   const paths = globSync('docs/generated/verdicts/apache-*.json', { cwd: `${import.meta.dirname}/../..` });
-  const listed = knownFaults.flatMap(({ id, reproducedOn }) => reproducedOn.map((each) => `${id} ${each}`));
+  const listed = knownBugs.flatMap(({ id, reproducedOn }) => reproducedOn.map((each) => `${id} ${each}`));
   const shown = paths.flatMap((path) => {
     const { subject, failures } = JSON.parse(read(path));
     return failures.flatMap(({ knownFault }) => (knownFault ? `${knownFault} ${subject.version}` : []));

@@ -14,7 +14,7 @@ import {
   releasesText,
   statusText,
 } from '../../conformance/reports/bug-entries.ts';
-import { faultTitle, violatedBy } from '../../conformance/reports/known-faults.ts';
+import { bugTitle, violatedBy } from '../../conformance/reports/known-bugs.ts';
 import { isApacheKafka, isReference } from '../../conformance/reports/traceability/matrix.ts';
 import type { Ledger, Product } from '../../conformance/reports/traceability/model.ts';
 import { anchorOf, productName, productPath } from '../../conformance/reports/traceability/product-page.ts';
@@ -53,14 +53,14 @@ export const faultCounts = {
 };
 
 function summaryItem(bug: BugEntry): string {
-  const link = `[${bug.id}](#${anchorOf(faultTitle(bug))})`;
+  const link = `[${bug.id}](#${anchorOf(bugTitle(bug))})`;
   const facts = `${releasesText(bug)}; ${statusText(bug)}.`;
   return `- **${link}** ${bug.symptom}<br>Condition: ${bug.condition}. ${facts}`;
 }
 
 function faultSection(ledger: Ledger, bug: BugEntry): string {
   const violated = violatedBy(bug).map((id) => requirementLink(ledger, id));
-  return `### ${faultTitle(bug)}\n${entryMarkdown(bug)}\n\n**Requirements:** ${violated.join(', ')}.`;
+  return `### ${bugTitle(bug)}\n${entryMarkdown(bug)}\n\n**Requirements:** ${violated.join(', ')}.`;
 }
 
 /** No row if the product violates no MUST. */

@@ -15,9 +15,9 @@ import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts
 import { joinedRestart } from '../../conformance/judging/verdict/restart-result.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
 import { entryList } from '../../conformance/reports/entry-list.ts';
 import { featureLine } from '../../conformance/reports/feature-table.ts';
-import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import { type Progress, paint, type Screen } from '../../conformance/reports/terminal.ts';
@@ -115,7 +115,7 @@ export class StartReport {
     const exitReason = [0, 2].includes(summary.exitCode) && this.#failedForms.join('; ');
     const counted = { ...summary, ...(clients && { clients }) };
     const entries = entryList(
-      findingsOf({ cases: this.#results, summary: counted, ...(this.#header && { header: this.#header }) }),
+      entriesOf({ cases: this.#results, summary: counted, ...(this.#header && { header: this.#header }) }),
     );
     return { ...counted, entries, ...(exitReason && { exitCode: 1, exitReason }) };
   }

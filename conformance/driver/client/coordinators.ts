@@ -15,7 +15,7 @@ import { runningNodes, type Session } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
 import type { Answered, Reply } from './client.ts';
 import type { Connections } from './connections.ts';
-import { type Batch, hasError, type KeyType, keyOf, rowsOf } from './destinations.ts';
+import { asList, type Batch, hasError, type KeyType, keyOf } from './destinations.ts';
 import { coordinatorErrors } from './retriable-errors.ts';
 
 /** Sends a body to one broker; without a node to the first that runs. */
@@ -49,7 +49,7 @@ export class Coordinators {
     };
     do {
       const answer = await (await this.#connections.shared()).call('FindCoordinator', version, body);
-      const { errorCode, nodeId } = rowsOf(answer.coordinators)[0] ?? answer;
+      const { errorCode, nodeId } = asList(answer.coordinators)[0] ?? answer;
       if (errorCode === 0 && !this.#session.isStopped?.(nodeId as number))
         return this.#session.nodes.find(({ id }) => id === nodeId)?.id;
       if (errorCode !== 0 && !coordinatorErrors.has(errorCode)) return undefined;
@@ -73,7 +73,7 @@ export class Coordinators {
    */
   async toCoordinators(batch: Batch, body: Tree, exchange: Exchange): Promise<Reply> {
     const { keyType, asked, answered } = batch;
-    const entries: readonly Value[] = rowsOf(body[asked]);
+    const entries: readonly Value[] = asList(body[asked]);
     const rows: Tree[] = [];
     const replies: Answered[] = [];
 
@@ -84,7 +84,7 @@ export class Coordinators {
       replies.push(reply);
 
       const again = new Set<Value>();
-      for (const row of rowsOf(reply.body[answered])) {
+      for (const row of asList(reply.body[answered])) {
         const entry = part.find((each) => keyOf(each) === keyOf(row));
         if (entry !== undefined && (await this.#shouldRepeat(keyType, String(keyOf(row)), row)))
           again.add(entry);
@@ -118,7 +118,7 @@ export class Coordinators {
 
     const [first] = replies;
     if (!first) return await exchange(undefined, body);
-    const rows = replies.flatMap((reply) => rowsOf(reply.body[answered]));
+    const rows = replies.flatMap((reply) => asList(reply.body[answered]));
     return { ...first, body: { ...first.body, [answered]: rows } };
   }
 

@@ -36,8 +36,8 @@ export type Destination =
   | { readonly kind: 'all'; readonly answered: string }
   | { readonly kind: 'leader'; readonly partitions: readonly NamedPartition[] };
 
-/** Returns the value if it is an array, and otherwise an empty one. */
-export const rowsOf = (value: Value | undefined): readonly Tree[] => (Array.isArray(value) ? value : []);
+/** Returns the elements of a list in a message, or none if the list is null or absent. */
+export const asList = (value: unknown): readonly Tree[] => (Array.isArray(value) ? value : []);
 
 /** The id in an entry of a batch, or in a row of its response. */
 export const keyOf = (entry: Value): Value | undefined =>
@@ -66,7 +66,7 @@ function partitionsIn(topics: readonly Tree[]): NamedPartition[] {
   return topics.flatMap((entry) => {
     const name = entry.name ?? entry.topic;
     const topic = String(name ?? entry.topicId);
-    const listed = rowsOf(entry.partitions ?? entry.partitionData ?? entry.partitionIndexes);
+    const listed = asList(entry.partitions ?? entry.partitionData ?? entry.partitionIndexes);
     return listed.map((one: Tree | number) => ({
       topic,
       isId: name === undefined,
@@ -81,7 +81,7 @@ const toLeader = (topics: readonly Tree[]): Destination => ({
   kind: 'leader',
   partitions: partitionsIn(topics),
 });
-const toLeaderOfTopics = (body: Tree): Destination => toLeader(rowsOf(body.topics));
+const toLeaderOfTopics = (body: Tree): Destination => toLeader(asList(body.topics));
 const toGroupCoordinator = toCoordinator('group', 'groupId');
 const toTransactionCoordinator = toCoordinator('transaction', 'transactionalId');
 const toController = (): Destination => ({ kind: 'controller' });
@@ -91,19 +91,19 @@ const toController = (): Destination => ({ kind: 'controller' });
  * learn of a changed setting at different times. A case that waits for it needs the broker that applies it.
  */
 function describingBroker(body: Tree): Destination {
-  const [first] = rowsOf(body.resources);
+  const [first] = asList(body.resources);
   if (first?.resourceType !== topicResource) return anyBroker;
   return toLeader([{ name: first.resourceName ?? '', partitions: [0] }]);
 }
 
 const destinations: Readonly<Record<string, (body: Tree) => Destination>> = {
-  Produce: (body) => toLeader(rowsOf(body.topicData)),
+  Produce: (body) => toLeader(asList(body.topicData)),
   Fetch: toLeaderOfTopics,
   ListOffsets: toLeaderOfTopics,
   OffsetForLeaderEpoch: toLeaderOfTopics,
   DeleteRecords: toLeaderOfTopics,
   DescribeProducers: toLeaderOfTopics,
-  WriteTxnMarkers: (body) => toLeader(rowsOf(body.markers).flatMap(({ topics }) => rowsOf(topics))),
+  WriteTxnMarkers: (body) => toLeader(asList(body.markers).flatMap(({ topics }) => asList(topics))),
   DescribeConfigs: describingBroker,
 
   JoinGroup: toGroupCoordinator,

@@ -47,7 +47,7 @@ import {
   readListOffset,
   readProduce,
 } from './data-requests.ts';
-import { hasError, type KeyType, rowsOf } from './destinations.ts';
+import { asList, hasError, type KeyType } from './destinations.ts';
 import { agreedEnd, readToEnd } from './end-of-log.ts';
 import { CaseListener } from './listener.ts';
 import {
@@ -208,7 +208,7 @@ export class KafkaClient implements Client {
     if (api === 'FindCoordinator') return await this.#readUntilSettled(send, startingCoordinatorErrors);
 
     // A topic that Metadata itself creates has no leader at first, and cases check that.
-    const named = api === 'Metadata' ? rowsOf(body.topics) : [];
+    const named = api === 'Metadata' ? asList(body.topics) : [];
     const describesOwnTopics = named.length > 0 && named.every(({ name }) => this.hasCreated(String(name)));
     return await (describesOwnTopics ? this.#readUntilSettled(send, electionErrors) : send());
   }

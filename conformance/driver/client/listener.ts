@@ -15,7 +15,7 @@ import { perform } from '../subject/perform.ts';
 import { apiNameOf } from '../subject/ranges.ts';
 import { framed } from '../subject/session.ts';
 import type { Listener, NodeRequest } from './client.ts';
-import { rowsOf } from './destinations.ts';
+import { asList } from './destinations.ts';
 import type { Transcript } from './transcript.ts';
 
 /** How long `take` waits for a connection if it has nothing else to do. */
@@ -28,7 +28,7 @@ const highestVersion = (api: string): number => versionsOf(messageOf(`${api}Requ
  * the versions of a real node, which may be newer.
  */
 function withKnownVersions(response: Tree): Tree {
-  const apiKeys = rowsOf(response.apiKeys).map((entry) => {
+  const apiKeys = asList(response.apiKeys).map((entry) => {
     const api = apiNameOf(Number(entry.apiKey));
     return api !== undefined && Number(entry.maxVersion) > highestVersion(api)
       ? { ...entry, maxVersion: highestVersion(api) }

@@ -13,7 +13,7 @@ import { responsesOf } from '../responses/response-checks.ts';
 import { keepSecret } from '../security/secrets.ts';
 import type { Session } from '../subject/session.ts';
 import type { Reply } from './client.ts';
-import { rowsOf } from './destinations.ts';
+import { asList } from './destinations.ts';
 import { correlationIdOf, type Waiting } from './frame-channel.ts';
 import type { Transcript, TranscriptFrame } from './transcript.ts';
 
@@ -33,7 +33,7 @@ export function decodedResponse(waiting: Waiting, frame: Uint8Array): DecodedFra
 
   const decoded = decodeOrEndCase(waiting, frame);
   if (api.endsWith('DelegationToken'))
-    for (const { hmac } of [decoded.body, ...rowsOf(decoded.body.tokens)])
+    for (const { hmac } of [decoded.body, ...asList(decoded.body.tokens)])
       if (hmac instanceof Uint8Array) keepSecret(hmac);
   return decoded;
 }

@@ -3,7 +3,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { unexpected } from '../endings.ts';
-import { rowsOf } from './destinations.ts';
+import { asList } from './destinations.ts';
 
 const partitionErrorPaths: Partial<Record<Api, readonly [topics: string, partitions: string, code: string]>> =
   {
@@ -17,7 +17,7 @@ const partitionErrorPaths: Partial<Record<Api, readonly [topics: string, partiti
 /** The first error in the response, or NONE. A response without any error code ends the case. */
 export function errorCodeOf(api: Api, response: Tree): number {
   const [topics = '', partitions = '', code = ''] = partitionErrorPaths[api] ?? [];
-  const ofPartitions = rowsOf(response[topics]).flatMap((topic) => rowsOf(topic[partitions]));
+  const ofPartitions = asList(response[topics]).flatMap((topic) => asList(topic[partitions]));
   const codes = [response.errorCode, ...ofPartitions.map((row) => row[code])].filter(
     (each) => typeof each === 'number',
   );

@@ -12,7 +12,7 @@ import { TooManyElements, WireError } from '../../wire/wire-error.ts';
 import { beyondLimit } from '../endings.ts';
 import { hasMemoryFor, usableHeapBytes } from '../heap.ts';
 import { usualFrameBytes } from '../subject/operations.ts';
-import { rowsOf } from './destinations.ts';
+import { asList } from './destinations.ts';
 
 const mebibyte = 1024 * 1024;
 /** What a Fetch response may have beyond the limits of its request. */
@@ -49,8 +49,8 @@ export function raisedLimitOf({
   readonly body: Tree;
 }): number | undefined {
   if (api !== 'Fetch') return undefined;
-  const ofPartitions = rowsOf(body.topics)
-    .flatMap(({ partitions }) => rowsOf(partitions))
+  const ofPartitions = asList(body.topics)
+    .flatMap(({ partitions }) => asList(partitions))
     .reduce((sum, { partitionMaxBytes }) => sum + Math.max(0, Number(partitionMaxBytes ?? 0)), 0);
   // An incremental request does not list all partitions of its session.
   const isIncremental = Number(body.sessionEpoch ?? -1) > 0;
@@ -81,7 +81,7 @@ export function requireWithinLimits(api: string, version: number, frame: Uint8Ar
   if (api !== 'Fetch') return;
 
   let [leftBytes, leftElements] = [mostDecompressedBytes, mostElements];
-  for (const { records } of rowsOf(responses).flatMap(({ partitions }) => rowsOf(partitions)))
+  for (const { records } of asList(responses).flatMap(({ partitions }) => asList(partitions)))
     for (const { attributes, magic, payload } of records instanceof Uint8Array ? batchesIn(records) : []) {
       const codec = codecNames[attributes & 0x07] ?? 'none';
       const limits = { limitBytes: leftBytes, legacyLz4: magic === 0 };

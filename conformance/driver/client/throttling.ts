@@ -4,7 +4,7 @@
  * Shape   pure functions.
  */
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from './destinations.ts';
+import { asList } from './destinations.ts';
 
 const quotaExceeded = 89;
 const resultFields: Readonly<Record<string, string>> = {
@@ -36,7 +36,7 @@ const isSameTopic = (asked: Value, row: Tree): boolean =>
 export function repetitionOf(api: string, request: Tree, response: Tree): Repetition | undefined {
   if (api === 'Fetch') {
     // A throttled Fetch has no topics. One in a session cannot be repeated: it has used its epoch.
-    const isEmpty = Number(response.throttleTimeMs) > 0 && rowsOf(response.responses).length === 0;
+    const isEmpty = Number(response.throttleTimeMs) > 0 && asList(response.responses).length === 0;
     return isEmpty && Number(request.sessionEpoch ?? -1) <= 0
       ? { request, join: (second) => second }
       : undefined;
@@ -44,16 +44,16 @@ export function repetitionOf(api: string, request: Tree, response: Tree): Repeti
 
   const field = resultFields[api];
   if (field === undefined) return undefined;
-  const refused = rowsOf(response[field]).filter(({ errorCode }) => errorCode === quotaExceeded);
+  const refused = asList(response[field]).filter(({ errorCode }) => errorCode === quotaExceeded);
   if (refused.length === 0) return undefined;
 
   const list = request.topicNames ? 'topicNames' : 'topics';
-  const again = rowsOf(request[list]).filter((asked) => refused.some((row) => isSameTopic(asked, row)));
+  const again = asList(request[list]).filter((asked) => refused.some((row) => isSameTopic(asked, row)));
   return {
     request: { ...request, [list]: again },
     join: (second) => ({
       ...second,
-      [field]: [...rowsOf(response[field]).filter((row) => !refused.includes(row)), ...rowsOf(second[field])],
+      [field]: [...asList(response[field]).filter((row) => !refused.includes(row)), ...asList(second[field])],
     }),
   };
 }

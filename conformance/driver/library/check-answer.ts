@@ -1,14 +1,14 @@
 /**
  * Checks an answer against the schema of its operation, so that a case only sees answers of the right form.
  *
- * Errors  `AdapterFault` names the adapter, the answer and what was expected.
+ * Errors  `AdapterError` names the adapter, the answer and what was expected.
  */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { allowedValues } from '../../../spec/protocol/similar-name.ts';
 import { type LibraryAnswer, type LibraryOperationName, libraryOperations } from './operations.ts';
 import { object, type Shape, text } from './shapes.ts';
-import { AdapterFault } from './subject.ts';
+import { AdapterError } from './subject.ts';
 
 const shownLength = 200;
 const ajv = new Ajv2020({ strict: true, strictRequired: false });
@@ -35,7 +35,7 @@ export function checkedAnswer<Name extends LibraryOperationName>(
 export function requireForm(operation: string, ok: Shape<unknown>, answer: unknown, source: string): void {
   const fault = answerFault(ok, answer);
   if (fault !== undefined)
-    throw new AdapterFault(`${source} answered ${operation} with ${shown(answer)}: ${fault}`);
+    throw new AdapterError(`${source} answered ${operation} with ${shown(answer)}: ${fault}`);
 }
 
 /** Says what is wrong with the form of an answer; `undefined` if it is valid. */

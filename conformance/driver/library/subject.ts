@@ -1,7 +1,7 @@
 /**
  * A library under test, as its adapter provides it.
  *
- * Errors  `AdapterFault` for a broken adapter: one that ends, does not answer or breaks the contract. It
+ * Errors  `AdapterError` for a broken adapter: one that ends, does not answer or breaks the contract. It
  *         never counts against the library.
  */
 import type { LibraryAnswer, LibraryArgs, LibraryOk, LibraryOperationName } from './operations.ts';
@@ -52,9 +52,9 @@ export interface LibraryCalls {
 }
 
 /** The adapter, not the library, is broken. The message is a sentence that names its file or command. */
-export class AdapterFault extends Error {
-  override readonly name = 'AdapterFault';
+export class AdapterError extends Error {
+  override readonly name = 'AdapterError';
 }
 
 /** The process of the adapter has ended, and with it the library that runs in it. */
-export class AdapterEnded extends AdapterFault {}
+export class AdapterEnded extends AdapterError {}

@@ -4,7 +4,7 @@
  */
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { zeroTopicId } from '../topics/topics.ts';
 import {
   detail,
@@ -50,7 +50,7 @@ export class ClusterView {
   sent({ api, body }: SentRequest): void {
     const isById = ({ name, topicId }: Tree): boolean =>
       topicId === zeroTopicId && (!name || api === 'Metadata');
-    if (this.#zeroId && rowsOf(body.topics).some(isById)) this.#report({ ...this.#zeroId, reach: 'data' });
+    if (this.#zeroId && asList(body.topics).some(isById)) this.#report({ ...this.#zeroId, reach: 'data' });
   }
 
   /**
@@ -61,11 +61,11 @@ export class ClusterView {
     const { api, body, response } = exchange;
     if (api === 'Metadata' && !response.errorCode) this.#checkMetadata(exchange, isSteady);
     if (api === 'FindCoordinator')
-      for (const row of response.coordinators ? rowsOf(response.coordinators) : [response])
+      for (const row of response.coordinators ? asList(response.coordinators) : [response])
         if (row.errorCode === 0) this.#checkCoordinator(exchange, row, isSteady);
         else this.#checkNoCoordinator(exchange, row);
     if (api !== 'CreateTopics' || body.validateOnly) return;
-    for (const topic of rowsOf(response.topics).filter(({ errorCode }) => errorCode === 0)) {
+    for (const topic of asList(response.topics).filter(({ errorCode }) => errorCode === 0)) {
       this.#created.set(topic.name, topic);
       this.#noteId(exchange, topic);
     }
@@ -111,7 +111,7 @@ export class ClusterView {
   #checkMetadata(exchange: Exchange, isSteady: boolean): void {
     const { response } = exchange;
     const wrong = reporterOf(this.#report, exchange, response, stall);
-    const brokers = rowsOf(response.brokers);
+    const brokers = asList(response.brokers);
     const ids = brokers.map(({ nodeId }) => nodeId);
     this.#brokers = brokers;
     if (this.#coordinator && isSteady) this.#compareCoordinator(...this.#coordinator);
@@ -119,10 +119,10 @@ export class ClusterView {
     if (brokers.length === 0 && isSteady) wrong('META-017', 'brokers', 'a broker', { needsFailure: true });
     for (const broker of brokers) this.#checkAddress(exchange, broker, 'META-017');
 
-    for (const topic of rowsOf(response.topics).filter(({ errorCode }) => errorCode === 0)) {
+    for (const topic of asList(response.topics).filter(({ errorCode }) => errorCode === 0)) {
       this.#noteId(exchange, topic);
       // A list of all topics also has those of other cases, which may have been created by invalid requests.
-      const isOwn = rowsOf(exchange.body.topics).length > 0 || this.#created.has(topic.name);
+      const isOwn = asList(exchange.body.topics).length > 0 || this.#created.has(topic.name);
       if (isSteady && isOwn) this.#checkTopic(exchange, topic, ids);
     }
 
@@ -134,7 +134,7 @@ export class ClusterView {
 
   /** Checks a topic's id, partition numbers and replicas in Metadata, and remembers its leader epochs. */
   #checkTopic(exchange: Exchange, topic: Tree, brokers: readonly (Value | undefined)[]): void {
-    const partitions = rowsOf(topic.partitions);
+    const partitions = asList(topic.partitions);
     const ofTopic = reporterOf(this.#report, exchange, topic, stall);
     const created = this.#created.get(topic.name);
     if (partitions.length === 0) ofTopic('META-017.3', 'partitions', 'a partition', { needsFailure: true });

@@ -10,7 +10,7 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import { UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { type BatchHeader, batchHeaders } from './batch-headers.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type Exchange, firstErrorOf, type Report, reporterOf, type SentRequest } from './wrong-response.ts';
@@ -57,7 +57,7 @@ export class CoordinatedState {
     if (api === 'LeaveGroup' || api === 'DeleteGroups') this.#joined.clear();
     // With that protocol the coordinator assigns the partitions.
     if (api === 'ConsumerGroupHeartbeat') this.#assignments.clear();
-    for (const { memberId, assignment } of rowsOf(body.assignments))
+    for (const { memberId, assignment } of asList(body.assignments))
       append(this.#assignments, `${body.groupId} ${body.generationId} ${memberId}`, assignment!);
     if (api !== 'OffsetCommit' && api !== 'TxnOffsetCommit') return;
     for (const [partition, row] of this.#partitionsIn(body.groupId, body)) {
@@ -75,7 +75,7 @@ export class CoordinatedState {
     this.#checkMembership(exchange);
     if (api === 'SyncGroup' && response.errorCode === 0) this.#checkAssignment(exchange);
     if (api !== 'OffsetFetch') return;
-    for (const group of response.groups ? rowsOf(response.groups) : [{ ...response, groupId: body.groupId! }])
+    for (const group of response.groups ? asList(response.groups) : [{ ...response, groupId: body.groupId! }])
       for (const [partition, row] of group.errorCode ? [] : this.#partitionsIn(group.groupId, group))
         if (row.errorCode === 0) this.#checkCommitted(exchange, partition, row);
   }
@@ -156,9 +156,9 @@ export class CoordinatedState {
 
   /** Yields each partition's row in a message, with the key `group topic-partition`. */
   *#partitionsIn(groupId: Value | undefined, { topics }: Tree): Generator<readonly [string, Tree]> {
-    for (const topic of rowsOf(topics)) {
+    for (const topic of asList(topics)) {
       const name = this.#view.nameOf(topic);
-      for (const row of name === undefined ? [] : rowsOf(topic.partitions))
+      for (const row of name === undefined ? [] : asList(topic.partitions))
         yield [`${groupId} ${name}-${row.partitionIndex}`, row];
     }
   }
@@ -173,7 +173,7 @@ const followsAtOnce = ({ sent, received }: Exchange, earlier: Exchange): boolean
   (received.atMs ?? 0) - (earlier.received.atMs ?? 0) <= atOnceMs;
 
 function firstBatchOf(request: Tree): BatchHeader | undefined {
-  const [produced] = rowsOf(request.topicData).flatMap(({ partitionData }) => rowsOf(partitionData));
+  const [produced] = asList(request.topicData).flatMap(({ partitionData }) => asList(partitionData));
   return batchHeaders(produced?.records).headers[0];
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Tree, Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { detail, type Exchange, type Report, type WrongResponse } from './wrong-response.ts';
 
 /** A list of the request, and the list of the response that answers it. */
@@ -70,7 +70,7 @@ interface WrongEntry extends Pick<WrongResponse, 'field' | 'actual' | 'expected'
 /** Reports the entries of a request that its response lacks or has under another name. */
 export function checkEntries(exchange: Exchange, report: Report): void {
   // The test kit fetches again with a wait, as a consumer would.
-  const isRepeated = exchange.body.maxWaitMs === 0 && rowsOf(exchange.response.responses).length === 0;
+  const isRepeated = exchange.body.maxWaitMs === 0 && asList(exchange.response.responses).length === 0;
   const effect = isRepeated
     ? { ...detail, needsFailure: true }
     : ({ consequence: 'stall', reach: 'data' } as const);
@@ -88,13 +88,13 @@ export function wrongEntries(messages: Messages): WrongEntry[] {
 /** Whether the response need not repeat the names of its request, as in an incremental Fetch. */
 function mayOmitEntries({ api, body, response }: Messages): boolean {
   // A response without any broker has that as its fault.
-  if (api === 'Metadata' && rowsOf(response.brokers).length === 0) return true;
-  if (api === 'Metadata') return rowsOf(body.topics).some(({ name, topicId }) => !name || topicId);
-  if (api === 'DeleteTopics') return rowsOf(body.topics).some(({ name }) => !name);
-  if (api === 'LeaveGroup') return rowsOf(body.members).some(({ memberId }) => !memberId);
+  if (api === 'Metadata' && asList(response.brokers).length === 0) return true;
+  if (api === 'Metadata') return asList(body.topics).some(({ name, topicId }) => !name || topicId);
+  if (api === 'DeleteTopics') return asList(body.topics).some(({ name }) => !name);
+  if (api === 'LeaveGroup') return asList(body.members).some(({ memberId }) => !memberId);
   if (api !== 'Fetch') return false;
   // A quota empties a response.
-  const isEmpty = rowsOf(response.responses).length === 0;
+  const isEmpty = asList(response.responses).length === 0;
   return Number(body.sessionEpoch) > 0 || (isEmpty && !!response.throttleTimeMs);
 }
 
@@ -108,8 +108,8 @@ function* wrongInLevel(
 ): Generator<WrongEntry> {
   if (!level || answered.errorCode || answered[level[1]] === undefined) return;
 
-  const wanted = rowsOf(asked[level[0]]);
-  const rows = rowsOf(answered[level[1]]);
+  const wanted = asList(asked[level[0]]);
+  const rows = asList(answered[level[1]]);
   const field = names.find((name) => rows[0]?.[name] !== undefined) ?? '';
   const nameOf = (entry: Value): Value | undefined =>
     typeof entry === 'object' ? [field, ...names].map((name) => (entry as Tree)[name]).find(isGiven) : entry;
@@ -120,7 +120,7 @@ function* wrongInLevel(
     const row = byName.get(name);
     if (row) yield* wrongInLevel(inner, entry, row);
     // A topic that the request has without partitions needs no entry.
-    const isEmpty = inner.length === 1 && rowsOf(entry[inner[0]![0]]).length === 0;
+    const isEmpty = inner.length === 1 && asList(entry[inner[0]![0]]).length === 0;
     if (row || name === undefined || isEmpty) continue;
 
     const requested = new Set(wanted.map(nameOf));
@@ -137,7 +137,7 @@ function* wrongInLevel(
 function rowsByName(rows: readonly Tree[], field: string, nested?: string): Map<Value | undefined, Tree> {
   const joined = (same: readonly Tree[]): Tree =>
     same.length > 1 && nested
-      ? { ...same[0], [nested]: same.flatMap((row) => rowsOf(row[nested])) }
+      ? { ...same[0], [nested]: same.flatMap((row) => asList(row[nested])) }
       : same[0]!;
   return new Map([...Map.groupBy(rows, (row) => row[field])].map(([name, same]) => [name, joined(same)]));
 }

@@ -3,7 +3,7 @@
  * case is about.
  */
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { CaseEnded } from '../endings.ts';
 import type { NodeAddress } from '../subject/operations.ts';
 
@@ -12,7 +12,7 @@ const addressesIn = (row: Tree, path: string): (readonly [path: string, row: Tre
   typeof row?.port === 'number'
     ? [[path, row]]
     : Object.entries(typeof row === 'object' ? (row ?? {}) : {}).flatMap(([key, value]) =>
-        rowsOf(value).flatMap((each, at) => addressesIn(each, `${path}${key}[${at}].`)),
+        asList(value).flatMap((each, at) => addressesIn(each, `${path}${key}[${at}].`)),
       );
 
 /** Ends the case with a violation of META-036 if the response has the port of a broker behind the proxy. */

@@ -6,7 +6,7 @@
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';
 import { sameValue, type Tree } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { zeroTopicId } from '../topics/topics.ts';
 import { type Exchange, type Report, reporterOf } from './wrong-response.ts';
 
@@ -35,7 +35,7 @@ export function checkMember(exchange: Exchange, report: Report): void {
       ? (response.memberId ?? body.memberId) !== body.memberId
       : !response.memberId;
     if (hasWrongId) wrong('CGP-001.1', 'memberId', 'the id of the member');
-    for (const topic of rowsOf((response.assignment as Tree | null)?.topicPartitions))
+    for (const topic of asList((response.assignment as Tree | null)?.topicPartitions))
       if (topic.topicId === zeroTopicId)
         reporterOf(report, exchange, topic, stall)('CGP-001.2', 'topicId', 'the id of a topic');
   }
@@ -58,8 +58,8 @@ function checkJoined(exchange: Exchange, report: Report): void {
   const { body, response } = exchange;
   const wrong = reporterOf(report, exchange, response, stall);
   const { memberId, leader } = response;
-  const members = rowsOf(response.members);
-  const protocol = rowsOf(body.protocols).find(({ name }) => name === response.protocolName);
+  const members = asList(response.members);
+  const protocol = asList(body.protocols).find(({ name }) => name === response.protocolName);
   const own = members.find((member) => member.memberId === memberId);
 
   if (Number(response.generationId) < 0) wrong('GRP-004.1', 'generationId', 'a generation');

@@ -6,7 +6,7 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { controlTypeOf, parseBatches, readBatches } from '../../wire/batch.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import type { TranscriptFrame } from '../client/transcript.ts';
 import { batchHeaders } from './batch-headers.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -79,8 +79,8 @@ export class PartitionOffsets {
    */
   sent({ api, body, sent }: SentRequest): void {
     if (api === 'AddPartitionsToTxn')
-      for (const { name, partitions } of rowsOf(body.v3AndBelowTopics))
-        for (const index of rowsOf(partitions))
+      for (const { name, partitions } of asList(body.v3AndBelowTopics))
+        for (const index of asList(partitions))
           this.#endOf(`${name}-${index}`).beginning(body.v3AndBelowProducerId, sent.atMs);
     if (api === 'EndTxn' || api === 'InitProducerId')
       for (const end of this.#ends.values()) end.ending((id) => api !== 'EndTxn' || id === body.producerId);
@@ -221,7 +221,7 @@ export class PartitionOffsets {
    */
   #checkAborted(exchange: Exchange, { end, partition }: Asked, row: Tree): void {
     const effect = { consequence: 'records', reach: 'data', needsFailure: true } as const;
-    const listed = rowsOf(row.abortedTransactions);
+    const listed = asList(row.abortedTransactions);
     if (exchange.body.isolationLevel === 1 && listed.length === 0 && hasAbortedRecords(row.records)) {
       const wrong = reporterOf(this.#report, exchange, row, effect);
       wrong('MARK-007', 'abortedTransactions', 'the transaction that a marker in its records aborts', {
@@ -315,10 +315,10 @@ export class PartitionOffsets {
 
   /** Yields the rows of tracked partitions in a request or response, each with its name `topic-partition`. */
   *#partitionsIn(message: Tree): Generator<readonly [partition: string, row: Tree]> {
-    for (const topic of rowsOf(message.topics ?? message.topicData ?? message.responses)) {
+    for (const topic of asList(message.topics ?? message.topicData ?? message.responses)) {
       const name = this.#view.nameOf(topic);
       if (!this.#topics.has(name)) continue;
-      for (const row of rowsOf(topic.partitions ?? topic.partitionData ?? topic.partitionResponses))
+      for (const row of asList(topic.partitions ?? topic.partitionData ?? topic.partitionResponses))
         yield [`${name}-${row.partitionIndex ?? row.index ?? row.partition}`, row];
     }
   }

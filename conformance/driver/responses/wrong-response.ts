@@ -5,7 +5,7 @@ import type { Trigger } from '../../../spec/requirements/define.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import type { Consequence } from '../checks/meaning.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import type { TranscriptFrame } from '../client/transcript.ts';
 
 export interface SentRequest {
@@ -80,7 +80,7 @@ export function firstErrorOf(row: Tree): Value | undefined {
   const own = row.errorCode || row.partitionErrorCode;
   if (own) return own;
   for (const key in row)
-    for (const inner of rowsOf(row[key])) {
+    for (const inner of asList(row[key])) {
       const code = inner !== null && typeof inner === 'object' && firstErrorOf(inner);
       if (code) return code;
     }

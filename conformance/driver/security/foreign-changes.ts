@@ -8,7 +8,7 @@
  */
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 
 export interface Ownership {
   /** Whether the topic, group or client id belongs to the run. */
@@ -103,12 +103,12 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
     case 'CreatePartitions':
     case 'AlterPartitionReassignments':
       return firstForeign('topic', [
-        ...rowsOf(body.topicNames),
-        ...rowsOf(body.topics).flatMap(({ name, topicId }) => [name, own.topicNameOf(textIn(topicId))]),
+        ...asList(body.topicNames),
+        ...asList(body.topics).flatMap(({ name, topicId }) => [name, own.topicNameOf(textIn(topicId))]),
       ]);
     case 'AlterReplicaLogDirs':
     case 'WriteTxnMarkers': {
-      const topics = rowsOf(body.dirs ?? body.markers).flatMap((each) => rowsOf(each.topics));
+      const topics = asList(body.dirs ?? body.markers).flatMap((each) => asList(each.topics));
       return firstForeign(
         'topic',
         topics.map(({ name }) => name),
@@ -118,18 +118,18 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
       if (body.topicPartitions === null) return 'the leaders of all topics';
       return firstForeign(
         'topic',
-        rowsOf(body.topicPartitions).map(({ topic }) => topic),
+        asList(body.topicPartitions).map(({ topic }) => topic),
       );
     case 'DeleteGroups':
     case 'OffsetDelete':
-      return firstForeign('group', [...rowsOf(body.groupsNames), body.groupId]);
+      return firstForeign('group', [...asList(body.groupsNames), body.groupId]);
     case 'AlterConfigs':
     case 'IncrementalAlterConfigs': {
-      const changesBroker = rowsOf(body.resources).some(
+      const changesBroker = asList(body.resources).some(
         (each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName)),
       );
       if (changesBroker) return 'the settings of a broker';
-      const named = rowsOf(body.resources).filter(
+      const named = asList(body.resources).filter(
         ({ resourceType }) => resourceType === topicResource || resourceType === groupResource,
       );
       return firstForeign(
@@ -138,21 +138,21 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
       );
     }
     case 'UpdateFeatures':
-      return rowsOf(body.featureUpdates).length > 0 ? 'the level of a feature' : undefined;
+      return asList(body.featureUpdates).length > 0 ? 'the level of a feature' : undefined;
     case 'CreateAcls':
-      return rowsOf(body.creations).every((acl) => isOwnAcl(acl.principal, acl.resourceName))
+      return asList(body.creations).every((acl) => isOwnAcl(acl.principal, acl.resourceName))
         ? undefined
         : 'the ACLs of other users';
     case 'DeleteAcls':
-      return rowsOf(body.filters).every(matchesOnlyOwnAcls) ? undefined : 'the ACLs of other users';
+      return asList(body.filters).every(matchesOnlyOwnAcls) ? undefined : 'the ACLs of other users';
     case 'AlterClientQuotas':
-      return rowsOf(body.entries).every(({ entity }) =>
-        rowsOf(entity).some(({ entityName }) => isOwn(entityName)),
+      return asList(body.entries).every(({ entity }) =>
+        asList(entity).some(({ entityName }) => isOwn(entityName)),
       )
         ? undefined
         : 'a quota of other clients';
     case 'AlterUserScramCredentials':
-      return [...rowsOf(body.upsertions), ...rowsOf(body.deletions)].every(
+      return [...asList(body.upsertions), ...asList(body.deletions)].every(
         ({ name, mechanism }) =>
           name === '' || own.isOwnName(textIn(name)) || own.maySetScram(textIn(name), Number(mechanism)),
       )

@@ -9,7 +9,7 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { harmless } from '../../wire/harmless.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import type { Ending, UntestableCause } from '../endings.ts';
 import { firstErrorOf } from '../responses/wrong-response.ts';
 
@@ -59,7 +59,7 @@ const nameFields = ['name', 'topic', 'topicName', 'resourceName', 'groupId', 'ke
 function failedRows(row: Tree, above?: Value): Found[] {
   const name = nameFields.map((field) => row[field]).find((each) => typeof each === 'string') ?? above;
   const code = Number(row.errorCode || row.partitionErrorCode);
-  const inner = Object.values(row).flatMap(rowsOf);
+  const inner = Object.values(row).flatMap(asList);
   return [...(code ? [{ row, code, name }] : []), ...inner.flatMap((each) => failedRows(each ?? {}, name))];
 }
 
@@ -86,7 +86,7 @@ export function refusalIn(
   used?: ReadonlySet<string>,
 ): Ending | undefined {
   // These versions have no error code for a refusal.
-  if (api === 'DescribeLogDirs' && version < 3 && rowsOf(response.results).length === 0)
+  if (api === 'DescribeLogDirs' && version < 3 && asList(response.results).length === 0)
     return untestableEnding(
       'permission',
       `${lacks} Describe on the cluster, or the broker has no log directory: ${api} v${version} listed none`,
@@ -134,7 +134,7 @@ export function permissionsOf({ api, body }: Sent): string[] {
   // Produce needs its transactional id only for transactional records.
   const named = Object.entries(api === 'Produce' ? {} : namesIn(body));
   const isOfTopics = /^(Produce|Fetch|ListOffsets|OffsetCommit)$/.test(api) && !isOfReplica(body);
-  const topics = rowsOf(isOfTopics ? (body.topics ?? body.topicData) : []).flatMap((row) => [
+  const topics = asList(isOfTopics ? (body.topics ?? body.topicData) : []).flatMap((row) => [
     row.name ?? row.topic,
     row.topicId,
   ]);

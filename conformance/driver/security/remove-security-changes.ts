@@ -5,7 +5,7 @@
  * Errors  none: a subject that refuses is asked a limited number of times.
  */
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import type { KafkaClient } from '../client/kafka-client.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import type { Removal } from './security-changes.ts';
@@ -49,31 +49,31 @@ export async function removeSecurityChanges(session: Session, client: KafkaClien
 function checkAfter({ api, body }: Removal, response: Tree): RemovalCheck | undefined {
   if (api === 'DeleteAcls') {
     // Brokers learn of the deletions in order, so the last one is enough.
-    const last = rowsOf(response.filterResults).findLastIndex((row) => rowsOf(row.matchingAcls).length > 0);
-    const filter = rowsOf(body.filters)[last];
+    const last = asList(response.filterResults).findLastIndex((row) => asList(row.matchingAcls).length > 0);
+    const filter = asList(body.filters)[last];
     return (
-      filter && { api: 'DescribeAcls', body: filter, isListed: (found) => rowsOf(found.resources).length > 0 }
+      filter && { api: 'DescribeAcls', body: filter, isListed: (found) => asList(found.resources).length > 0 }
     );
   }
-  if (rowsOf(response.entries ?? response.results)[0]?.errorCode !== 0) return undefined;
+  if (asList(response.entries ?? response.results)[0]?.errorCode !== 0) return undefined;
   return api === 'AlterClientQuotas'
-    ? quotaCheck(rowsOf(body.entries)[0]!)
-    : credentialCheck(rowsOf(body.deletions)[0]!);
+    ? quotaCheck(asList(body.entries)[0]!)
+    : credentialCheck(asList(body.deletions)[0]!);
 }
 
 /** Builds the request that shows whether a removed quota is still listed. */
 function quotaCheck({ entity, ops }: Tree): RemovalCheck {
-  const components = rowsOf(entity).map(({ entityType = '', entityName = null }) => ({
+  const components = asList(entity).map(({ entityType = '', entityName = null }) => ({
     entityType,
     matchType: entityName === null ? byDefault : byName,
     match: entityName,
   }));
-  const removed = rowsOf(ops)[0]!.key;
+  const removed = asList(ops)[0]!.key;
   return {
     api: 'DescribeClientQuotas',
     body: { components, strict: true },
     isListed: ({ entries }) =>
-      rowsOf(entries).some(({ values }) => rowsOf(values).some(({ key }) => key === removed)),
+      asList(entries).some(({ values }) => asList(values).some(({ key }) => key === removed)),
   };
 }
 
@@ -82,5 +82,5 @@ const credentialCheck = ({ name = '', mechanism }: Tree): RemovalCheck => ({
   api: 'DescribeUserScramCredentials',
   body: { users: [{ name }] },
   isListed: ({ results }) =>
-    rowsOf(rowsOf(results)[0]?.credentialInfos).some((info) => info.mechanism === mechanism),
+    asList(asList(results)[0]?.credentialInfos).some((info) => info.mechanism === mechanism),
 });

@@ -7,7 +7,7 @@
  * Errors  a refusal, and a change to something that the run has not created, end the case as untestable.
  */
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { CaseEnded, type Ending, untestable } from '../endings.ts';
 import { firstErrorOf } from '../responses/wrong-response.ts';
 import { isScram, scramCodes } from '../sasl/scram.ts';
@@ -106,16 +106,16 @@ export class Restrictions {
 
     if (api !== 'CreateTopics' || replicationFactor === undefined) return body;
     const isAny = (topic: Tree): boolean =>
-      topic.replicationFactor === 1 && rowsOf(topic.assignments).length === 0;
+      topic.replicationFactor === 1 && asList(topic.assignments).length === 0;
     return {
       ...body,
-      topics: rowsOf(body.topics).map((topic) => (isAny(topic) ? { ...topic, replicationFactor } : topic)),
+      topics: asList(body.topics).map((topic) => (isAny(topic) ? { ...topic, replicationFactor } : topic)),
     };
   }
 
   /** Remembers the topics of a response, so that a later request cannot change a foreign one by its id. */
   noteTopics(response: Tree): void {
-    for (const { name, topicId = zeroTopicId } of rowsOf(response.topics))
+    for (const { name, topicId = zeroTopicId } of asList(response.topics))
       if (typeof name === 'string' && topicId !== zeroTopicId) this.#topicNames.set(topicId, name);
   }
 
@@ -132,7 +132,7 @@ export class Restrictions {
     if (refusal !== undefined) throw new CaseEnded(refusal);
     this.#hidesConfigs ||=
       api === 'CreateTopics' &&
-      rowsOf(response.topics).some((row) => row.topicConfigErrorCode === topicAuthorizationFailed);
+      asList(response.topics).some((row) => row.topicConfigErrorCode === topicAuthorizationFailed);
     const throttleMs = this.hidesThrottling ? Math.max(0, Number(response.throttleTimeMs ?? 0)) : 0;
     if (throttleMs > longestThrottleMs)
       untestable('throttled', `${throttled} for ${throttleMs} ms after one ${api}: raise its quotas`);

@@ -5,7 +5,7 @@
  * Shape   `note` sees each request of the case; `removals` are the requests that undo them.
  */
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 
 /**
  * In each enumeration of an ACL, 0 is unknown and 1 is "any"; the pattern type 2 is "match". As a filter they
@@ -36,13 +36,13 @@ export class SecurityChanges {
   note(api: string, body: Tree): void {
     const keep = (rows: Map<string, Tree>, row: Tree): void => void rows.set(JSON.stringify(row), row);
     if (api === 'CreateAcls')
-      for (const acl of rowsOf(body.creations).filter(isDefinite)) keep(this.#acls, filterFor(acl));
+      for (const acl of asList(body.creations).filter(isDefinite)) keep(this.#acls, filterFor(acl));
     if (api === 'AlterUserScramCredentials')
-      for (const { name = '', mechanism = 0 } of rowsOf(body.upsertions))
+      for (const { name = '', mechanism = 0 } of asList(body.upsertions))
         keep(this.#credentials, { name, mechanism });
     if (api !== 'AlterClientQuotas' || body.validateOnly === true) return;
-    for (const { entity = [], ops } of rowsOf(body.entries))
-      for (const { key = '' } of rowsOf(ops).filter(({ remove }) => remove !== true))
+    for (const { entity = [], ops } of asList(body.entries))
+      for (const { key = '' } of asList(ops).filter(({ remove }) => remove !== true))
         keep(this.#quotas, { entity, ops: [{ key, value: 0, remove: true }] });
   }
 

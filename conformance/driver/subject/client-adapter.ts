@@ -4,7 +4,7 @@
  * Shape   no operation waits for a broker: it starts the work, and `events` returns what has come of it.
  *         An optional argument is sent only to an adapter that has named its feature in `hello`.
  * Units   times are milliseconds; offsets are JSON numbers.
- * Errors  `AdapterFault` for a broken adapter. It never counts against the library.
+ * Errors  `AdapterError` for a broken adapter. It never counts against the library.
  */
 import { libraryProtocol } from '../library/operations.ts';
 import {

@@ -1,11 +1,11 @@
 /** The topic by which the runner reads the defaults of a cluster. Its requests are no steps of any case. */
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import type { SentRequest } from '../responses/wrong-response.ts';
 
 export const probeTopicSuffix = 'as-it-would-be';
 
 export function isAboutProbeTopic({ api, body }: SentRequest): boolean {
   if (api !== 'CreateTopics' && api !== 'DeleteTopics') return false;
-  const name = rowsOf(body.topicNames)[0] ?? rowsOf(body.topics)[0]?.name;
+  const name = asList(body.topicNames)[0] ?? asList(body.topics)[0]?.name;
   return String(name).endsWith(probeTopicSuffix);
 }

@@ -3,7 +3,7 @@ import { configDefinition } from '../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Client, TopicOptions } from '../client/client.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { CaseEnded } from '../endings.ts';
 
 type Configs = Readonly<Record<string, string>>;
@@ -78,7 +78,7 @@ async function ignoredSettings(
       { resources },
       { timeoutMs: describeTimeoutMs },
     );
-    return reply.kind === 'answer' ? differing(configs, rowsOf(rowsOf(reply.body.results)[0]?.configs)) : [];
+    return reply.kind === 'answer' ? differing(configs, asList(asList(reply.body.results)[0]?.configs)) : [];
   } catch (error) {
     // The cases of DescribeConfigs report its faults.
     if (error instanceof CaseEnded) return [];

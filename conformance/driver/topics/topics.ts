@@ -14,7 +14,7 @@ import { errorName, errorText } from '../../../spec/protocol/errors.ts';
 import { harmless } from '../../wire/harmless.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Requester, TopicOptions } from '../client/client.ts';
-import { rowsOf } from '../client/destinations.ts';
+import { asList } from '../client/destinations.ts';
 import { CaseEnded, hasCause, unexpected, untestable } from '../endings.ts';
 import { perform } from '../subject/perform.ts';
 import { needsTopicIds, onlyRemovedVersions, versionUpTo } from '../subject/ranges.ts';
@@ -328,8 +328,8 @@ export async function topicIdOf(session: Session, connection: Requester, name: s
 /** Whether the request names a topic by the zero id. */
 export const hasZeroTopicId = (api: string, version: number, body: Tree): boolean =>
   needsTopicIds(api, version) &&
-  [body, ...rowsOf(body.groups)]
-    .flatMap(({ topics, topicData }) => rowsOf(topics ?? topicData))
+  [body, ...asList(body.groups)]
+    .flatMap(({ topics, topicData }) => asList(topics ?? topicData))
     .some(({ topicId }) => topicId === zeroTopicId);
 
 /**

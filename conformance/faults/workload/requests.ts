@@ -6,7 +6,8 @@
  */
 
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
-import { type Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
+import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import { hasWholeIsr, type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import {
@@ -65,9 +66,9 @@ export const logsWhere = <Row>(rows: ByLog<Row>, holds: (row: Row, log: KnownLog
 export function rowsByLog<Row>(logs: Logs, topics: unknown): ByLog<Row> {
   const rows = new Map<KnownLog, Row>();
   for (const log of logs) {
-    const row = rowsOf(topics)
+    const row = asList(topics)
       .filter(({ name, topic }) => (name ?? topic) === log.partition.topic)
-      .flatMap(({ partitions, partitionResponses }) => rowsOf(partitions ?? partitionResponses))
+      .flatMap(({ partitions, partitionResponses }) => asList(partitions ?? partitionResponses))
       .find(
         ({ partitionIndex, index, partition }) =>
           (partitionIndex ?? index ?? partition) === log.partition.index,

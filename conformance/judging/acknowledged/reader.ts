@@ -14,7 +14,7 @@ import { FailoverClient } from '../../driver/client/failover-client.ts';
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
-import { AdapterFault } from '../../driver/library/subject.ts';
+import { AdapterError } from '../../driver/library/subject.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { runningNodes, type Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -37,7 +37,7 @@ const timeoutMs = thresholds.probeMs / 2;
  * runner.
  */
 export function withoutResult(error: unknown): undefined {
-  if ([CaseEnded, OperationFailed, AdapterFault, SubjectUnavailable].some((kind) => error instanceof kind))
+  if ([CaseEnded, OperationFailed, AdapterError, SubjectUnavailable].some((kind) => error instanceof kind))
     return undefined;
   throw error;
 }

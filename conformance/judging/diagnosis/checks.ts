@@ -15,7 +15,7 @@ import type { Consequence } from '../../driver/checks/meaning.ts';
 import { countBy } from '../../driver/count-by.ts';
 import type { Cause, Ending, Unexpected } from '../../driver/endings.ts';
 import type { Awaited } from '../../driver/waits.ts';
-import { columns } from '../../testkit/emulated-clients/columns.ts';
+import { featureCases } from '../../testkit/emulated-clients/client-features.ts';
 import type { CheckResult } from '../result.ts';
 import { checkName, statementOfQuestion } from './check-names.ts';
 import { framesOfEnding, sourceOf } from './exchanges.ts';
@@ -41,12 +41,12 @@ export function checksOf(checked: Checked): CheckResult[] {
   });
   const endings = ending?.kind === 'unexpected' ? [ending, ...earlierEndings] : earlierEndings;
   checks.push(...endings.map((each) => withCause(unexpectedCheck(checked, each), each)));
-  return definition.id === columns.connect.caseId ? withFailedConnection(checks) : checks;
+  return definition.id === featureCases.connect.caseId ? withFailedConnection(checks) : checks;
 }
 
 /** Whichever rule has stopped a known client in this case, it cannot connect. */
 function withFailedConnection(checks: CheckResult[]): CheckResult[] {
-  const { caseId, requirement: req } = columns.connect;
+  const { caseId, requirement: req } = featureCases.connect;
   const cause = checks.find(({ verdict, followUpOf }) => verdict === 'fail' && !followUpOf);
   if (!cause || checks.some((check) => check.req === req)) return checks;
   const own = { req, clause: 1, checkId: `${caseId}#${req}-1`, specUrl: specUrlOf(req) };

@@ -7,7 +7,7 @@
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import type { Difference } from '../../driver/checks/difference.ts';
 import type { Consequence } from '../../driver/checks/meaning.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Treatment } from '../acknowledged/permitted-losses.ts';
@@ -105,19 +105,19 @@ function awaitedPartition(journal: Journal, readings: readonly (Reading | undefi
   const { topics } = journal.scopes();
   const rows = last.flatMap(({ request, response, atMs }) => {
     const isOwn = ({ name }: Tree): boolean =>
-      rowsOf(request.topics).some((asked) => asked.name === name) ||
+      asList(request.topics).some((asked) => asked.name === name) ||
       topics.partitionsOf(String(name)).some(({ events }) => events.some(({ kind }) => kind === 'write'));
     const isAway = (node: unknown): boolean =>
       /^node\.(stop|pause)$/.test(
         journal.calls.findLast((call) => call.args.node === node && call.atMs <= atMs)?.operation ?? '',
       );
-    return rowsOf(response?.topics)
+    return asList(response?.topics)
       .filter(isOwn)
       .flatMap(({ name, partitions }) =>
-        rowsOf(partitions).map(({ partitionIndex, leaderId, isrNodes, replicaNodes }) => ({
+        asList(partitions).map(({ partitionIndex, leaderId, isrNodes, replicaNodes }) => ({
           name: `${name}-${partitionIndex}`,
           isLed: leaderId !== -1 && !isAway(leaderId),
-          isInSync: rowsOf(isrNodes).length >= rowsOf(replicaNodes).length,
+          isInSync: asList(isrNodes).length >= asList(replicaNodes).length,
         })),
       );
   });

@@ -9,7 +9,7 @@ import { changed, linesOf } from '../../reports/baseline/changed-baseline.ts';
 import { baselineChanges } from '../../reports/baseline/comparison-text.ts';
 import { byRequirement } from '../../reports/diff/changes-text.ts';
 import { differencesOf, exitCodeOfDifferences } from '../../reports/diff/differences.ts';
-import { findingsOf } from '../../reports/findings.ts';
+import { entriesOf } from '../../reports/entries.ts';
 import { openIn } from '../../reports/open-entries.ts';
 import { verificationOf } from '../../reports/verification.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
@@ -36,7 +36,7 @@ const fixedIn = (before, now) => having('fixed', diff(before, now).failures);
 const attempts = (...results) => resultOf(results.map((each, at) => ({ own: { ...each, attempt: at + 1 } })));
 const thrice = (result) => ({ ...result, otherAttempts: [result, result] });
 const verified = (before, ...runs) =>
-  verificationOf(findingsOf({ cases: [before] })[0], { cases: runs.slice(0, 1) }, runs.slice(1));
+  verificationOf(entriesOf({ cases: [before] })[0], { cases: runs.slice(0, 1) }, runs.slice(1));
 
 /** Each step is a requirement, a label, and whether the check holds. */
 const made = (steps, more = {}, consequence = undefined) =>
@@ -134,7 +134,7 @@ test.each([
     made([kill(true), other(false)], { ending: { kind: 'stopped' } }),
   ],
 ])('if %s, the failure is fixed: %s', (_, isFixed, before, now) => {
-  const id = findingsOf({ cases: [before] })[0].requirement;
+  const id = entriesOf({ cases: [before] })[0].requirement;
   expect({
     verify: verified(before, now, now, now).state,
     diff: fixedIn([before], [now]).includes(id),
@@ -264,7 +264,7 @@ test('between runs with other selections, faults and failed preparations, only t
         expect(wrong).toEqual([]);
         recognised += having('fixed', failures).length;
 
-        const entries = findingsOf({ cases: before }).filter(({ sample }) => sample.endedBy === undefined);
+        const entries = entriesOf({ cases: before }).filter(({ sample }) => sample.endedBy === undefined);
         const states = entries
           .flatMap((entry) => verificationOf(entry, { cases: now }).parts)
           .flatMap(({ requirement, state }) => (requirement ? [[requirement, state]] : []));

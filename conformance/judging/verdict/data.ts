@@ -10,7 +10,7 @@ import { hasFailed, isGone } from '../attempts.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
 import { withVerdict } from './changed-verdict.ts';
 import { harmsData } from './data-rule.ts';
-import { faultBehind, withKnownFault } from './known-faults.ts';
+import { bugBehind, withKnownBugs } from './known-bugs.ts';
 import { withGaps } from './result-gaps.ts';
 
 export interface DataFacts {
@@ -85,7 +85,7 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
   };
 
   if (data.knownAs !== undefined && result.verdict === 'fail' && !result.whyUnread && !result.endedEarly)
-    return withKnownFault(result, data.knownAs, data.basis);
+    return withKnownBugs(result, data.knownAs, data.basis);
   if (hasFailed(result) || result.verdict === 'kit-fault' || result.verdict === 'harness-fault')
     return result;
   if (result.whyUnread !== undefined) return asUnread(result, result.whyUnread);
@@ -120,7 +120,7 @@ export function withDataChecks(
 
   const isRecorded = checks
     .filter(isFailed)
-    .every((check) => faultBehind(check, result) && (basis === 'stated' || !harmsData(check)));
+    .every((check) => bugBehind(check, result) && (basis === 'stated' || !harmsData(check)));
   if (verdict === result.verdict && isRecorded) return { ...result, ...added };
   // Wrong data does not complete a case that had ended without a verdict.
   if (result.ending && verdict === 'fail') Object.assign(added, { endedEarly: true });

@@ -10,7 +10,7 @@ import type { CaseDefinition } from '../../case.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Unexpected } from '../../driver/endings.ts';
-import { columnOf } from '../../testkit/emulated-clients/columns.ts';
+import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.ts';
 import { checkedFrames } from '../diagnosis/checked-field.ts';
 import { triggerIn } from '../diagnosis/checks.ts';
 import { changesNothing } from '../diagnosis/dependence.ts';
@@ -99,6 +99,6 @@ function mayBeDecision(definition: CaseDefinition, id: RequirementId, error: str
     !ofDefects.test(error) ||
     text.includes(error) ||
     level !== 'MUST' ||
-    columnOf(definition.id) !== undefined
+    clientFeatureOf(definition.id) !== undefined
   );
 }

@@ -1,7 +1,7 @@
 /**
  * Correct brokers that store records in a format of their own, and build the batches of each Fetch response.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
 import {
@@ -51,9 +51,9 @@ function batchLike(stored: ParsedBatch, records: readonly ParsedRecord[], last: 
 
 /** An incremental Fetch lists only the partitions that have changed. */
 const askedFor = ({ body }: Sent, topic: Tree, { partitionIndex }: Tree): Tree | undefined =>
-  rowsOf(body.topics)
+  asList(body.topics)
     .filter((asked) => asked.topic === topic.topic && asked.topicId === topic.topicId)
-    .flatMap(({ partitions }) => rowsOf(partitions))
+    .flatMap(({ partitions }) => asList(partitions))
     .findLast(({ partition }) => partition === partitionIndex);
 
 /** Only the first batch of a response may exceed the limits of the request. */
@@ -128,7 +128,7 @@ export const filteredAborts: Limitation = {
   apis: ['Fetch'],
   response: (body) =>
     withRows(body, 'responses.partitions', (row) => {
-      const listed = rowsOf(row.abortedTransactions);
+      const listed = asList(row.abortedTransactions);
       if (listed.length === 0 || !(row.records instanceof Uint8Array)) return row;
       const stored = parseBatches(row.records, { tolerant: true });
       const isDelivered = isCommitted(listed);

@@ -1,6 +1,6 @@
 /** Defects that were seen in products, as layers before a correct broker. */
 
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   type BatchSpec,
   buildBatch,
@@ -96,8 +96,8 @@ export function looksUpBatchStarts(): Limitation {
   return {
     apis: ['Produce', 'ListOffsets'],
     response(body) {
-      for (const { name, partitionResponses } of rowsOf(body.responses))
-        for (const { index, errorCode, baseOffset } of rowsOf(partitionResponses))
+      for (const { name, partitionResponses } of asList(body.responses))
+        for (const { index, errorCode, baseOffset } of asList(partitionResponses))
           if (!errorCode) startsOf(name, index).push(baseOffset as bigint);
       return withRows(body, 'topics', (topic) =>
         withRows(topic, 'partitions', (row) => atStart(topic.name, row)),

@@ -2,7 +2,7 @@
  * Designs that differ from Apache Kafka, and on which its clients work. None may violate a MUST of the
  * profile `protocol`.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { filteredAborts, mergedBatches, recompressedBatches, splitBatches } from './batches.ts';
 import { type Limitation, withRows } from './limitation.ts';
@@ -47,7 +47,7 @@ const allReplicas: Limitation = {
   // Its response has no list of nodes to take the replicas from.
   versions: { DescribeTopicPartitions: { min: 0, max: -1 } },
   response(body, _, correlationId) {
-    const ids = rowsOf(body.brokers).map(({ nodeId }) => nodeId!);
+    const ids = asList(body.brokers).map(({ nodeId }) => nodeId!);
     const nodes = reordered(ids, correlationId);
     return withRows(body, 'topics.partitions', (row) =>
       row.leaderId === -1 ? row : { ...row, replicaNodes: nodes, isrNodes: nodes, offlineReplicas: [] },

@@ -5,7 +5,7 @@
 import { type FeatureId, features } from '../../../spec/features/index.ts';
 import { stages } from '../../../spec/features/stages.ts';
 import { apis } from '../../../spec/protocol/api-keys.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Capability } from '../../driver/subject/operations.ts';
 import { buildBatch, type ParsedBatch, parseBatches, specOf } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -39,15 +39,15 @@ const withBatches = (
 const transactionalBit = 0x10;
 
 const partitionsOf = ({ topics }: Tree): Tree[] =>
-  rowsOf(topics).map(({ partitions, ...topic }) => ({
+  asList(topics).map(({ partitions, ...topic }) => ({
     ...topic,
-    partitions: rowsOf(partitions).map(({ partitionIndex }) => ({ partitionIndex: partitionIndex! })),
+    partitions: asList(partitions).map(({ partitionIndex }) => ({ partitionIndex: partitionIndex! })),
   }));
 
 /** Every member leads a group of its own. */
 const lonelyMembers = answering({
   JoinGroup: ({ memberId, protocols }) => {
-    const [{ name = '', metadata = new Uint8Array() } = {}] = rowsOf(protocols);
+    const [{ name = '', metadata = new Uint8Array() } = {}] = asList(protocols);
     const id = memberId || 'member';
     return {
       generationId: 1,
@@ -57,7 +57,7 @@ const lonelyMembers = answering({
       members: [{ memberId: id, metadata }],
     };
   },
-  SyncGroup: ({ assignments }) => ({ assignment: rowsOf(assignments)[0]?.assignment ?? new Uint8Array() }),
+  SyncGroup: ({ assignments }) => ({ assignment: asList(assignments)[0]?.assignment ?? new Uint8Array() }),
   Heartbeat: () => ({}),
 });
 
@@ -70,7 +70,7 @@ export const ignoredFeatures: Partial<Record<FeatureId, Limitation>> = {
   ),
   topics: answering({
     DeleteTopics: ({ topics, topicNames }) => ({
-      responses: Array.isArray(topicNames) ? topicNames.map((name) => ({ name })) : rowsOf(topics),
+      responses: Array.isArray(topicNames) ? topicNames.map((name) => ({ name })) : asList(topics),
     }),
   }),
   configuration: changing(['AlterConfigs', 'IncrementalAlterConfigs'], (body) => ({

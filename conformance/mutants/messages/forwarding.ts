@@ -5,7 +5,7 @@
  *         the client gets the refusal.
  */
 import { NOT_COORDINATOR, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
-import { destinationOf, hasError, keyOf, rowsOf } from '../../driver/client/destinations.ts';
+import { asList, destinationOf, hasError, keyOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import { framed } from '../../driver/subject/session.ts';
@@ -55,7 +55,7 @@ async function ownerOf(cluster: Subject, node: number, { api, body }: Sent): Pro
     return found?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.leaderId;
   }
   if (to.kind !== 'coordinator' && to.kind !== 'coordinators') return undefined;
-  const key = to.kind === 'coordinator' ? to.key : String(keyOf(rowsOf(body[to.asked])[0]!));
+  const key = to.kind === 'coordinator' ? to.key : String(keyOf(asList(body[to.asked])[0]!));
   const keyType = to.keyType === 'group' ? 0 : 1;
   return (await ask(cluster, node, ['FindCoordinator', 3, { key, keyType }]))?.nodeId;
 }
@@ -64,7 +64,7 @@ function isRefused(row: Tree): boolean {
   // A former leader that names an offset has appended the records, and its successor may have them.
   if (redirections.has(row.errorCode ?? row.partitionErrorCode)) return (row.baseOffset ?? -1n) === -1n;
   const entries = Object.values(row).find((value) => hasError(value, redirections));
-  return Array.isArray(entries) && rowsOf(entries).every(isRefused);
+  return Array.isArray(entries) && asList(entries).every(isRefused);
 }
 
 /** Takes the payload with which `node` has answered the request, and returns that for the client. */

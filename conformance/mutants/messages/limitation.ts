@@ -3,7 +3,7 @@
  * on purpose.
  */
 
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import type { Capability } from '../../driver/subject/operations.ts';
 import type { VersionRange } from '../../driver/subject/ranges.ts';
@@ -76,7 +76,7 @@ export function withRows(tree: Tree, path: string, change: (row: Tree) => Tree):
   if (!Array.isArray(tree[field])) return tree;
   const inner = (row: Tree): Tree =>
     rest.length === 0 ? change(row) : withRows(row, rest.join('.'), change);
-  return { ...tree, [field]: rowsOf(tree[field]).map(inner) };
+  return { ...tree, [field]: asList(tree[field]).map(inner) };
 }
 
 /** Changes the numbers in all fields with such a name, at any depth. */

@@ -4,7 +4,7 @@
  * Errors  bytes that are no valid request pass unchanged, so that the broker reacts to them.
  */
 import { apiName } from '../../../spec/protocol/api-keys.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import { commonRange, type VersionRange } from '../../driver/subject/ranges.ts';
 import { framed } from '../../driver/subject/session.ts';
@@ -142,7 +142,7 @@ export class LimitedConnection {
 
   #advertised(body: Tree): Tree {
     const missing = this.#limitations.some((each) => each.listsMissingApis) && { min: -1, max: -1 };
-    const apiKeys = rowsOf(body.apiKeys).flatMap((row) => {
+    const apiKeys = asList(body.apiKeys).flatMap((row) => {
       const served = { min: Number(row.minVersion), max: Number(row.maxVersion) };
       const range = this.#remaining(apiName(Number(row.apiKey)) ?? '', served) ?? missing;
       return range ? [{ ...row, minVersion: range.min, maxVersion: range.max }] : [];

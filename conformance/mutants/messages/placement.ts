@@ -1,5 +1,5 @@
 /** Brokers that place replicas, or number their nodes, in their own way. */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Limitation, withNumbers, withRows } from './limitation.ts';
 
@@ -24,7 +24,7 @@ export const ignoredAssignments: Limitation = forNewTopics((topic) => ({ ...topi
 /** Every topic gets three replicas, or one on each broker of a smaller cluster. */
 export const forcedFactor: Limitation = forNewTopics((topic, brokers) => ({
   ...topic,
-  numPartitions: rowsOf(topic.assignments).length || topic.numPartitions!,
+  numPartitions: asList(topic.assignments).length || topic.numPartitions!,
   replicationFactor: Math.min(3, brokers),
   assignments: [],
 }));

@@ -1,6 +1,6 @@
 /** Brokers that refuse, ignore or raise a setting. */
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { type Limitation, withRows } from './limitation.ts';
 
@@ -12,7 +12,7 @@ const topicOf = ({ name, resourceName }: Tree): string => String(name ?? resourc
 function withSetting(body: Tree, setting: string, change: (config: Tree, topic: string) => Tree[]): Tree {
   const changed = (row: Tree): Tree => {
     if (!row.configs) return row;
-    const configs = rowsOf(row.configs).flatMap((one) =>
+    const configs = asList(row.configs).flatMap((one) =>
       isOf(setting, one) ? change(one, topicOf(row)) : [one],
     );
     return { ...row, configs };
@@ -35,7 +35,7 @@ const brokerResource = 4;
 function inSettingsOfTopics(change: (configs: readonly Tree[]) => Tree[]): Limitation {
   const changed = (row: Tree): Tree =>
     row.configs && (row.resourceType ?? topicResource) === topicResource
-      ? { ...row, configs: change(rowsOf(row.configs)) }
+      ? { ...row, configs: change(asList(row.configs)) }
       : row;
   return {
     apis,
@@ -58,7 +58,7 @@ export const ignoredTopicSettings: Limitation = inSettingsOfTopics(() => []);
 export const refusedBrokerSettings: Limitation = {
   apis: ['AlterConfigs', 'IncrementalAlterConfigs'],
   answer({ body }) {
-    const resources = rowsOf(body.resources);
+    const resources = asList(body.resources);
     if (!resources.some(({ resourceType }) => resourceType === brokerResource)) return undefined;
     const responses = resources.map(({ resourceType, resourceName }) => ({
       errorCode: INVALID_CONFIG,

@@ -1,7 +1,7 @@
 /** Bugs that give wrong data while `isOn` says so, as changes to the messages of a correct broker. */
 
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -13,7 +13,7 @@ const withPartition = (body: Tree, index: number): Tree =>
   withNumbers(body, /^(index|partition|partitionIndex)$/, () => index);
 
 function withSecondPartition(topic: Tree): Tree {
-  const [first] = rowsOf(topic.assignments);
+  const [first] = asList(topic.assignments);
   return first
     ? { ...topic, assignments: [first, { ...first, partitionIndex: 1 }] }
     : { ...topic, numPartitions: 2 };
@@ -21,7 +21,7 @@ function withSecondPartition(topic: Tree): Tree {
 
 const withFirstPartition = (topic: Tree): Tree => ({
   ...topic,
-  partitions: rowsOf(topic.partitions).filter(({ partitionIndex }) => partitionIndex === 0),
+  partitions: asList(topic.partitions).filter(({ partitionIndex }) => partitionIndex === 0),
 });
 
 /** For topics with one partition. Each has a hidden, empty one that takes its place. */

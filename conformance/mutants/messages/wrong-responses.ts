@@ -6,7 +6,7 @@
  *         error. `header:API` has the other version of the response header.
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import { specifiedRange } from '../../driver/subject/ranges.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
@@ -80,7 +80,7 @@ function withField(
   if (value === undefined || (value === null && rest.length > 0)) return row;
   if (rest.length === 0) return { ...row, [field!.key]: change(field!, row) };
   const inner = (each: Tree): Tree => withField(each, rest, change);
-  return { ...row, [field!.key]: field!.isArray ? rowsOf(value).map(inner) : inner(value as Tree) };
+  return { ...row, [field!.key]: field!.isArray ? asList(value).map(inner) : inner(value as Tree) };
 }
 
 /** The value itself if the field cannot have the wrong one. */

@@ -3,13 +3,13 @@
  */
 
 import type { Expect } from '../../driver/checks/expect.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../driver/subject/client-adapter.ts';
 import { untilCommitted } from '../../testkit/groups/classic-member.ts';
 import type { CheckedId, ClientContext } from './client-case.ts';
 import { expectNone, type Violation, violation } from './expect-none.ts';
 import { isSame } from './histories.ts';
 import { foreignRecord, positionsOf } from './position/observed.ts';
-import { rowsOf } from './proxy/answers.ts';
 import { commonSettings } from './settings.ts';
 import type { Topic, TopicRecord } from './topic.ts';
 
@@ -113,7 +113,7 @@ export class Consumer {
     const body = { groupId: this.group, topics: [{ name: this.#topic.name, partitions }] };
     await untilCommitted(client, async () => {
       const { topics } = await client.call('OffsetCommit', 7, body);
-      return rowsOf(rowsOf(topics)[0]!.partitions).map(({ errorCode }) => errorCode);
+      return asList(asList(topics)[0]!.partitions).map(({ errorCode }) => errorCode);
     });
     this.#topic.records = this.#topic.records.filter(
       (record) => record.partition !== 0 || record.offset >= offset,
@@ -124,7 +124,7 @@ export class Consumer {
   async committed(): Promise<number> {
     const body = { groupId: this.group, topics: [{ name: this.#topic.name, partitionIndexes: [0] }] };
     const { topics } = await this.#context.client.call('OffsetFetch', 7, body);
-    return Number(rowsOf(rowsOf(topics)[0]?.partitions)[0]?.committedOffset ?? -1);
+    return Number(asList(asList(topics)[0]?.partitions)[0]?.committedOffset ?? -1);
   }
 
   /**

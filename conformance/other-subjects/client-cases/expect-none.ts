@@ -4,7 +4,7 @@ import type { CheckedId } from './client-case.ts';
 import type { Focus } from './running-client.ts';
 
 /** The path of such a check. Its message is the sentence alone. */
-export const faultOfTheClient = 'the fault of the client';
+export const bugOfTheClient = 'the fault of the client';
 
 /** What a client has done wrong, and what that means for its application. */
 export interface Violation {
@@ -38,11 +38,11 @@ export function expectNone(
   const firsts = violations.filter((each, at) => each.consequence !== violations[at - 1]?.consequence);
   for (const { message, consequence, focus } of firsts) {
     focus?.client.foci.push({ requirement, consequence, focus });
-    expect(requirement, message, faultOfTheClient, { ...meaning, consequence }).equals('none');
+    expect(requirement, message, bugOfTheClient, { ...meaning, consequence }).equals('none');
   }
   const sentence = faults.find((fault) => typeof fault === 'string');
   if (sentence !== undefined || violations.length === 0)
-    expect(requirement, sentence ?? 'none', faultOfTheClient, meaning).equals('none');
+    expect(requirement, sentence ?? 'none', bugOfTheClient, meaning).equals('none');
 }
 
 /** Recovers the sentence from the `actual` of such a check, which has it in quotes, and may have cut it. */

@@ -1,8 +1,9 @@
 /** Members that the runner adds to the group of the client. They have its subscription, and read nothing. */
+
+import { asList } from '../../driver/client/destinations.ts';
 import { Member } from '../../testkit/groups/classic-member.ts';
 import { decodeMessage } from '../../wire/codec.ts';
 import type { ClientContext } from './client-case.ts';
-import { rowsOf } from './proxy/answers.ts';
 
 /**
  * Decodes the partitions of a consumer assignment. All versions begin as version 0 does, after the number of
@@ -11,7 +12,7 @@ import { rowsOf } from './proxy/answers.ts';
 export function assignedPartitions(assignment: Uint8Array): { topic: string; partition: number }[] {
   if (assignment.length === 0) return [];
   const { value } = decodeMessage('ConsumerProtocolAssignment', 0, assignment, { start: 2 });
-  return rowsOf(value.assignedPartitions).flatMap(({ topic, partitions }) =>
+  return asList(value.assignedPartitions).flatMap(({ topic, partitions }) =>
     (partitions as readonly number[]).map((partition) => ({ topic: String(topic), partition })),
   );
 }
@@ -35,7 +36,7 @@ export class OtherMembers {
   async join(count: number): Promise<void> {
     const { client, proxy, topicName } = this.#context;
     const group = topicName('group');
-    const protocols = rowsOf(proxy.sent('JoinGroup')[0]!.request.protocols).map(({ name, metadata }) => ({
+    const protocols = asList(proxy.sent('JoinGroup')[0]!.request.protocols).map(({ name, metadata }) => ({
       name: name as string,
       metadata: metadata as Uint8Array,
     }));

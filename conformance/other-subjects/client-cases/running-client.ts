@@ -2,12 +2,12 @@
  * The client of one case: operations go to its adapter, and its events are collected while the case waits.
  *
  * Units   real milliseconds.
- * Errors  `AdapterFault` for a broken adapter; `unsupported` ends the case as inapplicable.
+ * Errors  `AdapterError` for a broken adapter; `unsupported` ends the case as inapplicable.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import { requireForm } from '../../driver/library/check-answer.ts';
-import { AdapterEnded, AdapterFault } from '../../driver/library/subject.ts';
+import { AdapterEnded, AdapterError } from '../../driver/library/subject.ts';
 import { Permits } from '../../driver/permits.ts';
 import {
   type AdapterProcess,
@@ -107,7 +107,7 @@ export class RunningClient {
     requireForm(operation, clientOperations[operation].ok, answer, this.#source);
     if ('ok' in answer) return answer.ok;
     if ('error' in answer)
-      throw new AdapterFault(`${this.#source} could not perform ${operation}: ${answer.error.message}`);
+      throw new AdapterError(`${this.#source} could not perform ${operation}: ${answer.error.message}`);
     const { feature, reason } = answer.unsupported;
     throw new CaseEnded({
       kind: 'inapplicable',
@@ -297,7 +297,7 @@ export class RunningClient {
       if (event.event === 'error' || event.event === 'ended') this.#errors.push({ ...event, seenMs });
     }
     if (this.proxy.sent('Produce').some(({ request }) => request.acks !== -1))
-      throw new AdapterFault(`${this.#source} must produce with acks=all`);
+      throw new AdapterError(`${this.#source} must produce with acks=all`);
     if (this.proxy.failure !== undefined) throw this.proxy.failure;
   }
 

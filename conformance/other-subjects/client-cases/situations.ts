@@ -1,6 +1,8 @@
 /** Real answers of the brokers that several cases are about. */
+
+import { asList } from '../../driver/client/destinations.ts';
 import { lastOffset, readBatches } from '../../wire/batch.ts';
-import { type ErrorName, errorsIn, rowsOf } from './proxy/answers.ts';
+import { type ErrorName, errorsIn } from './proxy/answers.ts';
 import type { SituationFacts } from './proxy/situation.ts';
 
 /** Describes any answer to one of these APIs, for `proxy.situation`. */
@@ -25,8 +27,8 @@ export const batchAt = (offset: number): SituationFacts => ({
   isIn: ({ api, answer }) =>
     api === 'Fetch' &&
     (errorsIn(answer).includes('UNSUPPORTED_COMPRESSION_TYPE') ||
-      rowsOf(answer.responses)
-        .flatMap(({ partitions }) => rowsOf(partitions))
+      asList(answer.responses)
+        .flatMap(({ partitions }) => asList(partitions))
         .flatMap(({ records }) => (records ? readBatches(records as Uint8Array).batches : []))
         .some((batch) => batch.baseOffset <= offset && offset <= lastOffset(batch))),
 });

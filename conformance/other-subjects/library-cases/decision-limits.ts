@@ -8,7 +8,7 @@
  */
 import { makeExpect } from '../../driver/checks/expectations.ts';
 import type { LibraryFeature, LibraryOperationName } from '../../driver/library/operations.ts';
-import { AdapterFault } from '../../driver/library/subject.ts';
+import { AdapterError } from '../../driver/library/subject.ts';
 import {
   argsOf,
   type DecisionVector,
@@ -93,7 +93,7 @@ async function probe(
   let faults = 0;
   const call: ModelContext['call'] = async (name, args) =>
     await context.call(name, args).catch((error: unknown) => {
-      if (error instanceof AdapterFault) faults += 1;
+      if (error instanceof AdapterError) faults += 1;
       throw error;
     });
   const vectors = files

@@ -6,7 +6,7 @@
  *         epochs.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Recorded } from '../../properties/requests/sequence.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 
@@ -45,7 +45,7 @@ function withChanges(value: Value, outerOwner: unknown, lastEpochs: LastEpochs):
 
 function learn(lastEpochs: LastEpochs, { api, body }: Recorded, response: Tree): void {
   if (api === 'DeleteGroups')
-    for (const { groupId, errorCode } of rowsOf(response.results))
+    for (const { groupId, errorCode } of asList(response.results))
       if (errorCode === NONE) lastEpochs.delete(groupId);
   const epoch = Number(response.generationId ?? response.memberEpoch ?? response.producerEpoch ?? -1);
   if (response.errorCode === NONE && epoch >= 0) lastEpochs.set(response.producerId ?? body.groupId, epoch);

@@ -5,9 +5,9 @@
  *         no difference.
  */
 
+import { asList } from '../../driver/client/destinations.ts';
 import { appliesTo } from '../../driver/subject/releases.ts';
 import { settingsIn } from '../../properties/requests/descriptions.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import type { Difference } from './differences.ts';
 
 interface KnownDifference {
@@ -70,8 +70,8 @@ const knownDifferences: readonly KnownDifference[] = [
   {
     shows: /^DescribeUserScramCredentials\.results.*: (absent|RESOURCE_NOT_FOUND) \/ /,
     request: ({ body }) =>
-      rowsOf(body.deletions).some(({ mechanism }) =>
-        rowsOf(body.upsertions).some((added) => added.mechanism === mechanism),
+      asList(body.deletions).some(({ mechanism }) =>
+        asList(body.upsertions).some((added) => added.mechanism === mechanism),
       ),
     why: 'A fault of Apache Kafka (ScramDelta#apply): a request that deletes the last credential of a mechanism can lose those that it adds.',
   },

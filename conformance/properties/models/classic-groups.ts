@@ -4,7 +4,7 @@
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
@@ -191,12 +191,12 @@ async function verifyDescription({ stage, group }: State, step?: { version: numb
   stage.check(
     'GRP-022.1',
     'the state and the number of members',
-    [groupState, rowsOf(members).length],
+    [groupState, asList(members).length],
     [group.phase, group.members.size],
     'cluster-state',
   );
   if (group.phase !== 'Stable') return;
-  const found = rowsOf(members).map(
+  const found = asList(members).map(
     (each) => `${each.memberId} ${text(each.memberMetadata)} ${text(each.memberAssignment)}`,
   );
   const expected = group.all.map(

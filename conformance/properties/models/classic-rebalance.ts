@@ -4,7 +4,7 @@
  * Shape   a member that sends JoinGroup or SyncGroup waits until the model knows that its answer is due.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { bytes, text } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendInOrder } from '../scenarios/concurrent-requests.ts';
@@ -68,7 +68,7 @@ export class ClassicGroup {
     // Requests on different connections have no order, so the next step must not begin before this one has
     // its effect.
     const count = async (): Promise<number> => {
-      const { length } = rowsOf((await this.describe()).members);
+      const { length } = asList((await this.describe()).members);
       if (length < this.members.size) await this.#pollFirstJoin(one, version);
       return length;
     };
@@ -151,7 +151,7 @@ export class ClassicGroup {
   async describe(wanted = 5): Promise<Tree> {
     const { client, version } = this.#stage;
     return (
-      rowsOf(
+      asList(
         (await client.call('DescribeGroups', version('DescribeGroups', wanted), { groups: [this.id] }))
           .groups,
       )[0] ?? {}
@@ -228,7 +228,7 @@ export class ClassicGroup {
     check.oneOf('GRP-008.1', 'the protocol', this.protocol, this.favourites);
     const expected = all.map((one) => `${one.id}: ${text(one.metadataFor(this.protocol))}`).sort();
     for (const [at, answer] of answers.entries()) {
-      const found = rowsOf(answer.members).map(({ memberId, metadata }) => `${memberId}: ${text(metadata)}`);
+      const found = asList(answer.members).map(({ memberId, metadata }) => `${memberId}: ${text(metadata)}`);
       check(
         'GRP-004.2',
         'the members and their metadata',

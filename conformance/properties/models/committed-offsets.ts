@@ -5,8 +5,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { existing } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup, untilCommitted } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -69,9 +69,9 @@ const byTopic = <Entry extends Place>(
 /** The partitions of an answer, by their key. */
 const partitionsIn = ({ topics }: State, answer: Tree | undefined): Map<string, Tree> =>
   new Map(
-    rowsOf(answer?.topics).flatMap((entry) => {
+    asList(answer?.topics).flatMap((entry) => {
       const topic = topics.findIndex(({ name, topicId }) => name === entry.name || topicId === entry.topicId);
-      return rowsOf(entry.partitions).map((row) => [
+      return asList(entry.partitions).map((row) => [
         keyOf({ topic, partition: row.partitionIndex as number }),
         row,
       ]);
@@ -118,7 +118,7 @@ async function fetchOffsets(
   const asked =
     version >= 8 ? { groups: groups.map((each) => ({ groupId: each.id, topics })) } : { groupId: id, topics };
   const body = await stage.client.call('OffsetFetch', version, asked);
-  const answer = version >= 8 ? rowsOf(body.groups).find(({ groupId }) => groupId === id) : body;
+  const answer = version >= 8 ? asList(body.groups).find(({ groupId }) => groupId === id) : body;
   const stored = (row: Tree): Stored => ({
     offset: Number(row.committedOffset),
     metadata: (row.metadata ?? '') as string,

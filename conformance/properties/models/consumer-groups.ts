@@ -6,9 +6,10 @@
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { consumerApis, consumersSince } from '../../testkit/groups/consumer-member.ts';
@@ -64,9 +65,9 @@ const listed = ({ topics }: State, { owned }: Member): Tree => ({
 
 /** Converts an assignment into sorted texts such as `0-2`. */
 const partitionsIn = ({ topics }: State, assignment: unknown): string[] =>
-  rowsOf((assignment as Tree | undefined)?.topicPartitions)
+  asList((assignment as Tree | undefined)?.topicPartitions)
     .flatMap(({ topicId, partitions }) =>
-      rowsOf(partitions).map((each) => `${topics.findIndex(({ id }) => id === topicId)}-${each}`),
+      asList(partitions).map((each) => `${topics.findIndex(({ id }) => id === topicId)}-${each}`),
     )
     .sort();
 
@@ -223,10 +224,10 @@ async function verifyDescription(state: State, requirement: RequirementId): Prom
     const answer = await client.call('ConsumerGroupDescribe', {
       groupIds: [groupId],
     });
-    return rowsOf(rowsOf(answer.groups)[0]?.members)
+    return asList(asList(answer.groups)[0]?.members)
       .map(
         (each) =>
-          `${each.memberId} in epoch ${each.memberEpoch} has ${partitionsIn(state, each.assignment)} of ${rowsOf(each.subscribedTopicNames).toSorted()}`,
+          `${each.memberId} in epoch ${each.memberEpoch} has ${partitionsIn(state, each.assignment)} of ${asList(each.subscribedTopicNames).toSorted()}`,
       )
       .sort();
   };

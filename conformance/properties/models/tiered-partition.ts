@@ -11,7 +11,7 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
-import { type Row, rowsOf } from '../../testkit/tiered/rows.ts';
+import { type Row, recordRows } from '../../testkit/tiered/rows.ts';
 import { isRetriableError } from '../../testkit/tiered/tier.ts';
 import { TieredTopic, type Writing } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -163,7 +163,7 @@ const fetch = stepKind(6, reading, async (state: TieredState, step) => {
     async () => await topic.fetch(from, options),
     ({ errorCode, highWatermark }) => errorCode !== 0 || highWatermark > from,
   );
-  const rows = rowsOf(answer.batches).filter(({ offset }) => offset >= from);
+  const rows = recordRows(answer.batches).filter(({ offset }) => offset >= from);
   checkServed(state, from, answer.errorCode, rows);
   if (options.version >= 5)
     stage.check('TIR-021.1', 'the log start offset', answer.logStartOffset, state.start);

@@ -9,10 +9,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
 import { aTopic, deleteByName } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -122,7 +122,7 @@ async function describe({ stage, hasSettings }: State, slot: Slot): Promise<{ id
     .map(([key, { value }]) => [key, value]);
   return {
     id: found.topicId,
-    shape: { partitions: rowsOf(found.partitions).length, settings: Object.fromEntries(settings) },
+    shape: { partitions: asList(found.partitions).length, settings: Object.fromEntries(settings) },
   };
 }
 
@@ -190,7 +190,7 @@ const alreadyDone: readonly unknown[] = [3, 36, 37];
 
 /** The error code of the first topic or resource in a response. */
 const errorIn = (answer: Tree | undefined): unknown =>
-  rowsOf(answer?.topics ?? answer?.responses)[0]?.errorCode;
+  asList(answer?.topics ?? answer?.responses)[0]?.errorCode;
 
 /**
  * Sends the request until it gets the expected error code, or one that no delay explains. A request that has

@@ -1,6 +1,6 @@
 /** The values that an administrative request would set, each with the way to read it. */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { describePartitions, describeSettings } from './descriptions.ts';
@@ -26,9 +26,9 @@ const partitions = (sender: Sender, topic: string, value: Value | undefined): Ch
   value,
   mayBeDefault: false,
   async read() {
-    const [row] = rowsOf((await sender.ask(describePartitions(topic))).topics);
+    const [row] = asList((await sender.ask(describePartitions(topic))).topics);
     if (row?.errorCode === UNKNOWN_TOPIC_OR_PARTITION) return 0;
-    return row?.errorCode === NONE ? rowsOf(row.partitions).length : undefined;
+    return row?.errorCode === NONE ? asList(row.partitions).length : undefined;
   },
 });
 
@@ -39,8 +39,8 @@ const setting = (sender: Sender, topic: string, { name, value }: Tree): Change =
   setting: `${name}=${value}`,
   mayBeDefault: usualDefaults.includes(value),
   async read() {
-    const [result] = rowsOf((await sender.ask(describeSettings(topic, [String(name)]))).results);
-    return rowsOf(result?.configs).find((config) => config.name === name)?.value;
+    const [result] = asList((await sender.ask(describeSettings(topic, [String(name)]))).results);
+    return asList(result?.configs).find((config) => config.name === name)?.value;
   },
 });
 
@@ -57,7 +57,7 @@ const offset = (
   async read() {
     const topics = [{ name: topic, partitionIndexes: [Number(partitionIndex)] }];
     const response = await sender.ask(step('OffsetFetch', { groupId, topics }, 5));
-    const [row] = rowsOf(rowsOf(response.topics)[0]?.partitions);
+    const [row] = asList(asList(response.topics)[0]?.partitions);
     return row?.errorCode === NONE ? row.committedOffset : undefined;
   },
 });
@@ -65,7 +65,7 @@ const offset = (
 /** Lists the changes that a request asks for. */
 export function changesOf({ api, body }: Sent, sender: Sender): Change[] {
   const { known } = sender;
-  const topics = rowsOf(body.topics);
+  const topics = asList(body.topics);
   switch (api) {
     case 'CreateTopics':
     case 'CreatePartitions':
@@ -73,22 +73,22 @@ export function changesOf({ api, body }: Sent, sender: Sender): Change[] {
         partitions(sender, known.topicOf(entry), entry.numPartitions ?? entry.count),
       );
     case 'DeleteTopics':
-      return [...topics, ...rowsOf(body.topicNames).map((name) => ({ name }))].map((entry) =>
+      return [...topics, ...asList(body.topicNames).map((name) => ({ name }))].map((entry) =>
         partitions(sender, known.topicOf(entry), 0),
       );
     case 'AlterConfigs':
     case 'IncrementalAlterConfigs':
-      return rowsOf(body.resources)
+      return asList(body.resources)
         .filter(({ resourceType }) => resourceType === 2)
         .flatMap(({ resourceName, configs }) =>
-          rowsOf(configs)
+          asList(configs)
             .filter(({ configOperation }) => !configOperation)
             .map((config) => setting(sender, known.nameOf(resourceName), config)),
         );
     case 'OffsetCommit':
     case 'OffsetDelete':
       return topics.flatMap((entry) =>
-        rowsOf(entry.partitions).map((row) =>
+        asList(entry.partitions).map((row) =>
           offset(sender, known.nameOf(body.groupId), known.topicOf(entry), row),
         ),
       );

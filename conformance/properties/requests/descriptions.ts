@@ -1,5 +1,5 @@
 /** For each API that changes something, the requests that describe what it may have changed. */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { step } from './fixtures.ts';
 import { resourceKindOf } from './references.ts';
@@ -27,8 +27,8 @@ export function describeSettings(resourceName: string, names: readonly string[] 
 }
 /** The settings that a request of CreateTopics or of one of the two AlterConfigs names. */
 export const settingsIn = (body: Tree): string[] =>
-  rowsOf(body.resources ?? body.topics)
-    .flatMap(({ configs }) => rowsOf(configs))
+  asList(body.resources ?? body.topics)
+    .flatMap(({ configs }) => asList(configs))
     .map(({ name }) => String(name))
     .filter((name) => name !== 'unknown.setting');
 /** Builds the DescribeTransactions request for an id. */

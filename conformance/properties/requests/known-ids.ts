@@ -3,7 +3,7 @@
  * named as in templates.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -44,9 +44,9 @@ export class KnownIds {
 
   /** Notes the ids, members, sequences and addresses in a response, for later requests and comparisons. */
   learn(api: string, request: Tree, response: Tree): void {
-    if (api === 'Metadata') for (const topic of rowsOf(response.topics)) this.#learnTopic(topic);
+    if (api === 'Metadata') for (const topic of asList(response.topics)) this.#learnTopic(topic);
     if (api === 'CreateTopics' && request.validateOnly)
-      for (const { topicId } of rowsOf(response.topics))
+      for (const { topicId } of asList(response.topics))
         if (topicId !== zeroTopicId) this.labels.set(topicId, 'an unused id');
     if (api === 'Metadata') this.#learnAddresses(response);
     if (api === 'Produce') this.#learnSequences(request, response);
@@ -87,18 +87,18 @@ export class KnownIds {
 
   /** Notes the hosts, ports, racks and cluster id in a response. */
   #learnAddresses({ brokers, clusterId }: Tree): void {
-    for (const { host, port, rack } of rowsOf(brokers))
+    for (const { host, port, rack } of asList(brokers))
       for (const value of [host, port, rack, clusterId]) this.addresses.add(value);
   }
 
   /** Notes the broker settings that a request has set, so that they can be removed later. */
   #learnBrokerSettings({ resources, validateOnly }: Tree, { responses }: Tree): void {
     if (validateOnly) return;
-    for (const { resourceType, resourceName, configs } of rowsOf(resources)) {
-      const isRefused = rowsOf(responses).some((row) => row.resourceName === resourceName && row.errorCode);
+    for (const { resourceType, resourceName, configs } of asList(resources)) {
+      const isRefused = asList(responses).some((row) => row.resourceName === resourceName && row.errorCode);
       if (resourceType !== brokerResource || isRefused) continue;
       // Deleting a read-only setting would make the broker refuse the whole removal.
-      for (const { name, configOperation } of rowsOf(configs))
+      for (const { name, configOperation } of asList(configs))
         if (configOperation !== deleteOperation) this.brokerSettings.add(String(name));
     }
   }
@@ -116,7 +116,7 @@ export class KnownIds {
     if (errorCode !== NONE || !name.startsWith('@')) return;
     this.leaders.set(
       name,
-      new Map(rowsOf(partitions).map((row) => [row.partitionIndex, Number(row.leaderId)])),
+      new Map(asList(partitions).map((row) => [row.partitionIndex, Number(row.leaderId)])),
     );
     if (topicId === zeroTopicId || this.labels.has(topicId)) return;
     this.topicIds.set(name, [String(topicId), ...(this.topicIds.get(name) ?? [])]);
@@ -137,11 +137,11 @@ export class KnownIds {
 
   /** Notes the next sequence of each producer whose batch was accepted. */
   #learnSequences(request: Tree, response: Tree): void {
-    for (const { name, topicId, partitionData } of rowsOf(request.topicData)) {
-      const answered = rowsOf(response.responses).find((row) => row.name === name && row.topicId === topicId);
+    for (const { name, topicId, partitionData } of asList(request.topicData)) {
+      const answered = asList(response.responses).find((row) => row.name === name && row.topicId === topicId);
       const topic = this.topicOf({ name, topicId });
-      for (const { index, records } of rowsOf(partitionData)) {
-        const isStored = rowsOf(answered?.partitionResponses).some(
+      for (const { index, records } of asList(partitionData)) {
+        const isStored = asList(answered?.partitionResponses).some(
           (row) => row.index === index && row.errorCode === NONE,
         );
         if (!isStored) continue;

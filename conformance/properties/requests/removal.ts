@@ -1,5 +1,5 @@
 /** Removes the topics, groups, tokens, fetch session and settings of a sequence. */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { deleteTopics, step } from './fixtures.ts';
 import type { Sender } from './sender.ts';
 import type { RequestStep } from './templates.ts';
@@ -39,7 +39,7 @@ async function removalsOf(name: string, sender: Sender): Promise<RequestStep[]> 
         step('DescribeConfigs', { resources: [{ resourceName: name, configurationKeys: null }] }),
       )
     : {};
-  const own = rowsOf(rowsOf(results)[0]?.configs).filter(
+  const own = asList(asList(results)[0]?.configs).filter(
     ({ configSource }) => configSource === dynamicGroupConfig,
   );
   const leave = members.get(name)?.isClassic

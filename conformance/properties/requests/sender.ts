@@ -5,7 +5,7 @@
  */
 import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Reply } from '../../driver/client/client.ts';
-import { destinationOf, hasError, rowsOf } from '../../driver/client/destinations.ts';
+import { asList, destinationOf, hasError } from '../../driver/client/destinations.ts';
 import { startingCoordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -103,13 +103,13 @@ export class Sender implements Context {
    */
   #repeatable({ api, version, body }: Resolved): Tree {
     if (api === 'Metadata' && version < 4 && body.topics !== null) {
-      const exist = rowsOf(body.topics).every(({ name }) => this.known.leaders.has(this.known.nameOf(name)));
+      const exist = asList(body.topics).every(({ name }) => this.known.leaders.has(this.known.nameOf(name)));
       return exist ? body : { topics: version === 0 ? [] : null };
     }
     if (!this.#isCluster) return body;
     if (api === 'DescribeLogDirs') return firstPartitionOf({ topics: body.topics ?? [] });
     if (api === 'AlterReplicaLogDirs')
-      return { dirs: rowsOf(body.dirs).filter(({ path }) => path !== this.known.logDir) };
+      return { dirs: asList(body.dirs).filter(({ path }) => path !== this.known.logDir) };
     if (destinationOf(api, body).kind !== 'leader') return body;
     return { ...firstPartitionOf(body), ...('sessionId' in body && { sessionId: 0, sessionEpoch: -1 }) };
   }
@@ -134,9 +134,9 @@ export class Sender implements Context {
     if (!/^Sasl|^ApiVersions$|^DescribeLogDirs$/.test(api))
       return await this.client.tryRequest(api, version, body);
     // These change the state of their connection, or are about the broker that gets them.
-    const [{ topic, partitions } = {}] = rowsOf(body.topics);
+    const [{ topic, partitions } = {}] = asList(body.topics);
     const leader = this.#isCluster
-      ? this.known.leaders.get(this.known.nameOf(topic))?.get(rowsOf(partitions)[0])
+      ? this.known.leaders.get(this.known.nameOf(topic))?.get(asList(partitions)[0])
       : undefined;
     const connection = await this.client.connect(leader ?? this.firstBroker);
     return await connection.tryRequest(api, version, body).finally(async () => await connection.close());
@@ -149,7 +149,7 @@ function firstPartitionOf(entry: Tree): Tree {
   return Object.fromEntries(
     Object.entries(entry).map(([key, value]) => [
       key,
-      partitionLists.test(key) ? rowsOf(value).slice(0, 1).map(firstPartitionOf) : value,
+      partitionLists.test(key) ? asList(value).slice(0, 1).map(firstPartitionOf) : value,
     ]),
   );
 }

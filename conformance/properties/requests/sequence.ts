@@ -7,7 +7,7 @@
  *         is held.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { hasError, rowsOf } from '../../driver/client/destinations.ts';
+import { asList, hasError } from '../../driver/client/destinations.ts';
 import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -109,7 +109,7 @@ export class Sequence {
    */
   async #inPlaceOf({ do: api, request }: RequestStep, role: Recorded['role']): Promise<undefined> {
     if (api !== 'CreateTopics' || role !== 'fixture') return;
-    const name = String(rowsOf(request.topics)[0]!.name);
+    const name = String(asList(request.topics)[0]!.name);
     await this.#sender.client.createTopic(name.replace('@', this.#sender.known.prefix), {
       mayHaveMore: true,
     });
@@ -146,7 +146,7 @@ export class Sequence {
     }
     if (api === 'AlterReplicaLogDirs' && known.logDir === '') {
       const { results } = await this.#sender.ask(step('DescribeLogDirs', { topics: [] }));
-      known.logDir = rowsOf(results)[0]?.logDir || '/';
+      known.logDir = asList(results)[0]?.logDir || '/';
       known.labels.set(known.logDir, 'the log directory');
     }
   }
@@ -157,7 +157,7 @@ export class Sequence {
       await this.#until(
         describeTransaction(names[0]!),
         ({ transactionStates }) =>
-          !String(rowsOf(transactionStates)[0]?.transactionState).startsWith('Prepare'),
+          !String(asList(transactionStates)[0]?.transactionState).startsWith('Prepare'),
       );
     // No two appends get the same time.
     if (endsTransaction(api) || api === 'Produce' || api === 'WriteTxnMarkers')

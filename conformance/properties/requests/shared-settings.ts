@@ -7,7 +7,7 @@
  */
 import { configDefinition, parseChoices } from '../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { step } from './fixtures.ts';
 import { resourceKindOf } from './references.ts';
@@ -36,7 +36,7 @@ const writableWeight = 10;
 export async function describedSettings(sender: Sender, topic: string): Promise<DescribedSettings> {
   const of = async (resourceName: string): Promise<readonly Tree[]> => {
     const resources = [{ resourceName, configurationKeys: null }];
-    return rowsOf(rowsOf((await sender.ask(step('DescribeConfigs', { resources }))).results)[0]?.configs);
+    return asList(asList((await sender.ask(step('DescribeConfigs', { resources }))).results)[0]?.configs);
   };
   // Older releases do not know settings of groups.
   const group = sender.client.versions('ConsumerGroupHeartbeat') ? await of('@group-settings') : [];

@@ -7,7 +7,7 @@
 
 import type { Report } from '../../judging/report.ts';
 import { assessmentOfReport } from '../derived-facts.ts';
-import { isViolatedByKnownFaults } from '../known-faults.ts';
+import { isViolatedByKnownBugs } from '../known-bugs.ts';
 import { claimText, scoreText } from '../score.ts';
 import { jsonDocument } from './plain-text.ts';
 
@@ -17,7 +17,7 @@ export function renderBadge(report: Report): string {
   const { requirements, cuts } = assessmentOfReport(report);
   const isViolated = requirements.some(
     ({ id, level, state }) =>
-      level === 'MUST' && state === 'covered-fail' && !isViolatedByKnownFaults(id, cases),
+      level === 'MUST' && state === 'covered-fail' && !isViolatedByKnownBugs(id, cases),
   );
   const isPartial = cuts.length > 0;
   return jsonDocument({
@@ -33,8 +33,8 @@ export function renderBadge(report: Report): string {
 }
 
 /** Chooses the colour of the badge. */
-function colourOf(isViolated: boolean, isUndecided: boolean, hasKnownFaults: boolean): string {
+function colourOf(isViolated: boolean, isUndecided: boolean, hasKnownBugs: boolean): string {
   if (isViolated) return 'red';
   if (isUndecided) return 'lightgrey';
-  return hasKnownFaults ? 'yellow' : 'brightgreen';
+  return hasKnownBugs ? 'yellow' : 'brightgreen';
 }

@@ -8,15 +8,15 @@
 
 import type { Report } from '../../judging/report.ts';
 import type { Verdict } from '../../judging/result.ts';
-import { type Entry, entriesOf } from './entries.ts';
 import { jsonDocument } from './plain-text.ts';
+import { type TestRow, testRowsOf } from './test-rows.ts';
 
 type Status = 'passed' | 'failed' | 'skipped' | 'pending' | 'other';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout'];
 
 /** Maps the outcome of an entry to a CTRF status. */
-const statusOf = ({ outcome, verdict }: Entry): Status => {
+const statusOf = ({ outcome, verdict }: TestRow): Status => {
   if (outcome === 'passed' || outcome === 'skipped') return outcome;
   return failed.includes(verdict) ? 'failed' : 'other';
 };
@@ -24,7 +24,7 @@ const statusOf = ({ outcome, verdict }: Entry): Status => {
 /** The report as one JSON document. */
 export function renderCtrf(report: Report): string {
   const { header, footer } = report;
-  const entries = entriesOf(report);
+  const entries = testRowsOf(report);
   const count = (status: Status): number => entries.filter((entry) => statusOf(entry) === status).length;
   return jsonDocument({
     reportFormat: 'CTRF',
@@ -50,7 +50,7 @@ export function renderCtrf(report: Report): string {
 }
 
 /** Converts an entry into a CTRF test. */
-function testOf(entry: Entry): object {
+function testOf(entry: TestRow): object {
   const { name, mechanism, verdict, durationMs, requirements, message, details } = entry;
   return {
     name,

@@ -7,15 +7,15 @@
  *         actions read alike.
  */
 import type { Report } from '../../judging/report.ts';
-import { byMechanism, countsOf, type Entry, entriesOf } from './entries.ts';
 import { type Markup, templateWith } from './markup.ts';
+import { byMechanism, countsOf, type TestRow, testRowsOf } from './test-rows.ts';
 
 const xml = templateWith(escaped);
 
 /** The report as one XML document. */
 export function renderJunit(report: Report): string {
   const { subject, startedAt } = report.header;
-  const entries = entriesOf(report);
+  const entries = testRowsOf(report);
   const suites = byMechanism(entries);
   const name = `${subject.name} ${subject.version}`.trim();
   const timestamp = startedAt.replace(/(\.\d+)?Z$/, '');
@@ -26,21 +26,21 @@ ${[...suites].map(([slug, mine]) => suiteOf(slug, mine, timestamp))}</testsuites
 }
 
 /** Renders the entries of one mechanism as a `testsuite` element. */
-function suiteOf(slug: string, entries: readonly Entry[], timestamp: string): Markup {
+function suiteOf(slug: string, entries: readonly TestRow[], timestamp: string): Markup {
   const skipped = countsOf(entries).skipped;
   const attributes = xml`${totals(entries)} skipped="${skipped}" timestamp="${timestamp}"`;
   return xml`  <testsuite name="${slug}"${attributes}>\n${entries.map(testcaseOf)}  </testsuite>\n`;
 }
 
 /** Renders the XML attributes that count tests, failures, errors and time. */
-function totals(entries: readonly Entry[]): Markup {
+function totals(entries: readonly TestRow[]): Markup {
   const { failed, error } = countsOf(entries);
   const time = entries.reduce((sum, { durationMs }) => sum + durationMs, 0);
   return xml` tests="${entries.length}" failures="${failed}" errors="${error}" time="${seconds(time)}"`;
 }
 
 /** Renders an entry as a `testcase` element. */
-function testcaseOf(entry: Entry): Markup {
+function testcaseOf(entry: TestRow): Markup {
   const { name, mechanism, durationMs } = entry;
   const head = xml`    <testcase name="${name}" classname="${mechanism}" time="${seconds(durationMs)}"`;
   const body = bodyOf(entry);
@@ -48,7 +48,7 @@ function testcaseOf(entry: Entry): Markup {
 }
 
 /** Renders the element inside a `testcase` that holds its failure, skip or output. */
-function bodyOf({ outcome, verdict, message, details }: Entry): Markup | undefined {
+function bodyOf({ outcome, verdict, message, details }: TestRow): Markup | undefined {
   if (message === undefined) return undefined;
   // GitLab shows the text and drops the attribute.
   const text = [message, ...details.filter((line) => line !== message)].join('\n');

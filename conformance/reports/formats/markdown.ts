@@ -9,29 +9,29 @@
 import type { Report } from '../../judging/report.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTableTitle } from '../client-table.ts';
-import { findingsOfReport } from '../derived-facts.ts';
-import { linesOf, testsText } from '../finding-text.ts';
-import type { Finding } from '../findings.ts';
-import { derivationText, evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
+import { entriesOfReport } from '../derived-facts.ts';
+import type { Entry } from '../entries.ts';
+import { linesOf, testsText } from '../entry-text.ts';
+import { bugTitle, derivationText, evidenceLines, knownBugsIn, violatedBy } from '../known-bugs.ts';
 import { withoutFolder } from '../portable.ts';
 import { claimText } from '../score.ts';
 import { statementOf } from '../statement.ts';
 import { reportRows } from '../summary-rows.ts';
 import { verdictText } from '../verdict-words.ts';
-import { type Entry, entriesOf } from './entries.ts';
 import { clientTableLines } from './markdown-clients.ts';
 import { featureLines, headlineLines, statementLines } from './markdown-statement.ts';
 import { code, codeBlock, documentOf, md } from './markdown-text.ts';
 import type { Content } from './markup.ts';
+import { type TestRow, testRowsOf } from './test-rows.ts';
 
-const shownFindings = 10;
+const shownEntries = 10;
 const shownFailures = 50;
 
 /** The report as one Markdown section. */
 export function renderMarkdown(written: Report): string {
   const report = withoutFolder(written);
   const { header } = report;
-  const failures = entriesOf(report).filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
+  const failures = testRowsOf(report).filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const subject = code(`${header.subject.name} ${header.subject.version}`.trim());
   return documentOf([
     md`## kafka-tck: ${subject}`,
@@ -47,7 +47,7 @@ export function renderMarkdown(written: Report): string {
     ...(report.summary.clients ? [md`### ${clientTableTitle}`, '', ...clientTableLines(report)] : []),
     ...causesOf(report),
     ...repeatedOf(report),
-    ...knownFaultsOf(report),
+    ...knownBugSection(report),
     ...(failures.length > 0 ? [md`### Failed tests`, ''] : []),
     ...failures.slice(0, shownFailures).map(failureOf),
     ...(failures.length > shownFailures ? [md`- … and ${failures.length - shownFailures} more`] : []),
@@ -59,13 +59,13 @@ function repeatedOf({ cases }: Report): Content[] {
   const items = repeatedPasses(cases).map(({ text }) => md`- ${code(text)}`);
   return items.length === 0
     ? []
-    : [md`### ${repeatedTitle} (${items.length})`, '', ...items.slice(0, shownFindings), ''];
+    : [md`### ${repeatedTitle} (${items.length})`, '', ...items.slice(0, shownEntries), ''];
 }
 
 /** Renders the list of the known bugs that the run has shown. */
-function knownFaultsOf({ cases }: Report): Content[] {
-  const items = faultsIn(cases).flatMap((fault) => [
-    md`- ${code(faultTitle(fault))} violates ${code(violatedBy(fault).join(', '))}; see ${code(fault.case)}`,
+function knownBugSection({ cases }: Report): Content[] {
+  const items = knownBugsIn(cases).flatMap((fault) => [
+    md`- ${code(bugTitle(fault))} violates ${code(violatedBy(fault).join(', '))}; see ${code(fault.case)}`,
     ...evidenceLines(fault).map((line) => md`  - ${code(line)}`),
   ]);
   return items.length === 0 ? [] : [md`### Known bugs of this release`, '', ...items, ''];
@@ -73,33 +73,33 @@ function knownFaultsOf({ cases }: Report): Content[] {
 
 /** Renders the failures grouped by cause, the most harmful first. */
 function causesOf(report: Report): Content[] {
-  const findings = findingsOfReport(report);
-  if (findings.length === 0) return [];
-  const rest = findings.length - shownFindings;
+  const entries = entriesOfReport(report);
+  if (entries.length === 0) return [];
+  const rest = entries.length - shownEntries;
   return [
     md`### Failures by cause`,
     '',
-    ...findings.slice(0, shownFindings).flatMap(findingLines),
+    ...entries.slice(0, shownEntries).flatMap(entryLines),
     ...(rest > 0 ? [md`1. … and ${rest} more causes`] : []),
     '',
   ];
 }
 
-/** Renders a finding as an item of a numbered list. The events before the failure are a code block in it. */
-function findingLines(finding: Finding): Content[] {
-  const { verdict, requirement, title, account = [] } = finding;
+/** Renders an entry as an item of a numbered list. The events before the failure are a code block in it. */
+function entryLines(entry: Entry): Content[] {
+  const { verdict, requirement, title, account = [] } = entry;
   const name = requirement === undefined ? code(title) : `${requirement} ${title}`;
-  const tests = testsText(finding);
-  const lines = Object.values(linesOf(finding))
+  const tests = testsText(entry);
+  const lines = Object.values(linesOf(entry))
     .flat()
     .map(({ label, text }) => md`   - ${label}: ${code(text)}`);
   return [
-    md`1. **${verdictText(verdict, finding.cases[0]?.id)}** ${name}${tests && md` (${code(tests)})`}`,
+    md`1. **${verdictText(verdict, entry.cases[0]?.id)}** ${name}${tests && md` (${code(tests)})`}`,
     ...lines,
     ...(account.length === 0 ? [] : codeBlock(account).map((line) => md`   ${line}`)),
   ];
 }
 
 /** Renders a failed test as a list item. */
-const failureOf = ({ name, verdict, message }: Entry): Content =>
+const failureOf = ({ name, verdict, message }: TestRow): Content =>
   md`- **${verdictText(verdict, name)}** ${code(name)}: ${code(message ?? '')}`;

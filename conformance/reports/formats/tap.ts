@@ -6,9 +6,9 @@
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../judging/report.ts';
-import { type Entry, entriesOf } from './entries.ts';
 import { Markup, templateWith } from './markup.ts';
 import { oneLine } from './plain-text.ts';
+import { type TestRow, testRowsOf } from './test-rows.ts';
 
 /** The tag for the line of a test point. A `#` in its description would begin a directive. */
 const tap = templateWith((text) => oneLine(text).replace(/[\\#]/g, '\\$&'));
@@ -20,13 +20,13 @@ const knownFailure = 'TODO';
 
 /** The report as one TAP document. */
 export function renderTap(report: Report): string {
-  const entries = entriesOf(report);
+  const entries = testRowsOf(report);
   const points = entries.map((entry, i) => pointOf(entry, i + 1));
   return tap`TAP version 13\n1..${entries.length}\n${points}`.source;
 }
 
 /** Renders an entry as a TAP test point, with its details in YAML. */
-function pointOf(entry: Entry, number: number): Markup {
+function pointOf(entry: TestRow, number: number): Markup {
   const { name, outcome, verdict, message, details, isKnown } = entry;
   const isOk = outcome === 'passed' || (outcome === 'skipped' && !isKnown);
   const word = isKnown ? knownFailure : 'SKIP';

@@ -12,14 +12,14 @@ import { caseIndex } from '../../runner/case-index.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { frequencyText } from '../attempts-text.ts';
-import { findingsOfReport } from '../derived-facts.ts';
-import { faultsIn } from '../known-faults.ts';
+import { entriesOfReport } from '../derived-facts.ts';
+import { knownBugsIn } from '../known-bugs.ts';
 import { counted } from '../phrases.ts';
 import { problemLine } from '../problem-text.ts';
 import { verdictWords } from '../verdict-words.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
-import { knownFaultView } from './known-faults.ts';
+import { knownBugView } from './known-bugs.ts';
 import { type CaseView, worstFirst } from './model.ts';
 import { badge, caseLink, command, filters, page, requirementLink, row, table } from './parts.ts';
 import { accountViews, outputLinks, outputViews } from './timeline-view.ts';
@@ -49,7 +49,10 @@ export function caseList(cases: readonly CaseView[], { leftOut }: Summary): VNod
 /** Renders a case with results as a row of the list. */
 function listedCase({ id, runs, worst }: CaseView, isInPart: boolean): VNode {
   const { reqs } = runs[0]!;
-  const remarks = [...(faultsIn(runs).length > 0 ? [' known bug'] : []), ...(isInPart ? [' in part'] : [])];
+  const remarks = [
+    ...(knownBugsIn(runs).length > 0 ? [' known bug'] : []),
+    ...(isInPart ? [' in part'] : []),
+  ];
   const search = `${id} ${reqs.join(' ')} ${verdictWords[worst]}${remarks.join('')}`.toLowerCase();
   const took = runs.reduce((total, run) => total + run.durationMs, 0);
   const cells = [
@@ -88,7 +91,7 @@ export function casePages(
   frames: ReadonlyMap<string, Uint8Array>,
 ): VNode[] {
   const ofEntries = new Set(
-    findingsOfReport(report).flatMap((entry) => entry.cases.map(({ id, axes }) => caseName(id, axes))),
+    entriesOfReport(report).flatMap((entry) => entry.cases.map(({ id, axes }) => caseName(id, axes))),
   );
   return cases.map((each) => casePage(report, each, frames, ofEntries));
 }
@@ -206,7 +209,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
     ...(run.reason ? [h('p', {}, run.reason)] : []),
     ...leftOutOf(run).map((part) => h('p', {}, `Skipped ${part}.`)),
     ...problemsOf(run).map((problem) => h('p', {}, problemLine(problem))),
-    ...(run.knownFault ? [knownFaultView(run.knownFault)] : []),
+    ...(run.knownFault ? [knownBugView(run.knownFault)] : []),
     ...accountViews(run.evidence, frames, open),
     ...(broken.length > 0 ? [comparison(broken)] : []),
     ...disputed.map((challenge) =>

@@ -11,14 +11,14 @@ import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { shownCells } from '../client-needs.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { excusedEventsIn } from '../excused-events.ts';
-import { derivationText, faultsIn } from '../known-faults.ts';
+import { derivationText, knownBugsIn } from '../known-bugs.ts';
 import { notRunNotice } from '../not-run.ts';
 import { counted } from '../phrases.ts';
 import { statementOf } from '../statement.ts';
 import { reportRows } from '../summary-rows.ts';
 import { h } from './element.ts';
-import { findingList } from './finding-list.ts';
-import { knownFaultView } from './known-faults.ts';
+import { entrySection } from './entry-section.ts';
+import { knownBugView } from './known-bugs.ts';
 import { caseLink, command, headlineView, page, resultLink, row, table, withCommas } from './parts.ts';
 import { featureView } from './statement-page.ts';
 
@@ -41,7 +41,7 @@ export function overview(report: Report, frames: ReadonlyMap<string, Uint8Array>
         'The subject ran in the simulator, so the times in timelines are simulated. ',
       derivationText(report.header.subject),
     ]),
-    ...findingList(report, frames),
+    ...entrySection(report, frames),
     ...knownFaults(report),
     ...featureView(statementOf(report)),
     ...clients(report),
@@ -135,7 +135,7 @@ function excused({ cases }: Report): VNode[] {
 
 /** Renders the known bugs that the run has shown. */
 function knownFaults({ cases }: Report): VNode[] {
-  const views = faultsIn(cases).map(knownFaultView);
+  const views = knownBugsIn(cases).map(knownBugView);
   return views.length === 0 ? [] : [h('h3', {}, 'Known bugs of this release'), ...views];
 }
 

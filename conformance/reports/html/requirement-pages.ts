@@ -8,9 +8,9 @@ import { isEnforced } from '../../judging/claims.ts';
 import type { Challenge, Report, RequirementState, Summary } from '../../judging/report.ts';
 import { challengeText } from '../../runner/challenges.ts';
 import { byRequirement } from '../../runner/summary.ts';
-import { faultsIn, violatedBy } from '../known-faults.ts';
+import { knownBugsIn, violatedBy } from '../known-bugs.ts';
 import { h } from './element.ts';
-import { knownFaultView } from './known-faults.ts';
+import { knownBugView } from './known-bugs.ts';
 import type { CaseView } from './model.ts';
 import { badge, caseLink, filters, page, requirementLink, row, table } from './parts.ts';
 
@@ -38,7 +38,7 @@ export function withTestedRequirements(report: Report): Report {
   const { cases, summary } = report;
   const named = new Set<string>([
     ...cases.flatMap(({ reqs, checks }) => [...reqs, ...checks.map(({ req }) => req)]),
-    ...faultsIn(cases).flatMap(violatedBy),
+    ...knownBugsIn(cases).flatMap(violatedBy),
   ]);
   const requirements = summary.requirements.filter(({ id }) => named.has(id));
   return { ...report, summary: { ...summary, requirements } };
@@ -99,9 +99,9 @@ function requirementPage(
     ...(ambiguity ? [h('p', {}, [h('b', {}, 'Permitted difference. '), ambiguity])] : []),
     h('p', { class: 'muted' }, `Source: ${source.join(', ')}`),
     ...challenges.flatMap(challengeView),
-    ...faultsIn(mine.flatMap(({ runs }) => runs))
+    ...knownBugsIn(mine.flatMap(({ runs }) => runs))
       .filter((fault) => violatedBy(fault).includes(id))
-      .map(knownFaultView),
+      .map(knownBugView),
     h('h3', {}, 'Cases'),
     mine.length === 0
       ? h('p', {}, 'No case of this run checks it.')

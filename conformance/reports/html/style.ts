@@ -35,7 +35,7 @@ tr[hidden] { display:none; } tbody tr:hover { background:color-mix(in srgb, var(
 .badge { display:inline-block; border-radius:99px; padding:.05rem .6rem; font-size:.86rem; font-weight:600; white-space:nowrap; }
 .badge.good { background:var(--good-back); color:var(--good); } .badge.bad { background:var(--bad-back); color:var(--bad); } .badge.warn { background:var(--warn-back); color:var(--warn); } .badge.calm { background:var(--calm-back); color:var(--calm); }
 .id { font-family:ui-monospace, Consolas, monospace; font-size:.92em; white-space:nowrap; }
-.findings { padding-left:1.6rem; } .findings > li { margin:1.3rem 0; } .findings .facts { margin:.4rem 0; gap:.15rem 1rem; } .notes { overflow-wrap:anywhere; margin:.5rem 0; } .times { color:var(--soft); white-space:nowrap; }
+.entries { padding-left:1.6rem; } .entries > li { margin:1.3rem 0; } .entries .facts { margin:.4rem 0; gap:.15rem 1rem; } .notes { overflow-wrap:anywhere; margin:.5rem 0; } .times { color:var(--soft); white-space:nowrap; }
 .seen { overflow-wrap:anywhere; display:-webkit-box; -webkit-box-orient:vertical; -webkit-line-clamp:3; overflow:hidden; }
 .plain { list-style:none; padding:0; } .plain > li { margin:.6rem 0; } .links { display:inline-block; max-width:26rem; }
 blockquote { margin:1rem 0; padding:.9rem 1.2rem; background:var(--card); border:1px solid var(--line); border-left:4px solid var(--link); border-radius:8px; font-size:1.06rem; }
@@ -52,7 +52,7 @@ code.good { color:var(--good); } code.bad { color:var(--bad); }
 .command { display:flex; gap:.8rem; align-items:center; background:var(--calm-back); border-radius:8px; padding:.5rem .5rem .5rem .9rem; } .command code { flex:1; }
 .facts { display:grid; grid-template-columns:max-content minmax(0, 1fr); gap:.35rem 1.5rem; } .facts dt { color:var(--soft); } .facts dd { margin:0; overflow-wrap:anywhere; }
 footer { color:var(--soft); border-top:1px solid var(--line); padding:1rem 0 2rem; font-size:.9rem; }
-@media (max-width:40rem) { .findings .facts { grid-template-columns:minmax(0, 1fr); margin-left:-1.6rem; }
+@media (max-width:40rem) { .entries .facts { grid-template-columns:minmax(0, 1fr); margin-left:-1.6rem; }
   nav ul { row-gap:0; } .seen { -webkit-line-clamp:8; } .counts thead, .counts td:has(> :empty) { display:none; }
   .counts tr { display:flex; flex-wrap:wrap; column-gap:1rem; padding:.5rem .8rem; } .counts tr + tr { border-top:1px solid var(--line); }
   .counts tr > * { padding:0; border:0; } .counts tr > :nth-child(-n+2) { width:100%; } .counts [data-head]::before { content:attr(data-head) ": "; } }

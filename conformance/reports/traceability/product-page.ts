@@ -7,12 +7,12 @@
 
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
 import type { ClientCell } from '../../judging/report.ts';
-import type { KnownFault } from '../../judging/result.ts';
-import { knownFaults } from '../../judging/verdict/known-faults.ts';
+import type { KnownBug } from '../../judging/result.ts';
+import { knownBugs } from '../../judging/verdict/known-bugs.ts';
 import { quoted } from '../../runner/command-line.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
-import { evidenceLines, faultTitle, violatedBy } from '../known-faults.ts';
+import { bugTitle, evidenceLines, violatedBy } from '../known-bugs.ts';
 import { requirementsOfLines } from './case-line.ts';
 import type { Ledger, Product } from './model.ts';
 import { setupOf } from './product-setups.ts';
@@ -193,18 +193,18 @@ function undecidedList(ledger: Ledger, { verdicts }: Product): string[] {
 const keyOf = ({ knownFault, action, requirement }: CommittedFailure): string =>
   knownFault ?? (action || requirement);
 
-function knownFaultText(ledger: Ledger, fault: KnownFault): string {
+function knownBugText(ledger: Ledger, fault: KnownBug): string {
   const links = violatedBy(fault).map((id) => requirementLink(ledger, id, toRoot));
   return [
-    `**Known bug ${flowed(faultTitle(fault))}.** \`${fault.case}\` shows that it violates ${links.join(', ')}.`,
+    `**Known bug ${flowed(bugTitle(fault))}.** \`${fault.case}\` shows that it violates ${links.join(', ')}.`,
     ...evidenceLines(fault).map((line) => `- ${flowed(line)}`),
   ].join('\n');
 }
 
 function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
   const { action = '', verdict, example, knownFault } = cause[0]!;
-  const fault = knownFaults.find(({ id }) => id === knownFault);
-  if (fault) return `${knownFaultText(ledger, fault)}${exampleText(example)}`;
+  const fault = knownBugs.find(({ id }) => id === knownFault);
+  if (fault) return `${knownBugText(ledger, fault)}${exampleText(example)}`;
   const kinds: Readonly<Record<string, string>> = {
     crash: 'Crash. ',
     timeout: 'Timeout. ',

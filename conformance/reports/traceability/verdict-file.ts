@@ -13,11 +13,11 @@ import type { CaseResult, CheckResult, Exchange } from '../../judging/result.ts'
 import { caseName, restartTest } from '../../judging/result.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
 import { caseOutcomes } from '../../judging/verdict/case-outcomes.ts';
-import { faultBehind } from '../../judging/verdict/known-faults.ts';
+import { bugBehind } from '../../judging/verdict/known-bugs.ts';
 import { adviceFor } from '../causes.ts';
-import { exchangeLines } from '../finding-text.ts';
+import { exchangeLines } from '../entry-text.ts';
 import { foundIn } from '../found-text.ts';
-import { isViolatedByKnownFaults } from '../known-faults.ts';
+import { isViolatedByKnownBugs } from '../known-bugs.ts';
 import { leftOutText } from '../not-run.ts';
 import { type CaseOrigin, caseLine } from './case-line.ts';
 
@@ -96,7 +96,7 @@ export function committedVerdicts(
   const results = cases;
   const stateIn = (some: readonly CaseResult[], id: string, state: string): [string, string] => [
     id,
-    state === 'covered-fail' && isViolatedByKnownFaults(id, some) ? 'known-fault' : state,
+    state === 'covered-fail' && isViolatedByKnownBugs(id, some) ? 'known-fault' : state,
   ];
   const states = new Map(assess({ header, cases }).requirements.map(({ id, state }) => [id, state]));
   const byCase = Map.groupBy(results, ({ caseId }) => caseId);
@@ -148,7 +148,7 @@ function violationsOf(result: CaseResult): Violation[] {
     return {
       requirement: check.req,
       verdict: check.verdict,
-      cause: (faultBehind(check, result) ?? result.knownFault)?.id ?? apiOf(check),
+      cause: (bugBehind(check, result) ?? result.knownFault)?.id ?? apiOf(check),
       action: rule ?? hint ?? '',
       found: foundIn(check),
       exchange: check.exchange,

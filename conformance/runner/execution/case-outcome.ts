@@ -8,7 +8,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { CaseEnded, type Ending, endingOf, OperationFailed } from '../../driver/endings.ts';
-import { AdapterFault } from '../../driver/library/subject.ts';
+import { AdapterError } from '../../driver/library/subject.ts';
 import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { absence, goneEnding, probeAll } from '../../driver/subject/session.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
@@ -134,7 +134,7 @@ export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
  * a failure, it checks that the nodes still answer.
  */
 async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
-  if (error instanceof AdapterFault) return { fault: { of: 'harness', message: error.message } };
+  if (error instanceof AdapterError) return { fault: { of: 'harness', message: error.message } };
   if (error instanceof CaseEnded) {
     const { ending } = error;
     if (ending.kind === 'gone' && ending.node !== undefined && run.caseSubject.isStopped(ending.node)) {

@@ -8,7 +8,7 @@
 
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
-import { AdapterFault } from '../../driver/library/subject.ts';
+import { AdapterError } from '../../driver/library/subject.ts';
 import { type NodeExit, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { perform } from '../../driver/subject/perform.ts';
 import { type Recognition, recognise } from '../../driver/subject/recognition.ts';
@@ -178,7 +178,7 @@ export class ClusterHost {
       return roundTripMs;
     } catch (error) {
       if (error instanceof OperationFailed) throw new SubjectUnavailable(error.error.message);
-      if (error instanceof AdapterFault || error instanceof CaseEnded)
+      if (error instanceof AdapterError || error instanceof CaseEnded)
         throw new SubjectUnavailable(error.message);
       throw error;
     }

@@ -3,7 +3,7 @@
  * then violate CFG-054 in place of their own requirements, and so share one entry.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { auxiliarySettings, isDefault } from '../../driver/topics/topic-settings.ts';
 import { isAboutSetting, type UnmetPrecondition } from '../../judging/verdict/preconditions.ts';
@@ -27,9 +27,9 @@ function settingsIn({ direction, api = '', bytes }: TranscriptFrame): string[] {
   if (direction !== 'sent' || !apisWithSettings.includes(api)) return [];
   try {
     const { topics, resources } = decodeRequest(bytes).body;
-    return rowsOf(topics ?? resources)
+    return asList(topics ?? resources)
       .filter(({ resourceType = TOPIC }) => resourceType === TOPIC)
-      .flatMap(({ configs }) => rowsOf(configs))
+      .flatMap(({ configs }) => asList(configs))
       .filter(({ name, value }) => !isDefault(String(name), String(value)))
       .map(({ name }) => String(name));
   } catch (error) {

@@ -17,7 +17,7 @@ import type {
   LibraryOperationName,
   LibraryOutcome,
 } from '../../driver/library/operations.ts';
-import { AdapterFault, type LibrarySubject } from '../../driver/library/subject.ts';
+import { AdapterError, type LibrarySubject } from '../../driver/library/subject.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
 import type {
   FailureFacts,
@@ -238,7 +238,7 @@ function okOf<Name extends LibraryOperationName>(
 /** Turns an exception into the ending of the case, or into a fault of the adapter or the kit. */
 function endingOf(error: unknown): Pick<Trace, 'ending' | 'fault'> {
   if (error instanceof CaseEnded) return { ending: error.ending };
-  if (error instanceof AdapterFault) return { fault: { of: 'harness', message: error.message } };
+  if (error instanceof AdapterError) return { fault: { of: 'harness', message: error.message } };
   // Bytes of the library that cannot be decoded; without an offset it is the case that cannot encode.
   if (error instanceof WireError && error.offset >= 0) {
     const message = `bytes from the library cannot be decoded: ${error.message}`;

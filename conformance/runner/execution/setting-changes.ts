@@ -4,7 +4,7 @@
  * Shape   pure functions. Bytes that are no such request have no changes.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { apiNameOf } from '../../driver/subject/ranges.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -61,14 +61,14 @@ export function changesIn(base64: string, prefix: string): Change[] {
   const { api, version, body } = request;
   const origin = { api, version, correlationId: payload.readInt32BE(4) };
   if (api === 'UpdateFeatures') {
-    const names = rowsOf(body.featureUpdates).map(({ feature }) => String(feature));
+    const names = asList(body.featureUpdates).map(({ feature }) => String(feature));
     return [{ ...origin, names, resource: { type: 'features', name: '' } }];
   }
 
-  const changes = rowsOf(body.resources).map(({ resourceType, resourceName, configs }) => ({
+  const changes = asList(body.resources).map(({ resourceType, resourceName, configs }) => ({
     ...origin,
     resource: { type: Number(resourceType), name: String(resourceName) },
-    names: rowsOf(configs).map(({ name }) => String(name)),
+    names: asList(configs).map(({ name }) => String(name)),
   }));
   return changes.filter(({ resource }) => isOfCluster(resource, prefix));
 }
@@ -87,7 +87,7 @@ export function mayHaveApplied({ api, version, resource }: Change, frame: Uint8A
   const isOwn = ({ resourceType, resourceName }: Tree): boolean =>
     resourceType === resource.type && resourceName === resource.name;
 
-  const rows = resource.type === 'features' ? rowsOf(body.results) : rowsOf(body.responses).filter(isOwn);
+  const rows = resource.type === 'features' ? asList(body.results) : asList(body.responses).filter(isOwn);
   return !isRefusal(body) && (rows.length === 0 || !rows.every(isRefusal));
 }
 

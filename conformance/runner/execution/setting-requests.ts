@@ -3,7 +3,7 @@
  *
  * Errors  none. A request without a readable response has failed.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { perform } from '../../driver/subject/perform.ts';
 import { versionUpTo } from '../../driver/subject/ranges.ts';
 import { askOnce, flexibleApiVersions, type Session } from '../../driver/subject/session.ts';
@@ -60,7 +60,7 @@ export async function readSettings(
   const node = nodes.includes(preferred) ? preferred : nodes[0]!;
   if (resource.type === 'features') {
     const features = (await ask(session, node, flexibleApiVersions))?.finalizedFeatures;
-    const levels = rowsOf(features).map(({ name, maxVersionLevel }) => [
+    const levels = asList(features).map(({ name, maxVersionLevel }) => [
       String(name),
       String(maxVersionLevel),
     ]);
@@ -68,9 +68,9 @@ export async function readSettings(
   }
 
   const resources = [{ resourceType: resource.type, resourceName: resource.name, configurationKeys: null }];
-  const [result] = rowsOf((await ask(session, node, ['DescribeConfigs', 1, { resources }]))?.results);
+  const [result] = asList((await ask(session, node, ['DescribeConfigs', 1, { resources }]))?.results);
   if (result?.errorCode !== 0) return undefined;
-  const own = rowsOf(result.configs).filter(({ configSource }) => configSource === ownSourceOf(resource));
+  const own = asList(result.configs).filter(({ configSource }) => configSource === ownSourceOf(resource));
   return new Map(own.map(({ name, value }) => [String(name), value as string | null]));
 }
 
@@ -152,7 +152,7 @@ async function isAccepted(
 ): Promise<boolean> {
   for (const node of nodesFor(session, resource)) {
     const body = await ask(session, node, request);
-    if (body && ![body, ...rowsOf(body.responses ?? body.results)].some(({ errorCode }) => errorCode))
+    if (body && ![body, ...asList(body.responses ?? body.results)].some(({ errorCode }) => errorCode))
       return true;
   }
   return false;

@@ -8,7 +8,7 @@
 import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseFacts, CaseOutline } from '../../case.ts';
 import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
-import { columnOf } from '../../testkit/emulated-clients/columns.ts';
+import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.ts';
 import type { AxisValues } from '../plan.ts';
 import { parsePatterns, wantsAxis } from '../selection.ts';
 import finds from './finds.json' with { type: 'json' };
@@ -21,7 +21,7 @@ import { isOtherVersion } from './long-waits.ts';
 const mutantsPerBug = 10;
 const coreWeight = 4;
 /** A column of the table of clients says more about ordinary applications than any other case. */
-const worthOfColumn = 1_000;
+const worthOfClientFeature = 1_000;
 
 const findsByCase = Map.groupBy(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
@@ -33,7 +33,7 @@ const isOfCoreMechanism = ({ checks }: Pick<CaseFacts, 'checks'>): boolean =>
  * column of the table of clients has a high fixed score.
  */
 export function worthOf(definition: CaseFacts): number {
-  if (columnOf(definition.id)) return worthOfColumn;
+  if (clientFeatureOf(definition.id)) return worthOfClientFeature;
   const rows = findsByCase.get(definition.id) ?? [];
   const finds = rows.reduce((sum, [, { bugs, mutants }]) => sum + mutantsPerBug * bugs + mutants, 0);
   return Math.max(1, finds) * (isOfCoreMechanism(definition) ? coreWeight : 1);
@@ -52,7 +52,7 @@ export const productiveTests = ({ id }: Pick<CaseFacts, 'id'>): string[] =>
  * clients keeps all its values.
  */
 export function bestValues(definition: CaseOutline, values: readonly AxisValues[]): AxisValues[] {
-  if (columnOf(definition.id)) return [...values];
+  if (clientFeatureOf(definition.id)) return [...values];
   const patterns = parsePatterns(productiveTests(definition));
   const productive = values.filter((axis) => wantsAxis(patterns, definition.id, axis));
   if (productive.length > 0) return productive;

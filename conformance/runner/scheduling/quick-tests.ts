@@ -18,7 +18,7 @@ import { stepSequences } from '../../faults/step-table.ts';
 import { type Claims, isClaimed } from '../../judging/claims.ts';
 import { coreFaults } from '../../judging/verdict/core-faults.ts';
 import { isFirstTest, provesClaim } from '../../judging/verdict/first-tests.ts';
-import { columnOf } from '../../testkit/emulated-clients/columns.ts';
+import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.ts';
 import { type Durations, recordedDurations } from '../durations.ts';
 import { isSecured, valuesOf } from '../plan.ts';
 import { findsKnownBug, productiveTests } from './order.ts';
@@ -118,7 +118,7 @@ const bestValuesMs = (definition: CaseOutline, durations: Durations): number =>
 function isShort(definition: CaseOutline): boolean {
   if (!sharesOrdinaryCluster(definition) || featureOfCase(definition.checks)?.id === 'quotas') return false;
   if (definition.id.startsWith('situations/')) return false;
-  if (columnOf(definition.id)) return true;
+  if (clientFeatureOf(definition.id)) return true;
   const limitMs =
     definition.checks.some(protectsOrdinaryData) || findsKnownBug(definition) ? cheapMs : shortMs;
   return isFirstTest(definition.id) || bestValuesMs(definition, recordedDurations) < limitMs;

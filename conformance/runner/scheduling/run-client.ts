@@ -14,7 +14,7 @@ import { caseName } from '../../judging/result.ts';
 import { judge, type Trace } from '../../judging/verdict/attempt.ts';
 import { resultOf } from '../../judging/verdict/result-of.ts';
 import type { ClientCase } from '../../other-subjects/client-cases/client-case.ts';
-import { faultOfTheClient, sentenceIn } from '../../other-subjects/client-cases/expect-none.ts';
+import { bugOfTheClient, sentenceIn } from '../../other-subjects/client-cases/expect-none.ts';
 import { plainUsesFor } from '../../other-subjects/client-cases/plain-use.ts';
 import { caseResult } from '../case-result.ts';
 import { aboutTheClient, clientEvidence } from '../execution/client-evidence.ts';
@@ -292,7 +292,7 @@ const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', 
  * error as a missed deadline.
  */
 function inPlainWords(check: CheckResult): CheckResult {
-  if (check.path !== faultOfTheClient) return check;
+  if (check.path !== bugOfTheClient) return check;
   const isLate = check.consequence === 'stall' || check.consequence === 'error';
   return { ...check, message: sentenceIn(check.actual), ...(isLate && { difference: missedDeadline }) };
 }

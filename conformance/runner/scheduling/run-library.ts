@@ -81,9 +81,9 @@ function refusalOf(
     return { verdict: 'untestable', cause: 'capability', reason };
   }
 
-  if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < thresholds.adapterFaults)
+  if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < thresholds.adapterErrors)
     return undefined;
-  const reason = `${subject.source} broke the contract ${thresholds.adapterFaults} times`;
+  const reason = `${subject.source} broke the contract ${thresholds.adapterErrors} times`;
   return { verdict: 'untestable', cause: 'subject-gone', reason };
 }
 

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   Acls,
   aclApis,
@@ -62,7 +62,7 @@ export default defineCase({
       { ...everyAcl, principalFilter: ann.principal },
       filterFor({ ...other, operation: 4 }),
     ];
-    const deleted = rowsOf(
+    const deleted = asList(
       (await client.call('DeleteAcls', client.version('DeleteAcls', version), { filters })).filterResults,
     );
     expect(
@@ -71,7 +71,7 @@ export default defineCase({
       'error codes of the filters',
       'error',
     ).equals([NONE, NONE, NONE]);
-    const matched = deleted.map(({ matchingAcls }) => textsOf(rowsOf(matchingAcls)));
+    const matched = deleted.map(({ matchingAcls }) => textsOf(asList(matchingAcls)));
     // ZooKeeper mode lists an ACL only for the first filter that matches it.
     expect('ACL-023.1', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(
       textsOf([read, write, denied]),

@@ -1,6 +1,6 @@
 import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
@@ -34,7 +34,7 @@ export default defineCase({
     const codesOf = (response: Tree, list: string, path: string) =>
       both.map(
         (name) =>
-          valuesAt(rowsOf(response[list]).find((row) => (row.name ?? row.topic) === name) ?? {}, path)[0],
+          valuesAt(asList(response[list]).find((row) => (row.name ?? row.topic) === name) ?? {}, path)[0],
       );
     const bytes = batch(records(1, await wallClock(client)));
 

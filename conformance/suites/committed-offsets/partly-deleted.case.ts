@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
@@ -20,9 +20,9 @@ async function groupsWithOffsets(context: CaseContext) {
       groupId,
       topics: null,
     });
-    return rowsOf(topics)
+    return asList(topics)
       .flatMap(({ name, partitions }) =>
-        rowsOf(partitions).map(({ partitionIndex }) => `${name}-${partitionIndex}`),
+        asList(partitions).map(({ partitionIndex }) => `${name}-${partitionIndex}`),
       )
       .sort();
   };
@@ -57,7 +57,7 @@ export default defineCase({
     );
     await member!.mustLeave();
 
-    const rows = rowsOf(rowsOf((await remove(1, 7)).topics)[0]?.partitions);
+    const rows = asList(asList((await remove(1, 7)).topics)[0]?.partitions);
     const codes = Object.fromEntries(
       rows.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
     );

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
@@ -18,10 +18,10 @@ export default defineCase({
     /** The error code for each topic, and its offset afterwards. */
     const removeAll = async (groupId: string): Promise<unknown[]> => {
       const topics = names.map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
-      const rows = rowsOf((await client.call('OffsetDelete', 0, { groupId, topics })).topics);
+      const rows = asList((await client.call('OffsetDelete', 0, { groupId, topics })).topics);
       const results = [];
       for (const topic of names) {
-        const [partition] = rowsOf(rows.find(({ name }) => name === topic)?.partitions);
+        const [partition] = asList(rows.find(({ name }) => name === topic)?.partitions);
         results.push([partition?.errorCode, (await fetchOffset(client, groupId, topic)).committedOffset]);
       }
       return results;

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { commitOrJoin, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -18,14 +18,14 @@ export default defineCase({
     const ids = [uuidOf('no topic'), topicId];
     const { id: groupId } = await findGroup(context);
     const inOrder = (topics: unknown): Tree[] =>
-      ids.map((id) => rowsOf(rowsOf(topics).find((row) => row.topicId === id)?.partitions)[0] ?? {});
+      ids.map((id) => asList(asList(topics).find((row) => row.topicId === id)?.partitions)[0] ?? {});
 
     const offsets = ids.map((id) => ({ topic: id, topicId: id, offset: 4n }));
     const codes = await commitOrJoin(client, groupId, offsets, 10);
     expect('GOF-007', codes, 'error codes for an unknown and a known id', 'error').equals([100, 0]);
 
     const groups = [{ groupId, topics: ids.map((id) => ({ topicId: id, partitionIndexes: [0] })) }];
-    const fetched = inOrder(rowsOf((await client.call('OffsetFetch', 10, { groups })).groups)[0]?.topics);
+    const fetched = inOrder(asList((await client.call('OffsetFetch', 10, { groups })).groups)[0]?.topics);
     expect(
       'GOF-016',
       fetched.map(({ errorCode, committedOffset }) => [errorCode, committedOffset]),

@@ -8,7 +8,7 @@ import {
   placeOf,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { firstDirtyOffset, untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 export default defineCase({
@@ -24,7 +24,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const table = await Table.create(context, topicName());
-    for (let at = 0; at < 4; at++) await table.send(rowsOf(20, 4, at));
+    for (let at = 0; at < 4; at++) await table.send(keyedRows(20, 4, at));
     await table.close();
     await table.cleaned('CMP-027', 'remaining offsets before the move');
 
@@ -48,7 +48,7 @@ export default defineCase({
     }
     await setTopicConfigs(context, table.topic, { 'min.compaction.lag.ms': '0' });
     table.expectWhole(
-      await table.cleanRound('CMP-027', rowsOf(40, 4, 'again'), 'remaining offsets after the moves'),
+      await table.cleanRound('CMP-027', keyedRows(40, 4, 'again'), 'remaining offsets after the moves'),
       'after the moves',
     );
   },

@@ -7,7 +7,7 @@ import {
   segmentsOf,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, type Row, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { firstDirtyOffset } from './cleaner-checkpoint.ts';
 
@@ -23,15 +23,15 @@ async function mostlyClean(context: CaseContext): Promise<Table> {
   const now = await wallClock(context.client);
   const segment = async (hoursAgo: bigint, rows: readonly Row[]): Promise<bigint> =>
     await table.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp: now - hoursAgo * hourMs })));
-  await segment(6n, rowsOf(cleanRecords, cleanRecords, 'once', 'only'));
-  await segment(3n, rowsOf(10, 2, 'few'));
+  await segment(6n, keyedRows(cleanRecords, cleanRecords, 'once', 'only'));
+  await segment(3n, keyedRows(10, 2, 'few'));
   await context.client.waitFor(
     preparation(`the first dirty offset ${cleanRecords}`),
     () => firstDirtyOffset(context, table.topic),
     (offset) => offset === BigInt(cleanRecords),
     { timeoutMs: 60_000 },
   );
-  await segment(0n, rowsOf(1, 1, 'end'));
+  await segment(0n, keyedRows(1, 1, 'end'));
   return table;
 }
 
@@ -48,7 +48,7 @@ export default defineCase({
     const { client, cluster, expect, axis, topicName } = context;
     const table = await Table.create(context, topicName());
     const node = cluster.nodes[0]!;
-    for (let at = 0; at < 4; at++) await table.send(rowsOf(20, 4, at));
+    for (let at = 0; at < 4; at++) await table.send(keyedRows(20, 4, at));
     await table.close();
     await table.cleaned('CMP-020', 'remaining offsets after the first round');
     const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsets, table.topic);
@@ -70,7 +70,7 @@ export default defineCase({
     await untilServed(client, table.topic);
     await table.cleanRound(
       'CMP-020',
-      rowsOf(40, 4, 'again'),
+      keyedRows(40, 4, 'again'),
       `remaining offsets with the checkpoint entry "${axis.planted}"`,
     );
     await untilServed(client, clean.topic);

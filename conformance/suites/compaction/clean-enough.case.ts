@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000;
 
@@ -16,23 +16,23 @@ export default defineCase({
     const table = await Table.create(context, topicName('dirty'), configs, 1_048_576);
     const now = Math.floor((await client.now()).wallMs);
     /** Sends the records of one segment, hours later than the previous one. */
-    const segment = async (hoursAgo: number, rows: ReturnType<typeof rowsOf>): Promise<void> => {
+    const segment = async (hoursAgo: number, rows: ReturnType<typeof keyedRows>): Promise<void> => {
       table.closedBelow = BigInt(table.sent.length);
       const timestamp = BigInt(now - hoursAgo * hourMs);
       await table.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp })));
     };
-    await segment(9, [...rowsOf(200, 200, 'once', 'only'), ...rowsOf(50, 2, 'first')]);
-    await segment(6, rowsOf(20, 2, 'few'));
+    await segment(9, [...keyedRows(200, 200, 'once', 'only'), ...keyedRows(50, 2, 'first')]);
+    await segment(6, keyedRows(20, 2, 'few'));
     await table.cleaned('CMP-019', 'remaining offsets of a log that is dirty from its beginning');
     evidence('rounds');
-    await segment(3, rowsOf(500, 2, 'many'));
+    await segment(3, keyedRows(500, 2, 'many'));
 
     // Another topic shows that the cleaner has run more than once.
     const control = await Table.create(context, topicName('control'));
     for (let round = 0; round < 3; round++) {
       await control.cleanRound(
         'CMP-019',
-        rowsOf(30, 3, round),
+        keyedRows(30, 3, round),
         'remaining offsets in a topic with another ratio',
       );
       evidence('rounds');
@@ -45,7 +45,7 @@ export default defineCase({
       'offsets in the dirty part of a log below min.cleanable.dirty.ratio',
     ).equals(dirty.map(({ offset }) => offset));
     evidence('leftAlone', dirty.length);
-    await segment(0, rowsOf(1, 1, 'end'));
+    await segment(0, keyedRows(1, 1, 'end'));
     await table.cleaned('CMP-019', 'remaining offsets when it is dirty enough');
     evidence('rounds');
   },

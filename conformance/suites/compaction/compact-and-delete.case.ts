@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
 const hourMs = 3_600_000n;
@@ -26,7 +26,7 @@ export default defineCase({
 
     const table = await Table.create(context, topicName(), configs);
     const bySize = await Table.create(context, topicName('size'), { ...configs, 'retention.bytes': '1' });
-    await bySize.send(rowsOf(3, 3, 'last'));
+    await bySize.send(keyedRows(3, 3, 'last'));
     await bySize.close();
     const now = await wallClock(client);
     const old = Array.from({ length: 20 }, (_, at) => ({
@@ -37,7 +37,7 @@ export default defineCase({
     await table.sendRecords(old);
     await table.close(now - 3n * hourMs);
     const start = BigInt(table.sent.length);
-    await table.send(rowsOf(40, 2, 'young'));
+    await table.send(keyedRows(40, 2, 'young'));
     await table.close();
     const wanted = table.survivingOffsets.filter((offset) => offset >= start);
     await client.within(

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { dataOf, notYetCompacted, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, notYetCompacted, Table } from '../../testkit/records/compacted-topic.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -46,7 +46,7 @@ export default defineCase({
     // The damaged log is wholly dirty, so the cleaner prefers it to the second round of the other log.
     await setTopicConfigs(context, bad.topic, { 'cleanup.policy': 'compact' });
     for (const round of [1, 2]) {
-      await good.send(rowsOf(40, 2, round));
+      await good.send(keyedRows(40, 2, round));
       await good.close();
       const isCleaned = (found: readonly unknown[]): boolean => found.length <= good.survivors.length;
       if (!isCleaned(dataOf(await good.readUntil(isCleaned))))

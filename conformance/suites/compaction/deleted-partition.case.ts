@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 export default defineCase({
@@ -14,7 +14,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     const first = await Table.create(context, topic);
-    for (let at = 0; at < 4; at++) await first.send(rowsOf(20, 4, at));
+    for (let at = 0; at < 4; at++) await first.send(keyedRows(20, 4, at));
     await first.close();
     await first.cleaned('CMP-028', 'remaining offsets of the first log');
     const offset = await untilDirtyOffset(context, topic, 0, (at) => at !== undefined);
@@ -25,7 +25,7 @@ export default defineCase({
     const left = await untilDirtyOffset(context, topic, 0, (at) => at === undefined);
     expect('CMP-028', left, 'checkpoint offset of the deleted partition').isAbsent();
     const second = await Table.create(context, topic);
-    for (let at = 0; at < 2; at++) await second.send(rowsOf(20, 4, `again${at}`));
+    for (let at = 0; at < 2; at++) await second.send(keyedRows(20, 4, `again${at}`));
     await second.close();
     second.expectWhole(
       await second.cleaned('CMP-028', 'remaining offsets of the second log'),

@@ -4,7 +4,7 @@ import { promised } from '../../driver/waits.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 
 /** Several times the pause of an idle cleaner. */
@@ -16,7 +16,7 @@ const isCleaned = async (table: Table): Promise<boolean> =>
 /** A topic that needs cleaning as soon as its segment is closed. */
 async function smallTable(context: CaseContext, suffix: string): Promise<Table> {
   const table = await Table.create(context, context.topicName(suffix));
-  await table.send(rowsOf(2, 1, suffix));
+  await table.send(keyedRows(2, 1, suffix));
   return table;
 }
 
@@ -46,7 +46,7 @@ export default defineCase({
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     const table = await Table.create(context, topic, {}, 65_536);
-    await table.send(rowsOf(1_000, 4, 'deleted'));
+    await table.send(keyedRows(1_000, 4, 'deleted'));
     const [earlier, later] = [await smallTable(context, 'earlier'), await smallTable(context, 'later')];
     const usualMs = await cleaningTimeMs(context, earlier);
     // Apache Kafka does not throttle a cleaning that directly follows another one.

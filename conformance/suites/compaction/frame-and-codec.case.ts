@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Codec } from '../../testkit/records/batches.ts';
 import { codecs } from '../../testkit/records/batches.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -22,14 +22,14 @@ export default defineCase({
     const { producerId, producerEpoch } = await client.initProducerId();
     for (let at = 0; at < 3; at++) {
       // Only the first, the last or a middle record of each batch remains.
-      const rows = rowsOf(9, 9, at).map(([key, value], index): [string, string | null] => [
+      const rows = keyedRows(9, 9, at).map(([key, value], index): [string, string | null] => [
         index === at * 4 ? `stays${at}` : key,
         value,
       ]);
       await table.send(rows, { codec, producerId, producerEpoch, baseSequence: at * 9 });
     }
     const before = await table.read();
-    await table.send(rowsOf(18, 9, 'last'));
+    await table.send(keyedRows(18, 9, 'last'));
     await table.close();
     const wanted = table.survivingOffsets;
     const after = await table.readUntil((found) => found.length <= wanted.length);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { continuesAt, offsetsOf } from '../../testkit/records/fetches.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
@@ -17,15 +17,15 @@ export default defineCase({
     const { client, expect, axis, evidence, topicName } = context;
     const version = Number(axis.version);
     const table = await Table.create(context, topicName());
-    for (let at = 0; at < 8; at++) await table.send(rowsOf(12, at % 2 === 0 ? 12 - at : 2, at));
+    for (let at = 0; at < 8; at++) await table.send(keyedRows(12, at % 2 === 0 ? 12 - at : 2, at));
     // Two segments too large to be merged, whose last batches will be replaced.
     for (const at of [0, 1]) {
-      await table.send(rowsOf(40, 40, at, `only${at}-`));
-      await table.send(rowsOf(8, 4, at, `replaced${at}-`));
+      await table.send(keyedRows(40, 40, at, `only${at}-`));
+      await table.send(keyedRows(8, 4, at, `replaced${at}-`));
     }
     await table.close();
     await table.cleaned('CMP-009', 'remaining offsets after the first round');
-    for (const at of [0, 1]) await table.send(rowsOf(4, 4, 'again', `replaced${at}-`));
+    for (const at of [0, 1]) await table.send(keyedRows(4, 4, 'again', `replaced${at}-`));
     await table.close();
     const remaining = offsetsOf({ batches: await table.cleaned('CMP-009') });
     const connection = await client.connect(await client.leaderOf(table.topic));

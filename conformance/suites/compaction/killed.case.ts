@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, type Row, Table } from '../../testkit/records/compacted-topic.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 
@@ -36,8 +36,8 @@ export default defineCase({
     for (let kill = 1; kill <= kills + 1; kill++) {
       const how = kill <= kills ? 'kill' : 'clean';
       for (let at = 0; at < 7; at++) {
-        const lasting = rowsOf(30, 29, kill, `${kill}.${at}-`);
-        await table.send([...lasting, ...rowsOf(30, 3 + at, `${kill}.${at}`)].map(grown));
+        const lasting = keyedRows(30, 29, kill, `${kill}.${at}-`);
+        await table.send([...lasting, ...keyedRows(30, 3 + at, `${kill}.${at}`)].map(grown));
       }
       await table.close();
       // The cleaner first reads the keys, and writes only then. A longer log takes it longer.

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
     const { client, expect, evidence, topicName } = context;
     const table = await Table.create(context, topicName());
     for (let round = 1; round <= 3; round++) {
-      for (let at = 0; at < 8; at++) await table.send(rowsOf(10, 7 + at, `${round}.${at}`));
+      for (let at = 0; at < 8; at++) await table.send(keyedRows(10, 7 + at, `${round}.${at}`));
       await table.send([
         [`gone${round}`, 'here'],
         [`k${round}`, null],

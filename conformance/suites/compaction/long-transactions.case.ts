@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { type BinaryRow, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { type BinaryRow, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
@@ -52,7 +52,7 @@ export default defineCase({
     for (const round of [1, 2, 3, 4]) {
       const when = `after round ${round}`;
       await table.send([
-        ...rowsOf(2, 1, round),
+        ...keyedRows(2, 1, round),
         ['replaced', when],
         ...(round === 2 ? likeMarkers('after') : []),
       ]);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -16,7 +16,7 @@ export default defineCase({
     const now = await wallClock(client);
     const configs = { 'min.cleanable.dirty.ratio': '1', 'max.compaction.lag.ms': String(hourMs) };
     const young = await Table.create(context, topicName('young'), configs);
-    await young.send(rowsOf(20, 2, 'young'));
+    await young.send(keyedRows(20, 2, 'young'));
     await young.close();
     const old = await Table.create(context, topicName('old'), configs);
     const at = (age: bigint) =>

@@ -4,7 +4,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 import { Writer } from './writer.ts';
 
@@ -20,11 +20,11 @@ export default defineCase({
     const { client, expect, topicName, untestable } = context;
     const table = await Table.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
     const writer = await Writer.open(context, table, 'lost');
-    await table.cleanRound('CMP-019', rowsOf(20, 4, 'first'), 'remaining offsets before DeleteRecords');
+    await table.cleanRound('CMP-019', keyedRows(20, 4, 'first'), 'remaining offsets before DeleteRecords');
 
     // These records are in the active segment, so they are still dirty when the start moves.
     await writer.send([['k0', 'lost']]);
-    await table.send(rowsOf(8, 6, 'second'));
+    await table.send(keyedRows(8, 6, 'second'));
     const start = table.sent.at(-5)!.offset;
     await writer.send([
       ['k3', 'lost'],
@@ -36,7 +36,7 @@ export default defineCase({
     if (errorCode !== NONE) untestable(`DeleteRecords returned ${errorText(errorCode)}`);
     // The cleaner sees the log while its start is in the active segment.
     const other = await Table.create(context, topicName('other'));
-    await other.cleanRound('CMP-019', rowsOf(20, 4, 'other'), 'remaining offsets of another topic');
+    await other.cleanRound('CMP-019', keyedRows(20, 4, 'other'), 'remaining offsets of another topic');
 
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);

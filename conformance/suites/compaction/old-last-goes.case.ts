@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { recordOffsets, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/old-last-goes',
@@ -29,7 +29,7 @@ export default defineCase({
     await table.close();
     // The table is dirtier than the control topic, so it is cleaned before the control topic's second round.
     for (let round = 0; round < 2; round++) {
-      await control.cleanRound('CMP-030', rowsOf(20, 2, round), 'remaining offsets in the control topic');
+      await control.cleanRound('CMP-030', keyedRows(20, 2, round), 'remaining offsets in the control topic');
       evidence('rounds');
     }
     const batches = await table.read();

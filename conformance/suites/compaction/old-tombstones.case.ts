@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 import type { Message } from '../../testkit/records/legacy-messages.ts';
 
 const retentionMs = 2_000;
@@ -44,14 +44,14 @@ export default defineCase({
     await client.sleep(retentionMs + 1_500);
 
     // Nothing was cleaned before, so no segment shows that the tombstones were in the clean part for long.
-    await table.send([['x', 'new'], ...rowsOf(20, 20, 'own', 'own')]);
+    await table.send([['x', 'new'], ...keyedRows(20, 20, 'own', 'own')]);
     await table.close();
     table.expectWhole(
       await table.cleaned('CMP-026', 'offsets after the first cleaning'),
       'of the old segment',
     );
 
-    await table.send(rowsOf(20, 2, 'more'));
+    await table.send(keyedRows(20, 2, 'more'));
     await table.close();
     const left = table.survivors.length - tombstones.length;
     const batches = await table.readUntil((found) => found.length <= left);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -27,8 +27,8 @@ export default defineCase({
     const late = { 'min.compaction.lag.ms': '5000' };
     const bad = await Table.create(context, topicName('bad'), late);
     const good = await Table.create(context, topicName('good'), late);
-    for (let at = 0; at < 4; at++) await bad.send(rowsOf(20, 4, at));
-    for (let at = 0; at < 4; at++) await good.send(rowsOf(20, 4, at));
+    for (let at = 0; at < 4; at++) await bad.send(keyedRows(20, 4, at));
+    for (let at = 0; at < 4; at++) await good.send(keyedRows(20, 4, at));
     await bad.close();
     await good.close();
     const first = `${bad.topic}-0/${'0'.repeat(20)}.log`;
@@ -44,7 +44,7 @@ export default defineCase({
     await good.cleaned('CMP-022', 'remaining offsets of the valid log');
     await good.cleanRound(
       'CMP-022',
-      rowsOf(40, 2, 'more'),
+      keyedRows(40, 2, 'more'),
       'remaining offsets of the valid log, a round later',
     );
     const closed = (await segmentsOf(disk, bad.topic)).map(({ base, sizeBytes }) => [base, sizeBytes]);

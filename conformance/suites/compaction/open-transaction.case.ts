@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { Writer } from './writer.ts';
 
 export default defineCase({
@@ -15,7 +15,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const table = await Table.create(context, topicName());
     const writer = await Writer.open(context, table, 'open');
-    await table.send([['a', 'committed'], ...rowsOf(9, 1, 'replaced')]);
+    await table.send([['a', 'committed'], ...keyedRows(9, 1, 'replaced')]);
     // This batch closes the first segment, so the first cleaning already meets the transaction.
     await writer.send([['a', table.filler(await wallClock(client)).value as string]]);
     await table.close();
@@ -23,7 +23,7 @@ export default defineCase({
     // Another topic that was created later shows that the cleaner has run.
     const control = await Table.create(context, topicName('control'));
     for (const round of [1, 2])
-      await control.cleanRound('CMP-019', rowsOf(9, 1, round), 'remaining offsets in another topic');
+      await control.cleanRound('CMP-019', keyedRows(9, 1, round), 'remaining offsets in another topic');
     const isKept = dataOf(await table.read()).some(({ value }) => value === 'committed');
     const what = 'whether a committed value stays while an open transaction has its key';
     expect('CMP-003.2', isKept, what, 'lost-records').equals(true).orStop();

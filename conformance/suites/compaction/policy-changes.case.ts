@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/policy-changes',
@@ -21,7 +21,7 @@ export default defineCase({
     const hasKeyless = context.enforces('CMP-021');
     const timestamp = await wallClock(client);
     for (let at = 0; at < 5; at++) {
-      await table.send(rowsOf(15, 4, at));
+      await table.send(keyedRows(15, 4, at));
       if (hasKeyless) await table.sendRecords([{ key: null, value: `nameless ${at}`, timestamp }]);
     }
     await table.close();
@@ -36,12 +36,12 @@ export default defineCase({
     const before = table.survivors;
     const control = await Table.create(context, topicName('control'));
     // When the cleaner has run on the other topic again, it has also seen the change.
-    await control.cleanRound('CMP-015', rowsOf(20, 2, 'change'), 'remaining offsets in the control topic');
+    await control.cleanRound('CMP-015', keyedRows(20, 2, 'change'), 'remaining offsets in the control topic');
     const from = table.sent.length;
-    for (let at = 0; at < 4; at++) await table.send(rowsOf(15, 2, `again${at}`));
+    for (let at = 0; at < 4; at++) await table.send(keyedRows(15, 2, `again${at}`));
     await table.close();
     for (let round = 0; round < 2; round++) {
-      await control.cleanRound('CMP-015', rowsOf(20, 2, round), 'remaining offsets in the control topic');
+      await control.cleanRound('CMP-015', keyedRows(20, 2, round), 'remaining offsets in the control topic');
     }
     const offsets = recordOffsets(await table.read());
     const expected = [...before, ...table.sent.slice(from)].map(({ offset }) => offset);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/put-together',
@@ -14,7 +14,7 @@ export default defineCase({
     const { cluster, expect, evidence, topicName } = context;
     const table = await Table.create(context, topicName());
     for (let round = 1; round <= 4; round++) {
-      for (let at = 0; at < 8; at++) await table.send(rowsOf(40, 3, `${round}.${at}`, `r${at % 2}-`));
+      for (let at = 0; at < 8; at++) await table.send(keyedRows(40, 3, `${round}.${at}`, `r${at % 2}-`));
       await table.close();
       const batches = await table.cleaned('CMP-023', `remaining offsets after round ${round}`);
       table.expectWhole(batches, `after round ${round}`);

@@ -2,7 +2,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 
 /**
  * An idempotent producer whose two batches of three records were replaced by newer records in a closed
@@ -28,7 +28,7 @@ export async function replacedProducer(context: CaseContext): Promise<ReplacedPr
   const records = ['k0', 'k1', 'k2'].map((key) => ({ key, value: `of-${key}`, timestamp }));
   await table.sendRecords(records, header(0));
   const baseOffset = await table.sendRecords(records, header(3));
-  await table.send(rowsOf(30, 3, 'other'));
+  await table.send(keyedRows(30, 3, 'other'));
   await table.close();
   const produce = (baseSequence: number) =>
     client.produce(table.topic, 0, batch(records, header(baseSequence)));

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
     for (const name of ['after the first cleaning', 'after the second cleaning']) {
       const cleaned = await table.cleanRound(
         'CMP-006',
-        rowsOf(12, 1, name, 'b'),
+        keyedRows(12, 1, name, 'b'),
         `remaining offsets ${name}`,
       );
       table.expectWhole(cleaned, name);

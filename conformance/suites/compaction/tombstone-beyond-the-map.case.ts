@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
 
 /** The offset map holds about 450 of them. */
 const keys = 3_000;
@@ -14,7 +14,7 @@ export default defineCase({
   async run(context) {
     const table = await Table.create(context, context.topicName(), { 'delete.retention.ms': '0' }, 524_288);
     await table.send([['deleted', 'value']]);
-    await table.send(rowsOf(keys, keys, 'first'));
+    await table.send(keyedRows(keys, keys, 'first'));
     await table.send([['deleted', null]]);
     // Only the last round removes the first of these.
     await table.send([

@@ -4,9 +4,9 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import {
   dataOf,
   earlyTombstones,
+  keyedRows,
   type Row,
   recordOffsets,
-  rowsOf,
   Table,
 } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
@@ -66,7 +66,7 @@ export default defineCase({
     const [earliest, last] = [bounds[0]!, times.at(-1)!];
     for (let round = 0; round < 2; round++) {
       // A batch that has a delete horizon loses a record.
-      await table.send([...rowsOf(20, 2, round), ['replaced', 'again']]);
+      await table.send([...keyedRows(20, 2, round), ['replaced', 'again']]);
       await table.close();
       const expected = table.survivingOffsets;
       batches = await table.readUntil((found) => found.length <= expected.length);
@@ -93,7 +93,7 @@ export default defineCase({
       (now) => now > last,
       { timeoutMs: 2 * retentionMs + 60_000, intervalMs: 200 },
     );
-    await table.send(rowsOf(20, 2, 'after'));
+    await table.send(keyedRows(20, 2, 'after'));
     await table.close();
     batches = await table.readUntil((found) => found.every(({ value }) => value !== null));
     const tombstones = dataOf(batches).filter(({ value }) => value === null);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -34,7 +34,11 @@ export default defineCase({
     // Another topic that was created later shows that the cleaner has run.
     const control = await Table.create(context, topicName('control'));
     for (let round = 0; round < 2; round++) {
-      await control.cleanRound('CMP-003', rowsOf(30, 3, round), 'remaining offsets in a topic without a lag');
+      await control.cleanRound(
+        'CMP-003',
+        keyedRows(30, 3, round),
+        'remaining offsets in a topic without a lag',
+      );
       evidence('cleaned');
     }
     const batches = await aged.readUntil((found) => found.length < aged.sent.length);
@@ -57,8 +61,8 @@ export default defineCase({
       ).atLeast(1);
     }
     const active = await Table.create(context, topicName('active'));
-    await active.send(rowsOf(20, 2, 'active'));
-    await control.cleanRound('CMP-003', rowsOf(30, 3, 'again'), 'remaining offsets in the control topic');
+    await active.send(keyedRows(20, 2, 'active'));
+    await control.cleanRound('CMP-003', keyedRows(30, 3, 'again'), 'remaining offsets in the control topic');
     const all = recordOffsets(await active.read());
     expect('CMP-003.1', all, 'offsets of the active segment', 'cleaned-log').equals(
       active.sent.map(({ offset }) => offset),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { Writer } from './writer.ts';
@@ -24,7 +24,7 @@ export default defineCase({
       await Writer.open(context, table, 'lost'),
       await Writer.open(context, table, 'open'),
     ];
-    await table.send(rowsOf(4, 4, 'first', 'a'));
+    await table.send(keyedRows(4, 4, 'first', 'a'));
     for (let at = 0; at < 4; at++) {
       await kept.put(`a${at % 2}`, `kept${at}`);
       await lost.put(`a${at}`, `lost${at}`);
@@ -37,7 +37,7 @@ export default defineCase({
     const round = async (name: string): Promise<ParsedBatch[]> => {
       const batches = await table.cleanRound(
         'CMP-006',
-        rowsOf(12, 1, name, 'b'),
+        keyedRows(12, 1, name, 'b'),
         `remaining offsets ${name}`,
       );
       table.expectWhole(batches, name);
@@ -56,7 +56,7 @@ export default defineCase({
 
     const undecided = await open.put('a3', 'open');
     for (let at = 0; at < 3; at++) await open.put(`a${at}`, `open${at}`);
-    await table.send(rowsOf(40, 4, 'behind', 'a'));
+    await table.send(keyedRows(40, 4, 'behind', 'a'));
     await table.close();
 
     // Only records below the open transaction are cleaned.

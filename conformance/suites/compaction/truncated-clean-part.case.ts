@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content } from '../../testkit/records/batches.ts';
-import { dataOf, type Row, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, type Row, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 
 const rows = 10;
 
@@ -33,7 +33,7 @@ export default defineCase({
       found.filter((record) => record.key === key).length;
     /** Writes two records with one key, and waits until the leader has removed the first. */
     const untilCleaned = async (key: string): Promise<void> => {
-      await write(rowsOf(2, 1, key, key));
+      await write(keyedRows(2, 1, key, key));
       await closeSegment();
       const found = dataOf(await table.readUntil((records) => countOf(records, `${key}0`) === 1));
       if (countOf(found, `${key}0`) !== 1) untestable('the cleaner did not clean the log');
@@ -43,7 +43,7 @@ export default defineCase({
     await write([['common', 'value']]);
     await cluster.stop(stale, 'clean');
     await untilInSync(client, topic, [cleaned]);
-    await write(rowsOf(rows, rows, 'lost', 'lost'));
+    await write(keyedRows(rows, rows, 'lost', 'lost'));
     await untilCleaned('first');
     await cluster.stop(cleaned, 'clean');
 
@@ -51,7 +51,7 @@ export default defineCase({
     // leader does not clean them.
     await cluster.start(stale);
     await untilLeader(context, topic, [stale], 'ELE-032');
-    await write(rowsOf(2, 1, 'reused', 'reused'), rowsOf(2 * rows, 2 * rows, 'other', 'other'));
+    await write(keyedRows(2, 1, 'reused', 'reused'), keyedRows(2 * rows, 2 * rows, 'other', 'other'));
     await cluster.start(cleaned);
     await untilInSync(client, topic, [cleaned, stale], 'REP-001');
     await cluster.stop(stale, 'clean');

@@ -4,7 +4,7 @@ import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content } from '../../testkit/records/batches.ts';
-import { dataOf, type Row, rowsOf } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
 import { endOf } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
@@ -73,7 +73,7 @@ export default defineCase({
         ['first', 'last'],
         ['key', 'kept'],
       ],
-      [['key', 'truncated'], ...rowsOf(1_000, 4, 'truncated')],
+      [['key', 'truncated'], ...keyedRows(1_000, 4, 'truncated')],
     );
     await untilCleaned(0n, preparation('a first cleaning'));
     await client.sleep(idleMs);

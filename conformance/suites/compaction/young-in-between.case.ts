@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -36,7 +36,11 @@ export default defineCase({
     // Another topic shows that the cleaner has run.
     const control = await Table.create(context, topicName('control'));
     for (const round of [1, 2]) {
-      await control.cleanRound('CMP-019', rowsOf(30, 3, round), 'remaining offsets in a topic without a lag');
+      await control.cleanRound(
+        'CMP-019',
+        keyedRows(30, 3, round),
+        'remaining offsets in a topic without a lag',
+      );
     }
     const wanted = table.survivingOffsets;
     const batches = await table.readUntil(({ length }) => length <= wanted.length);

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 
 const GROUP = 32;
@@ -20,7 +20,7 @@ export default defineCase({
     if (code !== NONE) untestable(`the subject refuses ${setting}=50000 for a group`);
     const list = async (): Promise<unknown[]> => {
       const answer = await client.call('ListConfigResources', 1, { resourceTypes: [GROUP] });
-      return rowsOf(answer.configResources).map(({ resourceName }) => resourceName);
+      return asList(answer.configResources).map(({ resourceName }) => resourceName);
     };
     const names = await client.eventually(list, (found) => found.includes(group));
     await errorsOf(client, [[GROUP, group, [[setting, DELETE, null]]]]);

@@ -27,30 +27,31 @@ export default defineCase({
     const version = Number(axis.version);
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'retention.ms': '5000' } });
-    const rowsOf = (result: Tree | undefined): readonly Tree[] => (result?.configs ?? []) as readonly Tree[];
+    const configsIn = (result: Tree | undefined): readonly Tree[] =>
+      (result?.configs ?? []) as readonly Tree[];
 
     const [all] = await describeAll(client, [[TOPIC, topic, null]], { version });
     expect('CFG-016.2', [all?.errorCode, all?.resourceType, all?.resourceName], 'error code, type and name', [
       'error',
     ]).equals([NONE, TOPIC, topic]);
-    const told = rowsOf(all).map((row) => String(row.name));
+    const told = configsIn(all).map((row) => String(row.name));
     expect('CFG-016.1', new Set(told).size, 'different names').equals(told.length);
     evidence('entries', told.length);
 
     const describeSome = async (): Promise<void> => {
       // One that the topic sets, one that the subject lists, and one that does not exist.
-      const listed = rowsOf(all).find((row) => row.name !== 'retention.ms' && row.value !== null);
+      const listed = configsIn(all).find((row) => row.name !== 'retention.ms' && row.value !== null);
       const wanted = { 'retention.ms': '5000', ...(listed && { [String(listed.name)]: listed.value }) };
       const asked = [...Object.keys(wanted), 'no.such.config'];
       const [some] = await describeAll(client, [[TOPIC, topic, asked]], { version });
-      const values = Object.fromEntries(rowsOf(some).map((row) => [row.name, row.value]));
+      const values = Object.fromEntries(configsIn(some).map((row) => [row.name, row.value]));
       expect('CFG-016.1', values, 'the requested values').equals(wanted);
       expect('CFG-016.2', [some?.resourceType, some?.resourceName], 'type and name with a list', [
         'error',
       ]).equals([TOPIC, topic]);
-      evidence('entries', rowsOf(some).length);
+      evidence('entries', configsIn(some).length);
       if (version < 3)
-        expect('CFG-019', rowsOf(some)[0]?.configType ?? 0, 'no type before version 3').equals(0);
+        expect('CFG-019', configsIn(some)[0]?.configType ?? 0, 'no type before version 3').equals(0);
     };
     const describeWithDocumentation = async (): Promise<void> => {
       if (version < 3) return;
@@ -58,17 +59,17 @@ export default defineCase({
         version,
         includeDocumentation: true,
       });
-      const known = rowsOf(documented).filter((row) => String(row.name) in types);
+      const known = configsIn(documented).filter((row) => String(row.name) in types);
       const found = Object.fromEntries(known.map((row) => [row.name, row.configType]));
       const right = Object.fromEntries(known.map((row) => [row.name, types[String(row.name)]]));
       expect('CFG-019', found, 'types').equals(right);
-      const silent = rowsOf(documented).filter((row) => typeof row.documentation !== 'string');
+      const silent = configsIn(documented).filter((row) => typeof row.documentation !== 'string');
       expect(
         'CFG-019',
         silent.map((row) => row.name),
         'configurations without the requested description',
       ).equals([]);
-      const bare = rowsOf(all).filter((row) => row.documentation !== null);
+      const bare = configsIn(all).filter((row) => row.documentation !== null);
       expect(
         'CFG-019',
         bare.map((row) => row.name),

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
@@ -41,7 +41,7 @@ export default defineCase({
       .isError('NONE')
       .orStop();
     await modern.mustLeave();
-    const ids = rowsOf((await group.describe()).members).map(({ memberId }) => memberId);
+    const ids = asList((await group.describe()).members).map(({ memberId }) => memberId);
     expect('CGP-049', ids, 'members in DescribeGroups after the other one has left', 'cluster-state').equals([
       old.id,
     ]);

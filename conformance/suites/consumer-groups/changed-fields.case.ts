@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   type Consumer,
   consumerApis,
@@ -34,7 +34,7 @@ export default defineCase({
         `error code of a heartbeat with ${what}`,
       ).isError('NONE');
       const { members, assignorName } = await describeConsumers(client, a.groupId);
-      const shown = rowsOf(members).find(({ memberId }) => memberId === a.id);
+      const shown = asList(members).find(({ memberId }) => memberId === a.id);
       expect(
         'CGP-044',
         [shown?.rackId, assignorName],

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { commit } from '../../testkit/groups/committed-offsets.ts';
 import {
@@ -61,7 +61,7 @@ export default defineCase({
     expect('CGP-045', (await modern.beat()).errorCode, 'join with the consumer protocol')
       .isError('NONE')
       .orStop();
-    const shown = rowsOf((await describeConsumers(client, group.id)).members).find(
+    const shown = asList((await describeConsumers(client, group.id)).members).find(
       ({ memberId }) => memberId === old.id,
     );
     expect(

@@ -1,13 +1,13 @@
 /** Groups as ConsumerGroupDescribe shows them, with their lists in order. */
 import type { Client } from '../../driver/client/client.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { byMemberId } from '../../testkit/groups/describe-groups.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** Partitions as sorted texts such as `orders-0`. */
 const namesIn = (assignment: unknown): string[] =>
-  rowsOf((assignment as Tree | null | undefined)?.topicPartitions)
+  asList((assignment as Tree | null | undefined)?.topicPartitions)
     .flatMap(({ topicName, partitions }) =>
       sorted(partitions ?? []).map((number) => `${topicName}-${number}`),
     )
@@ -17,7 +17,7 @@ export async function describeConsumers(client: Client, groupId: string): Promis
   const answer = await client.call('ConsumerGroupDescribe', {
     groupIds: [groupId],
   });
-  const { members, ...group } = rowsOf(answer.groups)[0] ?? {};
+  const { members, ...group } = asList(answer.groups)[0] ?? {};
   const shown = byMemberId(members).map((member) => ({
     ...member,
     assignment: namesIn(member.assignment),

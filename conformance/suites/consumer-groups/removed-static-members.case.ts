@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   beatUntil,
   type Consumer,
@@ -58,13 +58,13 @@ export default defineCase({
       groupId,
       members,
     });
-    const codes = rowsOf(answer.members).map((row) => `${row.groupInstanceId}: ${row.errorCode}`);
+    const codes = asList(answer.members).map((row) => `${row.groupInstanceId}: ${row.errorCode}`);
     expect('CGP-036.1', codes.sort(), 'error codes of LeaveGroup').equals([
       'one: 0',
       'two: 0',
       'unknown: 25',
     ]);
-    const left = rowsOf((await describeConsumers(client, groupId)).members).map(({ memberId }) => memberId);
+    const left = asList((await describeConsumers(client, groupId)).members).map(({ memberId }) => memberId);
     expect('CGP-036.1', left, 'members after it', 'cluster-state').equals([other.id]).orStop();
     const all = partitionsOf(topic, 3);
     expect('CGP-036.2', await beatUntil(context, other, all), 'partitions of the last member').equals(all);

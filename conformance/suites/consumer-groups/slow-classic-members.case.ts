@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   findGroup,
   groupApis,
@@ -48,7 +48,7 @@ export default defineCase({
       'does as it is told': await join({ rebalanceTimeoutMs: 2 * rebalanceTimeoutMs }, true),
     };
     const left = async (): Promise<string[]> => {
-      const ids = rowsOf((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);
+      const ids = asList((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);
       return Object.entries(members).flatMap(([what, { id }]) => (ids.includes(id) ? [what] : []));
     };
 

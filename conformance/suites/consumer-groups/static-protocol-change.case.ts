@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis, type Member, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
@@ -54,14 +54,14 @@ export default defineCase({
       .isError('NONE')
       .orStop();
     expect('CGP-048', next.has(), 'partitions with the consumer protocol').equals(ofA);
-    const ids = rowsOf((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);
+    const ids = asList((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);
     expect('CGP-048', ids, 'members afterwards', 'cluster-state').equals([b.id, next.id]);
 
     const classic = [await restartAsClassic(next, ofA), await restartAsClassic(b, ofB)];
     const { groupState, members } = await group.describe();
     expect('CGP-048', groupState, 'state as a classic group', 'cluster-state').equals('Stable');
     const shown = classic.map(
-      ({ id }) => rowsOf(members).find(({ memberId }) => memberId === id)?.memberAssignment,
+      ({ id }) => asList(members).find(({ memberId }) => memberId === id)?.memberAssignment,
     );
     expect(
       'CGP-048',

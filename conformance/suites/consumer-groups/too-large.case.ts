@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   consumerApis,
@@ -29,7 +29,7 @@ export default defineCase({
     // After a failed write Apache Kafka 4.3.1 may list a member twice, with equal fields.
     const look = async (): Promise<unknown> => {
       const { members, ...group } = await describeConsumers(client, member!.groupId);
-      return { ...group, members: [...new Map(rowsOf(members).map((one) => [one.memberId, one])).values()] };
+      return { ...group, members: [...new Map(asList(members).map((one) => [one.memberId, one])).values()] };
     };
     const before = await look();
 

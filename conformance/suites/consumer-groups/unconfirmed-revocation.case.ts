@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   type Consumer,
   consumerApis,
@@ -39,7 +39,7 @@ export default defineCase({
     ] as const;
 
     const { groupState, members } = await describeConsumers(client, a.groupId);
-    const targets = rowsOf(members).flatMap(({ targetAssignment }) => targetAssignment as readonly string[]);
+    const targets = asList(members).flatMap(({ targetAssignment }) => targetAssignment as readonly string[]);
     expect(
       'CGP-013.1',
       [groupState, targets.sort()],

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
 
@@ -14,7 +14,7 @@ export default defineCase({
     const name = topicName();
     const replicas = cluster.nodes.slice(0, client.replicationFactor);
     const expectPartitions = async (count: number, api: string): Promise<void> => {
-      const { length } = rowsOf((await grown(client, name, count))?.partitions);
+      const { length } = asList((await grown(client, name, count))?.partitions);
       expect('TOP-064', length, `partitions after ${api} with an assignment`).equals(count).orStop();
     };
 

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
@@ -70,7 +70,7 @@ async function expectDeletionTimesOut(
   const send = async (): Promise<unknown> => {
     const topics = [by === 'name' ? { name } : { name: null, topicId }];
     const { responses } = await client.call('DeleteTopics', 6, { topics, timeoutMs });
-    return rowsOf(responses).find((row) => row.name === name || row.topicId === topicId)?.errorCode;
+    return asList(responses).find((row) => row.name === name || row.topicId === topicId)?.errorCode;
   };
   const what = `DeleteTopics by ${by} with a timeout of ${timeoutMs} ms`;
   await expectNoEffect(context, async () => await partitionState(client, name), [

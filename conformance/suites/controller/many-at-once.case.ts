@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
@@ -64,7 +64,7 @@ export default defineCase({
           await connection.receive(2 * timeoutMs),
           `response to ${api}`,
         );
-        const [result] = rowsOf(body.topics ?? body.responses);
+        const [result] = asList(body.topics ?? body.responses);
         expect('TOP-059', result?.errorCode, `error code of ${api}`).isError('NONE').orStop();
         const awaited = promised('TOP-059', `the result of ${api} in Metadata`);
         await client.waitFor(

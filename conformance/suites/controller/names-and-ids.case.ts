@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { existing } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 
 const [noId, unusedId] = ['AAAAAAAAAAAAAAAAAAAAAA', 'AAAAAAAAAAAAAAAAAAAnEA'];
 
@@ -29,7 +29,7 @@ export default defineCase({
       ...[idTwice.id, byId.id, unusedId, idTwice.id, alsoById.id].map((topicId) => ({ name: null, topicId })),
     ];
     const { responses } = await client.call('DeleteTopics', 6, { topics, timeoutMs: 15_000 });
-    const results = rowsOf(responses).map(
+    const results = asList(responses).map(
       ({ name, topicId, errorCode }) => `${name} ${topicId} ${errorCode}`,
     );
     const wanted = [

@@ -1,7 +1,7 @@
 /** Validates requests that a controller must refuse for their size. */
 import type { Client } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { unexpected } from '../../driver/endings.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -24,5 +24,5 @@ export async function validate(
     return unexpected(reply.kind === 'closed' ? 'closed' : 'no-answer', `${api} v${version} got no response`);
 
   const { body } = decodeResponse(api, version, reply.frame);
-  return rowsOf(body.topics ?? body.results).map(({ errorCode }) => errorCode);
+  return asList(body.topics ?? body.results).map(({ errorCode }) => errorCode);
 }

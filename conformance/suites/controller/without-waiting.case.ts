@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -21,7 +21,7 @@ export default defineCase({
         await client.call('Metadata', version, withoutCreation(client, version, [name])),
         name,
       );
-      return rowsOf(topic?.partitions).length;
+      return asList(topic?.partitions).length;
     };
     const changes: readonly (readonly [api: string, body: Tree, partitions: number])[] = [
       ['CreateTopics', { topics: [aTopic(name)] }, 1],

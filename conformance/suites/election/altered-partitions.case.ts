@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -35,7 +35,7 @@ export default defineCase({
         topics,
       });
       return asked.map(
-        ([id]) => rowsOf(rowsOf(answer.topics).find((row) => row.topicId === id)?.partitions)[0] ?? {},
+        ([id]) => asList(asList(answer.topics).find((row) => row.topicId === id)?.partitions)[0] ?? {},
       );
     };
     const state = (isr: readonly number[], partitionEpoch: number): Tree => ({
@@ -86,6 +86,6 @@ export default defineCase({
       brokerEpoch: leader.epoch,
       topics: [{ topicId: otherId, partitions }],
     });
-    expect('ELE-025', rowsOf(topics)[0]?.partitions, 'response in version 2').equals([state(both, 2)]);
+    expect('ELE-025', asList(topics)[0]?.partitions, 'response in version 2').equals([state(both, 2)]);
   },
 });

@@ -1,7 +1,7 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { reorder } from '../../testkit/admin/elections.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -31,8 +31,8 @@ export default defineCase({
         topicPartitions,
         timeoutMs: 30_000,
       });
-      const codes = rowsOf(answer.replicaElectionResults).flatMap(({ topic, partitionResult }) =>
-        rowsOf(partitionResult).map(({ partitionId, errorCode }) => [`${topic}-${partitionId}`, errorCode]),
+      const codes = asList(answer.replicaElectionResults).flatMap(({ topic, partitionResult }) =>
+        asList(partitionResult).map(({ partitionId, errorCode }) => [`${topic}-${partitionId}`, errorCode]),
       );
       return Object.fromEntries(codes);
     };

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
@@ -21,7 +21,7 @@ async function expectForEachPartition(context: CaseContext, follower: number): P
     const preferred = await client.eventually(
       async () => {
         const { responses } = await client.call('Fetch', client.version('Fetch', 12), request);
-        return responses.flatMap((each) => rowsOf(each.partitions).map((row) => row.preferredReadReplica));
+        return responses.flatMap((each) => asList(each.partitions).map((row) => row.preferredReadReplica));
       },
       (found) => found.every((replica) => replica === follower),
     );

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 const rebalanceTimeoutMs = 4_000;
@@ -26,7 +26,7 @@ export default defineCase({
     ])
       .equals([0, present!.id])
       .orStop();
-    const instances = rowsOf(members).map(({ groupInstanceId }) => groupInstanceId);
+    const instances = asList(members).map(({ groupInstanceId }) => groupInstanceId);
     expect('GRP-032.1', instances.sort(), 'instance ids returned to the leader', 'cluster-state').equals([
       'absent',
       'present',
@@ -45,7 +45,7 @@ export default defineCase({
     await present!.mustJoin();
     await again.receiveJoin();
     const ids = [present!, again]
-      .flatMap(({ joined }) => rowsOf(joined.members))
+      .flatMap(({ joined }) => asList(joined.members))
       .map(({ memberId }) => memberId);
     expect('GRP-032.2', ids.sort(), 'member ids returned to the leader', 'cluster-state').equals(
       [again.id, present!.id].sort(),

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   findGroup,
   groupApis,
@@ -51,7 +51,7 @@ export default defineCase({
       const { protocolName } = await upgraded.join();
       await changing.receiveJoin();
       expect('GRP-043.1', protocolName, `protocol ${what}`).equals(protocol).orStop();
-      const told = members.flatMap(({ joined }) => rowsOf(joined.members)).map(({ metadata }) => metadata);
+      const told = members.flatMap(({ joined }) => asList(joined.members)).map(({ metadata }) => metadata);
       expect('GRP-004.2', told, `metadata for the leader ${what}`).equals(
         members.map(() => subscription(protocol)),
       );

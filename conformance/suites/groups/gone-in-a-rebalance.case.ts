@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   findGroup,
   type Group,
@@ -26,7 +26,7 @@ export default defineCase({
   async run(context) {
     const { client, expect } = context;
     const memberIds = async (group: Group): Promise<unknown[]> =>
-      rowsOf((await group.describe()).members).map(({ memberId }) => memberId);
+      asList((await group.describe()).members).map(({ memberId }) => memberId);
     /** A group in which the first member has joined again, and waits for the other member. */
     const waitingFor = async (name: string, options: MemberOptions): Promise<[Member, Member]> => {
       const members = await (await findGroup(context, name)).stable(long, options);
@@ -41,7 +41,7 @@ export default defineCase({
     const expectAlone = async (leader: Member, what: string): Promise<void> => {
       const joined = await leader.poll(patienceMs);
       await client.expectAlive();
-      const ids = rowsOf(joined?.members).map(({ memberId }) => memberId);
+      const ids = asList(joined?.members).map(({ memberId }) => memberId);
       expect('GRP-038', [joined?.errorCode, ids], `error code and members of JoinGroup after ${what}`, {
         compares: ['error', 'cluster-state'],
         api: 'JoinGroup',

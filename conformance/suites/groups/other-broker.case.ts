@@ -2,9 +2,10 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import {
   findGroup,
@@ -74,7 +75,7 @@ function withoutMember(client: Client, groupId: string, name: string): Row[] {
 
 /** The state of the group or its offset, if the response has one. */
 function resultIn(response: Tree): unknown {
-  const group = rowsOf(response.groups)[0] ?? response;
+  const group = asList(response.groups)[0] ?? response;
   return group.groupState ?? onlyRow(group.topics)?.committedOffset ?? null;
 }
 

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
@@ -12,7 +12,7 @@ async function groupOfStaticMembers(context: CaseContext) {
   const [staying, removed] = await group.stable({ instanceId: 'staying' }, { instanceId: 'removed' });
   const leave = async (memberId: string, groupInstanceId: string): Promise<unknown> => {
     const body = { groupId: group.id, members: [{ memberId, groupInstanceId }] };
-    return rowsOf((await client.call('LeaveGroup', body)).members)[0]?.errorCode;
+    return asList((await client.call('LeaveGroup', body)).members)[0]?.errorCode;
   };
 
   const refusals: Refusal[] = [
@@ -64,7 +64,7 @@ export default defineCase({
         );
       },
     );
-    const instances = rowsOf((await staying!.join()).members).map(({ groupInstanceId }) => groupInstanceId);
+    const instances = asList((await staying!.join()).members).map(({ groupInstanceId }) => groupInstanceId);
     expect('GRP-031.1', instances, 'instance ids in the next generation', 'cluster-state').equals([
       'staying',
     ]);

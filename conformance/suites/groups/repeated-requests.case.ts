@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { bytes, findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
 
 /** A broker may never answer the request that it has read first. */
@@ -48,7 +48,7 @@ export default defineCase({
       const joined = member.took(await client.waitFor(response, () => member.poll(pollMs)));
       expect(
         'GRP-041.2',
-        [joined.errorCode, joined.generationId, joined.leader, rowsOf(joined.members).length],
+        [joined.errorCode, joined.generationId, joined.leader, asList(joined.members).length],
         'error code, generation, leader and number of members in a JoinGroup before SyncGroup',
         ['error', 'cluster-state', 'cluster-state', 'cluster-state'],
       )

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 
 /** From this version on a leader can be told that there is nothing to assign. */
@@ -27,7 +27,7 @@ export default defineCase({
 
     const again = await group.member(options);
     const { leader, skipAssignment, members } = await again.join();
-    const ids = rowsOf(members)
+    const ids = asList(members)
       .map(({ memberId }) => memberId)
       .sort();
     if (joinVersion >= skipsSince)

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
@@ -117,7 +118,7 @@ export default defineCase({
     await client.expectAlive();
     expect(
       'GRP-010.1',
-      [alone?.errorCode, rowsOf(alone?.members).length],
+      [alone?.errorCode, asList(alone?.members).length],
       'error code and number of members when a stored member does not join again',
       ['error', 'cluster-state'],
     ).equals([0, 1]);

@@ -1,8 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { TopicChanges } from './topic-changes.ts';
@@ -34,7 +35,7 @@ export default defineCase({
       const body = { topics: [aTopic(topic)], timeoutMs };
       await connection.send('CreateTopics', client.version('CreateTopics', 7), body);
       const answer = await brokers.answerOn(connection, timeoutMs + 1_000);
-      if (rowsOf(answer?.topics)[0]?.errorCode === NONE) acknowledged.push(topic);
+      if (asList(answer?.topics)[0]?.errorCode === NONE) acknowledged.push(topic);
     };
     await brokers.isolate(isolated);
     await tryCreation(early!, topicName('before-successor'));

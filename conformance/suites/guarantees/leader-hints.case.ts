@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
-import { Brokers, onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
+import { Brokers, onlyRow } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, producedRow } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
@@ -18,7 +19,7 @@ interface Hint {
 function hintIn(answer: Tree | undefined, row: Tree | undefined): Hint | undefined {
   const { leaderId = -1, leaderEpoch } = (row?.currentLeader ?? {}) as Tree;
   if (row?.errorCode === 0 || leaderId === -1) return undefined;
-  const endpoint = rowsOf(answer?.nodeEndpoints).find(({ nodeId }) => nodeId === leaderId);
+  const endpoint = asList(answer?.nodeEndpoints).find(({ nodeId }) => nodeId === leaderId);
   return { leader: leaderId, leaderEpoch, address: endpoint && `${endpoint.host}:${endpoint.port}` };
 }
 

@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation } from '../../driver/waits.ts';
-import { Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { findGroup, groupApis, Member } from '../../testkit/groups/classic-member.ts';
@@ -60,7 +61,7 @@ export default defineCase({
         // No answer: the broker waits for the first member to join again.
         const joined: Tree | undefined = await second.poll(joinMs);
         if (joined === undefined || isRefused(joined.errorCode, `JoinGroup at broker ${node}`)) return;
-        const isAlone = joined.leader === joined.memberId && rowsOf(joined.members).length === 1;
+        const isAlone = joined.leader === joined.memberId && asList(joined.members).length === 1;
         expect(
           'GUA-027.1',
           isAlone && (await first.heartbeat()) === 0,

@@ -6,7 +6,7 @@
  */
 import type { Client } from '../../driver/client/client.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
-import { type KeyType, rowsOf } from '../../driver/client/destinations.ts';
+import { asList, type KeyType } from '../../driver/client/destinations.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -108,7 +108,7 @@ export const spanningRequests: Readonly<Record<string, SpanningRequest>> = {
       groups: [{ groupId: key, topics: [{ name: topic, partitionIndexes: [0] }] }],
     }),
     result: ({ topics }) => ({
-      committedOffsets: rowsOf(rowsOf(topics)[0]?.partitions).map((row) => row.committedOffset),
+      committedOffsets: asList(asList(topics)[0]?.partitions).map((row) => row.committedOffset),
     }),
   },
   Produce: { ...produce, versions: { from: 3, to: 12 } },
@@ -150,7 +150,7 @@ export const spanningRequests: Readonly<Record<string, SpanningRequest>> = {
     prepare: async (client, entry) =>
       await store(client, entry, { ...(await client.initProducerId()), baseSequence: 0 }),
     body: ({ topic, partition }) => ({ topics: [{ name: topic, partitionIndexes: [partition] }] }),
-    result: ({ activeProducers }) => ({ producerIds: rowsOf(activeProducers).map((row) => row.producerId) }),
+    result: ({ activeProducers }) => ({ producerIds: asList(activeProducers).map((row) => row.producerId) }),
   },
   FindCoordinator: {
     api: 'FindCoordinator',
@@ -187,7 +187,7 @@ export const spanningRequests: Readonly<Record<string, SpanningRequest>> = {
         topicPartitions: [],
       }),
     body: ({ key }) => ({ groupIds: [key] }),
-    result: ({ members }, { key }) => ({ hasItsMember: rowsOf(members).some((row) => row.memberId === key) }),
+    result: ({ members }, { key }) => ({ hasItsMember: asList(members).some((row) => row.memberId === key) }),
   },
   DeleteGroups: {
     ...ofGroups,
@@ -215,22 +215,22 @@ export const spanningRequests: Readonly<Record<string, SpanningRequest>> = {
 export function bodyOf(request: SpanningRequest, entries: readonly Entry[], sending: Sending): Tree {
   const [outer, inner] = request.asked;
   const listOf = (some: readonly Entry[]): Tree[] =>
-    some.flatMap((entry) => rowsOf(request.body(entry, sending)[outer]));
+    some.flatMap((entry) => asList(request.body(entry, sending)[outer]));
   const first = request.body(entries[0]!, sending);
   if (inner === undefined) return { ...first, [outer]: listOf(entries) };
   const topics = [...new Set(entries.map(({ topic }) => topic))]
     .map((name) => listOf(entries.filter(({ topic }) => topic === name)))
-    .map((parts) => ({ ...parts[0], [inner]: parts.flatMap((part) => rowsOf(part[inner])) }));
+    .map((parts) => ({ ...parts[0], [inner]: parts.flatMap((part) => asList(part[inner])) }));
   return { ...first, [outer]: topics };
 }
 
 /** The rows of the response that name the entry. */
 export function rowsFor({ answered: [outer, inner] }: SpanningRequest, response: Tree, entry: Entry): Tree[] {
-  const rows = rowsOf(response[outer]);
+  const rows = asList(response[outer]);
   if (inner === undefined)
     return rows.filter((row) => (row.groupId ?? row.transactionalId ?? row.key) === entry.key);
   return rows
     .filter((row) => (row.name ?? row.topic) === entry.topic || row.topicId === entry.id)
-    .flatMap((row) => rowsOf(row[inner]))
+    .flatMap((row) => asList(row[inner]))
     .filter((row) => (row.partitionIndex ?? row.index ?? row.partition) === entry.partition);
 }

@@ -1,3 +1,3 @@
-import { columnCase } from '../../testkit/emulated-clients/column-case.ts';
+import { clientFeatureCase } from '../../testkit/emulated-clients/client-feature-case.ts';
 
-export default columnCase('idempotence');
+export default clientFeatureCase('idempotence');

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { preparation } from '../../driver/waits.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { deleteAtLeader, untilLogStart } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
@@ -69,8 +69,8 @@ export default defineCase({
     expect('DRC-007.2', reply, 'response to the waiting request when all followers start at offset 3')
       .isAnswer()
       .orStop();
-    const results = rowsOf(reply.kind === 'answer' ? reply.body.topics : [])
-      .flatMap(({ partitions }) => rowsOf(partitions))
+    const results = asList(reply.kind === 'answer' ? reply.body.topics : [])
+      .flatMap(({ partitions }) => asList(partitions))
       .map(({ errorCode, lowWatermark }) => [errorCode, lowWatermark]);
     expect('DRC-007.2', results, 'error codes and low watermarks', ['error']).equals([
       [NONE, 3n],

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 
@@ -23,7 +23,7 @@ export default defineCase({
     await endsOnceStable(context, topic, end, client.version('Fetch'));
 
     const { partition } = await client.fetch(topic, 0, 0n, { isolationLevel: 1 });
-    const firstOffsets = rowsOf(partition.abortedTransactions).map(({ firstOffset }) => Number(firstOffset));
+    const firstOffsets = asList(partition.abortedTransactions).map(({ firstOffset }) => Number(firstOffset));
     expect('MARK-033', firstOffsets, 'first offsets of the aborted transactions', 'records').equals(
       firstOffsets.toSorted((one, other) => one - other),
     );

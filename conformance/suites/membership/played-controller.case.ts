@@ -10,10 +10,10 @@ import {
 import type { BrokerHeartbeatRequest } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -92,9 +92,9 @@ function refusalOf(envelope: Received, shift = 0): Tree {
   const errorCode = INVALID_CONFIG;
   const answer =
     api === 'CreateTopics'
-      ? { topics: rowsOf(body.topics).map(({ name = '' }) => ({ name, errorCode })) }
+      ? { topics: asList(body.topics).map(({ name = '' }) => ({ name, errorCode })) }
       : {
-          responses: rowsOf(body.resources).map(({ resourceType = 0, resourceName = '' }) => ({
+          responses: asList(body.resources).map(({ resourceType = 0, resourceName = '' }) => ({
             resourceType,
             resourceName,
             errorCode,
@@ -180,7 +180,7 @@ async function createTopics(
   const name = topicName('automatic');
   const created: string[] = [];
   const note = (how: string, { topics }: Tree): void =>
-    void created.push(`${how} ${rowsOf(topics)[0]?.name}`);
+    void created.push(`${how} ${asList(topics)[0]?.name}`);
   controller.answers = {
     Envelope: (envelope) => {
       note('Envelope', requestIn(envelope).body);
@@ -189,7 +189,7 @@ async function createTopics(
     CreateTopics: ({ body }) => {
       note('CreateTopics', body);
       return {
-        topics: rowsOf(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: INVALID_CONFIG })),
+        topics: asList(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: INVALID_CONFIG })),
       };
     },
   };

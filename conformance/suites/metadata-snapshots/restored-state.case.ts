@@ -1,11 +1,12 @@
 import { INVALID_UPDATE_VERSION, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
@@ -110,7 +111,7 @@ export default defineCase({
         allowAutoTopicCreation: false,
       });
       const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-      const features = rowsOf((await client.call('ApiVersions', 3, software)).finalizedFeatures);
+      const features = asList((await client.call('ApiVersions', 3, software)).finalizedFeatures);
       const eligible = {
         topics: [{ name: topicName('eligible') }],
         responsePartitionLimit: 10,

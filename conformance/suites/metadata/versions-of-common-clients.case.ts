@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 
 /** The newest versions that clients of Apache Kafka 2.1 send, by API key. */
 const ofOldestClients: readonly (readonly [api: string, key: number, version: number])[] = [
@@ -56,7 +56,7 @@ export default defineCase({
   checks: ['META-027', 'META-028', 'META-034'],
 
   async run({ client, expect }) {
-    const advertised = rowsOf((await client.call('ApiVersions', 0, {})).apiKeys);
+    const advertised = asList((await client.call('ApiVersions', 0, {})).apiKeys);
     const lowestOf = (key: number): number =>
       Number(advertised.find(({ apiKey }) => apiKey === key)?.minVersion ?? 0);
     expect('META-027', lowestOf(0), 'lowest version of Produce').equals(0);

@@ -5,8 +5,9 @@
  * Shape   partitions by `topic/number`; other entities by the path of their znode. An entity without settings
  *         is the same as none.
  */
+
+import { asList } from '../../driver/client/destinations.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { statePath } from '../../testkit/cluster/zk-topics.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -143,7 +144,7 @@ export const token = (tokenId: string, expiryTimestamp: number): Tree => ({
  */
 function comparable(znode: Tree): Tree | undefined {
   if (znode.tokenId !== undefined) return znode;
-  const acls = rowsOf(znode.acls).map(
+  const acls = asList(znode.acls).map(
     (acl) => `${acl.permissionType} ${acl.principal} ${acl.operation} ${acl.host}`,
   );
   const values = Object.entries(znode.config ?? {}).map(([name, value]) => {

@@ -2,7 +2,7 @@
 
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { requireSettled } from '../../testkit/cluster/expected-response.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -26,7 +26,7 @@ function resultsIn(row: Tree, partitions: readonly Value[] = [], path = ''): str
   const here = `${path}${names.map((name) => `${name} `).join('')}`;
   return fields.flatMap(([key, value]) => {
     if (!compared.test(key))
-      return rowsOf(value).flatMap((each) =>
+      return asList(value).flatMap((each) =>
         typeof each === 'object' ? resultsIn(each, partitions, here) : [],
       );
     return `${here}${key}=${key === 'errorCode' ? errorName(Number(value)) : String(value).slice(0, 20)}`;
@@ -62,7 +62,7 @@ export async function compareEntries(
     await requester.request(api, version, body(entries));
   const named = (responses: Tree[]): Tree[] =>
     unnamedResults
-      ? responses.flatMap((each) => rowsOf(each[unnamedResults])).map((row, index) => ({ ...row, index }))
+      ? responses.flatMap((each) => asList(each[unnamedResults])).map((row, index) => ({ ...row, index }))
       : responses;
 
   const alone: Tree[] = [];

@@ -2,7 +2,7 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import { hasError, rowsOf } from '../../driver/client/destinations.ts';
+import { asList, hasError } from '../../driver/client/destinations.ts';
 import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { requireApis } from '../../testkit/cluster/versions.ts';
@@ -33,7 +33,7 @@ function resultsIn(row: Tree, shown: readonly string[], outer: readonly Value[] 
   return Object.entries(row).flatMap(([key, value]) => {
     if (key === 'errorCode' && value !== NONE) return [...names, errorName(Number(value)) ?? value].join(' ');
     if (shown.includes(key)) return [...names, `${key}=${textOf(value)}`].join(' ');
-    return rowsOf(value).flatMap((entry) =>
+    return asList(value).flatMap((entry) =>
       typeof entry === 'object' ? resultsIn(entry, shown, names) : [],
     );
   });

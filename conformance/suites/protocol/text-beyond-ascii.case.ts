@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
@@ -29,8 +29,8 @@ export default defineCase({
     const topics = [{ name: topic, partitionIndexes: [0] }];
     await context.eachRequiredExample(texts.entries(), async ([at, metadata]) => {
       await storeOffsets(client, groupId, [{ topic, offset: BigInt(at), metadata }], committing);
-      const [found] = rowsOf((await client.call('OffsetFetch', version, { groupId, topics })).topics);
-      const [partition] = rowsOf(found?.partitions);
+      const [found] = asList((await client.call('OffsetFetch', version, { groupId, topics })).topics);
+      const [partition] = asList(found?.partitions);
       const what = `metadata of ${Buffer.byteLength(metadata)} bytes and ${[...metadata].length} characters`;
       expect('WIRE-022', partition?.metadata, what).equals(metadata);
     });

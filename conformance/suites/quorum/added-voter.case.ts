@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
@@ -36,9 +36,9 @@ export default defineCase({
     if ((await untilAccepted(async () => await administrator.setVersion(1))) !== 0)
       untestable('kraft.version does not become 1 (QUO-069)');
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-    const nodes = rowsOf((await atLeader.request('DescribeQuorum', { topics })).nodes);
+    const nodes = asList((await atLeader.request('DescribeQuorum', { topics })).nodes);
     const listenersOf = (id: number): readonly Tree[] =>
-      rowsOf(nodes.find(({ nodeId }) => nodeId === id)?.listeners);
+      asList(nodes.find(({ nodeId }) => nodeId === id)?.listeners);
     const keys = await administrator.voters();
     const [key, otherKey] = [returning, other].map(
       (wanted) => keys.find(({ id }) => id === wanted) ?? untestable('DescribeQuorum lacks a voter'),
@@ -78,7 +78,7 @@ export default defineCase({
       send: async () => (await receiver.request(api, { ...bodies[api], ...changes })).errorCode,
     });
     const voters = async (): Promise<unknown> =>
-      rowsOf((await atLeader.request('DescribeQuorum', { topics })).nodes);
+      asList((await atLeader.request('DescribeQuorum', { topics })).nodes);
     await expectNoEffect(context, voters, [
       ...Object.keys(bodies).flatMap((api) => [
         refusal(api, 'for another cluster', 'INCONSISTENT_CLUSTER_ID', {
@@ -119,7 +119,7 @@ export default defineCase({
     );
     expect(
       'QUO-077',
-      rowsOf(created)[0]?.errorCode,
+      asList(created)[0]?.errorCode,
       'error code of CreateTopics when the majority needs the added voter',
     ).isError('NONE');
   },

@@ -11,9 +11,9 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { removalOf } from '../../testkit/admin/voter-administrator.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataFetch } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
@@ -132,7 +132,7 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
   );
 
   const silent =
-    rowsOf((await quorum.describe()).currentVoters).find(({ replicaId }) => replicaId === second.id) ?? {};
+    asList((await quorum.describe()).currentVoters).find(({ replicaId }) => replicaId === second.id) ?? {};
   expect(
     'QUO-081',
     [silent.logEndOffset, silent.lastFetchTimestamp, silent.lastCaughtUpTimestamp],
@@ -168,7 +168,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   await removal.send('RemoveRaftVoter', 0, removalOf(second));
   await quorum.waitFor(
     preparation('the removal of a voter'),
-    async () => rowsOf((await quorum.describe()).currentVoters).length === 2,
+    async () => asList((await quorum.describe()).currentVoters).length === 2,
   );
 
   const position = {

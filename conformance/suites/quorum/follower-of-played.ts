@@ -1,6 +1,6 @@
 import type { CaseContext } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { described, TOPIC } from '../../testkit/admin/configs.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Answer, FakeQuorumMember, Received } from '../../testkit/peers/fake-quorum-member.ts';
 
@@ -41,9 +41,9 @@ export async function appliedSettings(
 ): Promise<string[][]> {
   const keys = [committedKey, removedKey, snapshotKey];
   const resources = [{ resourceType: TOPIC, resourceName: topicName('kept'), configurationKeys: keys }];
-  const [atController] = rowsOf((await quorum.controller.call('DescribeConfigs', { resources })).results);
+  const [atController] = asList((await quorum.controller.call('DescribeConfigs', { resources })).results);
   const atBroker = [...(await described(client, TOPIC, topicName('kept'), keys)).values()];
-  return [rowsOf(atController?.configs), atBroker].map((rows) =>
+  return [asList(atController?.configs), atBroker].map((rows) =>
     keys.filter((key) => rows.some((row) => row.name === key && row.value === value)),
   );
 }

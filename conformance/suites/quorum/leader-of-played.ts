@@ -10,9 +10,9 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { metadataFetch } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -164,7 +164,7 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
   const { currentVoters, observers } = await quorum.describe();
   const rows = (all: unknown): unknown[] =>
     [first, second].flatMap(({ id }) =>
-      rowsOf(all)
+      asList(all)
         .filter(({ replicaId }) => replicaId === id)
         .map(({ replicaDirectoryId, logEndOffset }) => [id, replicaDirectoryId, logEndOffset]),
     );
@@ -221,7 +221,7 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
       partition.leaderEpoch,
       body.voterId,
       partition.voterDirectoryId,
-      rowsOf(body.leaderEndpoints).length,
+      asList(body.leaderEndpoints).length,
     ],
     'leader, epoch, voter, its directory and number of endpoints in the second BeginQuorumEpoch to the silent voter',
   ).equals([node, epoch, second.id, second.directoryId, 1]);
@@ -237,7 +237,7 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
   const named = ends.map(({ leaderId, leaderEpoch, preferredCandidates }) => [
     leaderId,
     leaderEpoch,
-    rowsOf(preferredCandidates).map(({ candidateId }) => candidateId),
+    asList(preferredCandidates).map(({ candidateId }) => candidateId),
   ]);
   const wanted = [node, epoch, [first.id, second.id]];
   expect('QUO-083', named, 'leader, epoch and successors in EndQuorumEpoch to each voter')

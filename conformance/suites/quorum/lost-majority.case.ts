@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
     );
     expect('QUO-064.2', state, 'response of the leader to DescribeQuorum').isError('NOT_LEADER_OR_FOLLOWER');
     const reply = await creating.receive(60_000);
-    const result = reply.kind === 'answer' ? rowsOf(reply.body.topics)[0] : undefined;
+    const result = reply.kind === 'answer' ? asList(reply.body.topics)[0] : undefined;
     expect(
       'QUO-064.1',
       result?.errorCode,

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { fakeBrokerConfig, unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -25,7 +26,7 @@ export default defineCase({
       return onlyRow((await controller.call('DescribeQuorum', { topics })).topics) ?? {};
     };
     const row = async (): Promise<Tree> =>
-      rowsOf((await describe()).observers).find(({ replicaId }) => replicaId === observer.id) ?? {};
+      asList((await describe()).observers).find(({ replicaId }) => replicaId === observer.id) ?? {};
     const position = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch, fetchOffset: highWatermark };
 
     const refusal = (what: string, partition: Tree, request: Tree = {}): Refusal => ({
@@ -62,7 +63,7 @@ export default defineCase({
     expect('QUO-075', behind.lastFetchTimestamp, 'time of its last Fetch', 'time').atLeast(beganMs);
 
     const { currentVoters } = await describe();
-    const voters = rowsOf(currentVoters);
+    const voters = asList(currentVoters);
     expect(
       'QUO-075',
       voters.map(({ replicaId }) => replicaId),

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   ControllerConnection,
   metadataFetch,
@@ -34,8 +34,8 @@ export default defineCase({
   async run(context) {
     const controller = await ControllerConnection.open(context, (await untilLed(context)).leader);
     await context.eachExample(requests, async ([id, api, body, error]) => {
-      const [topic = {}] = rowsOf(body.topics);
-      const [partition = {}] = rowsOf(topic.partitions);
+      const [topic = {}] = asList(body.topics);
+      const [partition = {}] = asList(topic.partitions);
       const second = { ...partition, [api === 'Fetch' ? 'partition' : 'partitionIndex']: 1 };
       const shapes = {
         'a second partition': [{ ...topic, partitions: [partition, second] }],

@@ -1,7 +1,7 @@
 import { NOT_CONTROLLER, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { described, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { configRecord, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
@@ -69,7 +69,7 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { log, node } = quorum;
   const [leader, other] = quorum.voters;
   const { currentVoters } = await quorum.describe();
-  const directoryId = rowsOf(currentVoters).find(({ replicaId }) => replicaId === node)?.replicaDirectoryId;
+  const directoryId = asList(currentVoters).find(({ replicaId }) => replicaId === node)?.replicaDirectoryId;
   const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   quorum.highWatermark = log.end.endOffset;
   await quorum.lead(leader);

@@ -3,8 +3,8 @@
  */
 import { SNAPSHOT_NOT_FOUND, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { BROKER, TOPIC } from '../../testkit/admin/configs.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import {
   configRecord,
@@ -153,7 +153,7 @@ export async function expectOwnSnapshots(
     'SNP-001',
     [
       fieldsOf('KRAFT_VERSION').kRaftVersion,
-      sorted(rowsOf(fieldsOf('KRAFT_VOTERS').voters).map(({ voterId }) => voterId)),
+      sorted(asList(fieldsOf('KRAFT_VOTERS').voters).map(({ voterId }) => voterId)),
     ],
     'kraft.version and voters in that snapshot',
   ).equals([1, sorted([node, ...voters.map(({ id }) => id)])]);

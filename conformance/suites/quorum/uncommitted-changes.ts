@@ -2,9 +2,9 @@
 
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -21,7 +21,7 @@ export const growth = (name: string, count: number): Request => [
 ];
 
 export async function leaderEnd(quorum: FakeQuorum): Promise<bigint> {
-  const own = rowsOf((await quorum.describe()).currentVoters).find(
+  const own = asList((await quorum.describe()).currentVoters).find(
     ({ replicaId }) => replicaId === quorum.node,
   );
   return (own?.logEndOffset ?? -1n) as bigint;

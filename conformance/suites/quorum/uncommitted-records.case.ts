@@ -1,8 +1,8 @@
 import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import {
   ControllerConnection,
   describeQuorum,
@@ -63,7 +63,7 @@ export default defineCase({
       (await untilLed(context, followers, promised('QUO-062', 'another active controller'))).leader,
     );
     const create = async (): Promise<unknown> =>
-      rowsOf(
+      asList(
         (
           await successor.call('CreateTopics', {
             topics: [assigned(next, [[0, cluster.nodes]])],
@@ -92,7 +92,7 @@ export default defineCase({
         resourceName,
         configurationKeys: [],
       }));
-      const results = rowsOf((await former.request('DescribeConfigs', { resources })).results);
+      const results = asList((await former.request('DescribeConfigs', { resources })).results);
       return names.filter((name) =>
         results.some((row) => row.resourceName === name && row.errorCode === NONE),
       );

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   applyQuotas,
   firstPartition,
@@ -39,7 +39,7 @@ export default defineCase({
     const connection = await traffic.connect();
     const full = traffic.fetchBody({ offset: baseOffset });
     const atEnd = traffic.fetchBody({ topic: trimmed, offset: BigInt(rounds) });
-    const topics = [...rowsOf(full.topics), ...rowsOf(atEnd.topics)];
+    const topics = [...asList(full.topics), ...asList(atEnd.topics)];
     const { sessionId = 0 } = await traffic.fetch(clientId, { ...full, topics, sessionEpoch: 0 }, connection);
     if (sessionId === 0) untestable('the broker has opened no fetch session');
 
@@ -48,7 +48,7 @@ export default defineCase({
     const fetchNext = async (forgottenTopicsData: readonly Tree[] = []): Promise<Tree> => {
       const body = { ...full, topics: [], forgottenTopicsData, sessionId, sessionEpoch: ++sessionEpoch };
       const response = await traffic.fetch(clientId, body, connection);
-      const responses = rowsOf(response.responses).filter(({ topic }) => topic === trimmed);
+      const responses = asList(response.responses).filter(({ topic }) => topic === trimmed);
       toldLogStart = firstPartition({ responses })?.logStartOffset ?? toldLogStart;
       return response;
     };

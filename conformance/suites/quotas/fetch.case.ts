@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import {
   applyQuotas,
   firstPartition,
@@ -47,7 +47,7 @@ export default defineCase({
     expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').isError(
       'NONE',
     );
-    expect('QTA-009', rowsOf(throttled.responses).length, 'topics of the throttled response').equals(0);
+    expect('QTA-009', asList(throttled.responses).length, 'topics of the throttled response').equals(0);
     expect('QTA-009', throttled.sessionId, 'session id of the throttled response').equals(0);
 
     const connection = await traffic.connect();

@@ -4,7 +4,7 @@
  */
 import { NONE, THROTTLING_QUOTA_EXCEEDED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { throttleOf } from '../../testkit/security/quota-traffic.ts';
 import { quotaApis } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -63,7 +63,7 @@ export class Mutations {
     const connection = await client.connect(cluster.nodes.find((id) => id === controllerId));
     const response = await connection.request(api, version, body, { clientId: this.#clientId });
     await connection.close();
-    const [result] = rowsOf(response.topics ?? response.results ?? response.responses);
+    const [result] = asList(response.topics ?? response.results ?? response.responses);
     return { topic, errorCode: result?.errorCode, throttleMs: throttleOf(response) };
   }
 }

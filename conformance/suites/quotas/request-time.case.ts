@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { isThrottled, throttleOf } from '../../testkit/security/quota-traffic.ts';
 import { ofClient, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
@@ -30,7 +30,7 @@ export default defineCase({
     };
     const throttled = await client.eventually(ask, isThrottled);
     expect('QTA-015', throttleOf(throttled), 'throttle time of Metadata').atLeast(1).orStop();
-    expect('QTA-015', rowsOf(throttled.brokers).length, 'brokers in the throttled response').atLeast(1);
+    expect('QTA-015', asList(throttled.brokers).length, 'brokers in the throttled response').atLeast(1);
     expect('QTA-016', throttleOf(throttled), 'throttle time far above the quota').atMost(windowMs);
   },
 });

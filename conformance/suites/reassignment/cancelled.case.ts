@@ -1,9 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { rolesOf, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { eventualPartition, sorted, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
@@ -82,7 +82,7 @@ export default defineCase({
       .orStop();
     const topics = [{ name: shrunk, partitionIndexes: [0] }];
     const listed = await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
-    const rows: readonly Tree[] = rowsOf(rowsOf(listed.topics)[0]?.partitions);
+    const rows: readonly Tree[] = asList(asList(listed.topics)[0]?.partitions);
     expect(
       'RAS-018',
       rows.map((row) => [sorted(row.replicas), row.addingReplicas, row.removingReplicas]),

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, keyedRows, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 import { movePartition } from './move-partition.ts';
 
 export default defineCase({
@@ -15,10 +15,12 @@ export default defineCase({
     const table = await Table.create(context, topicName(), {}, segmentBytes, {
       replicas: [cluster.nodes[0]!],
     });
-    await table.send(rowsOf(3, 3, 'replaced'));
-    await table.send(rowsOf(5, 2, 'partly kept', 'other'));
-    await table.send(rowsOf(3, 3, 'replaced again'));
-    const before = dataOf(await table.cleanRound('CMP-019', rowsOf(3, 3, 'kept'), 'offsets before the move'));
+    await table.send(keyedRows(3, 3, 'replaced'));
+    await table.send(keyedRows(5, 2, 'partly kept', 'other'));
+    await table.send(keyedRows(3, 3, 'replaced again'));
+    const before = dataOf(
+      await table.cleanRound('CMP-019', keyedRows(3, 3, 'kept'), 'offsets before the move'),
+    );
 
     await movePartition(context, table.topic);
     expect('RAS-021.2', dataOf(await table.read()), 'records after the move', 'log').equals(before);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -27,8 +27,8 @@ export default defineCase({
         topics,
         ...more,
       });
-      const codes = rowsOf(responses).flatMap(({ name, partitions }) =>
-        rowsOf(partitions).map(({ partitionIndex, errorCode }) => [`${name}-${partitionIndex}`, errorCode]),
+      const codes = asList(responses).flatMap(({ name, partitions }) =>
+        asList(partitions).map(({ partitionIndex, errorCode }) => [`${name}-${partitionIndex}`, errorCode]),
       );
       return Object.fromEntries(codes);
     };

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -23,8 +23,8 @@ export default defineCase({
     const [topic, other] = [topicName('a'), topicName('b')];
     const list = async (topics: readonly Tree[]): Promise<unknown> => {
       const answer = await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
-      return rowsOf(answer.topics).flatMap(({ name, partitions }) =>
-        rowsOf(partitions).map((row) => [
+      return asList(answer.topics).flatMap(({ name, partitions }) =>
+        asList(partitions).map((row) => [
           name,
           row.partitionIndex,
           sorted(row.addingReplicas),

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { createAssigned, errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
@@ -37,14 +37,14 @@ export default defineCase({
       (await zookeeper.get(`/brokers/topics/${topic}`))?.data;
     const grow = async (name: string): Promise<unknown> => {
       const body = { topics: [{ name, count: 3, assignments: null }], timeoutMs: 3_000, validateOnly: false };
-      return rowsOf((await client.call('CreatePartitions', body)).results)[0]?.errorCode;
+      return asList((await client.call('CreatePartitions', body)).results)[0]?.errorCode;
     };
     const list = async (...partitionIndexes: readonly number[]): Promise<unknown> => {
       const { topics } = await client.call('ListPartitionReassignments', 0, {
         timeoutMs: 30_000,
         topics: [{ name: moved, partitionIndexes }],
       });
-      return rowsOf(rowsOf(topics)[0]?.partitions).map((row) => [
+      return asList(asList(topics)[0]?.partitions).map((row) => [
         row.partitionIndex,
         row.addingReplicas,
         row.removingReplicas,

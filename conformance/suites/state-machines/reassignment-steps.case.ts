@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { errorOfProposal, isDeleted, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
@@ -121,7 +121,7 @@ export default defineCase({
       const wanted = listed.slice(at).sort();
       const left = await client.eventually(
         async () =>
-          rowsOf(jsonOf(await zookeeper.get(orders)).partitions)
+          asList(jsonOf(await zookeeper.get(orders)).partitions)
             .map(({ topic }) => String(topic))
             .sort(),
         ({ length }) => length <= wanted.length,

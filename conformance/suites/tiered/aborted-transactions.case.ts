@@ -3,7 +3,7 @@ import { sequence } from '../../testkit/cluster/sequence.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -48,10 +48,10 @@ export default defineCase({
       expect('TIR-026.1', errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
       expect('TIR-020.1', batches.length, `number of batches at offset ${offset}`).atLeast(1).orStop();
       const delivered = batches.filter(isCommitted((partition.abortedTransactions ?? []) as readonly Tree[]));
-      const committed = rowsOf(batches).filter((row) => !aborted.includes(row.offset));
+      const committed = recordRows(batches).filter((row) => !aborted.includes(row.offset));
       expect(
         'TIR-026',
-        rowsOf(delivered),
+        recordRows(delivered),
         `records that a consumer delivers from offset ${offset} on`,
         'records',
       )

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
-import { expectRows, rowsOf } from '../../testkit/tiered/rows.ts';
+import { expectRows, recordRows } from '../../testkit/tiered/rows.ts';
 import { hasLocalRetention, localBytes, tieredConfigs, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
     const patienceMs = patienceFor(cluster.waits.compactionMs);
     const compacted = await client.within(
       patienceMs,
-      async () => rowsOf(await client.fetchAll(topic.name, 0)),
+      async () => recordRows(await client.fetchAll(topic.name, 0)),
       (rows) => !rows.some(isReplaced),
       tieringPauses,
     );

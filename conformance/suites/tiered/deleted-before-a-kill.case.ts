@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { afterTiering, mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -33,7 +33,7 @@ export default defineCase({
         const what = `of a segment with DeleteRecords ${when}`;
         await topic.expectRead('TIR-059', `the remaining records ${what}`, 7n);
         const { errorCode, batches } = await topic.fetch(5n);
-        const deleted = rowsOf(batches).filter(({ offset }) => offset < 7n);
+        const deleted = recordRows(batches).filter(({ offset }) => offset < 7n);
         expect('TIR-059', deleted, `the deleted records ${what}`, 'records').equals([]);
         expect('TIR-059', errorCode, `error code at a deleted offset ${what}`).isError('OFFSET_OUT_OF_RANGE');
       },

@@ -2,7 +2,7 @@ import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/erro
 import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { boundaryOf, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -22,7 +22,7 @@ async function expectNoSkip(
     expect('TIR-034.1', errorCode, `error code of a Fetch without ${lost}`, 'error').notEquals(
       OFFSET_OUT_OF_RANGE,
     );
-    const rows = rowsOf(batches);
+    const rows = recordRows(batches);
     expect('TIR-034.1', rows, `records without ${lost}`, 'records').equals(
       topic.written(offset).slice(0, rows.length),
     );
@@ -61,7 +61,7 @@ async function expectOthersServed(
   expect('TIR-036', found.get(1)?.errorCode, 'error code of the other partition').isError('NONE');
   expect(
     'TIR-036',
-    rowsOf(parseBatches(records, { tolerant: true })),
+    recordRows(parseBatches(records, { tolerant: true })),
     'records of the other partition',
     'records',
   ).equals(local.written());
@@ -81,7 +81,7 @@ async function expectNoSkipOfDamage(
     expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`, 'error').notEquals(
       OFFSET_OUT_OF_RANGE,
     );
-    const offsets = rowsOf(batches)
+    const offsets = recordRows(batches)
       .map((row) => row.offset)
       .filter((each) => each >= offset);
     expect('TIR-057', offsets, `offsets of a Fetch with ${damage}`, 'records').equals(

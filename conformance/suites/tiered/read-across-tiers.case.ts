@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { boundaryOf, hasLocalRetention } from '../../testkit/tiered/tier.ts';
 import { minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -19,7 +19,7 @@ async function expectEveryOffset(
   await eachExample(sequence(0n, end), async (offset) => {
     const answer = await topic.fetch(offset);
     expect('TIR-020.1', answer.errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
-    const rows = rowsOf(answer.batches).filter((row) => row.offset >= offset);
+    const rows = recordRows(answer.batches).filter((row) => row.offset >= offset);
     expect('TIR-020.1', rows, `records at offset ${offset}`, 'records')
       .equals(topic.written(offset).slice(0, Math.max(1, rows.length)))
       .orStop();

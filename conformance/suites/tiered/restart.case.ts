@@ -4,7 +4,7 @@ import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -27,7 +27,7 @@ async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, i
         .orStop();
     if (found.errorCode === NONE)
       expect('TIR-040.2', found.offset, 'offset of a lookup by time').equals(offset).orStop();
-    const [first] = rowsOf(fetched.batches);
+    const [first] = recordRows(fetched.batches);
     if (first)
       expect('TIR-040.1', first, 'first record', 'records').equals(topic.written(offset)[0]).orStop();
     return first !== undefined && found.errorCode === NONE;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -27,7 +27,7 @@ export default defineCase({
       const found = partitionsOf(await client.call('Fetch', version, body));
       const recordsOf = (index: number): Uint8Array =>
         (found.get(index)?.records ?? new Uint8Array(0)) as Uint8Array;
-      return asked.map(({ index }) => rowsOf(parseBatches(recordsOf(index), { tolerant: true }))[0]);
+      return asked.map(({ index }) => recordRows(parseBatches(recordsOf(index), { tolerant: true }))[0]);
     };
     const rows = await client.within(5_000, firstRows, (found) => !found.includes(undefined), tieringPauses);
     expect('TIR-025', rows, 'first record of each partition').equals(

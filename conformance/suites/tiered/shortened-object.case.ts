@@ -1,6 +1,6 @@
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringPauses } from '../../testkit/tiered/tier.ts';
 import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { allKeys, objectsWith } from './objects.ts';
@@ -20,7 +20,7 @@ async function expectNoSkip(context: CaseContext, topic: TieredTopic, offset: bi
   expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`, 'error').notEquals(
     OFFSET_OUT_OF_RANGE,
   );
-  const rows = rowsOf(batches).filter((row) => row.offset >= offset);
+  const rows = recordRows(batches).filter((row) => row.offset >= offset);
   const first = rows[0]?.offset ?? offset;
   expect('TIR-035', first, `first offset of a Fetch at the lost offset ${offset}`, {
     compares: 'records',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
@@ -80,7 +80,7 @@ export default defineCase({
 async function hasRaisedEpochs(client: Client): Promise<boolean> {
   const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
   const { finalizedFeatures } = await client.call('ApiVersions', 3, software);
-  return rowsOf(finalizedFeatures).some(
+  return asList(finalizedFeatures).some(
     ({ name, maxVersionLevel }) => name === 'transaction.version' && Number(maxVersionLevel) >= 2,
   );
 }

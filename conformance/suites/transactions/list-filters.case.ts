@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -33,7 +33,7 @@ export default defineCase({
         ...filters,
       });
     const listed = async (filters: Tree): Promise<unknown> => {
-      const rows = rowsOf((await list(filters)).transactionStates);
+      const rows = asList((await list(filters)).transactionStates);
       return [open, done].flatMap(({ transactionalId }) =>
         rows.filter((row) => row.transactionalId === transactionalId),
       );

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
@@ -52,7 +52,7 @@ export default defineCase({
         client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
         body,
       );
-      const rows = rowsOf(rowsOf(answer.topics)[0]?.partitions);
+      const rows = asList(asList(answer.topics)[0]?.partitions);
       return partitions.map(
         (asked) => rows.find((row) => row.partitionIndex === asked.partitionIndex)?.errorCode,
       );
@@ -65,7 +65,7 @@ export default defineCase({
     });
     const fetch = async (): Promise<readonly Tree[]> => {
       const body = { groupId, topics: [{ name: topic, partitionIndexes: all }], requireStable: true };
-      const rows = rowsOf(rowsOf((await client.call('OffsetFetch', 7, body)).topics)[0]?.partitions);
+      const rows = asList(asList((await client.call('OffsetFetch', 7, body)).topics)[0]?.partitions);
       return all.map((partition) => rows.find(({ partitionIndex }) => partitionIndex === partition) ?? {});
     };
     const offsets = async (): Promise<unknown[]> =>

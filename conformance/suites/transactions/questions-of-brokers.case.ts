@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -37,10 +37,10 @@ export default defineCase({
       const answer = await connection.call('AddPartitionsToTxn', {
         transactions,
       });
-      const result = rowsOf(answer.resultsByTransaction).find(
+      const result = asList(answer.resultsByTransaction).find(
         (row) => row.transactionalId === transactionalId,
       );
-      const rows = rowsOf(rowsOf(result?.topicResults)[0]?.resultsByPartition);
+      const rows = asList(asList(result?.topicResults)[0]?.resultsByPartition);
       return [0, 1].map(
         (partition) => rows.find(({ partitionIndex }) => partitionIndex === partition)?.partitionErrorCode,
       );

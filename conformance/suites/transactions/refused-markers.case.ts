@@ -1,8 +1,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { whileServing } from '../../testkit/peers/own-requests.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -52,7 +52,7 @@ export default defineCase({
       const topics = [{ name, partitions: [{ partitionIndex: 0, errorCode: errorCodes[error] }] }];
       await listener.answer(waiting.shift()!, { markers: [{ producerId: producer.producerId, topics }] });
       const repeated = await client.eventually(nextMarker, Boolean, serving);
-      const markers = rowsOf(repeated?.body.markers).map(({ producerId, transactionResult }) => [
+      const markers = asList(repeated?.body.markers).map(({ producerId, transactionResult }) => [
         producerId,
         transactionResult,
       ]);

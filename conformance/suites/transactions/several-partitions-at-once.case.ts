@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { classic } from '../../testkit/producers/transactional-producer.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
@@ -34,7 +34,7 @@ export default defineCase({
     };
     const { responses } = await client.call('Produce', client.version('Produce', classic.Produce), body);
 
-    const rows = rowsOf(rowsOf(responses)[0]?.partitionResponses);
+    const rows = asList(asList(responses)[0]?.partitionResponses);
     const [first, unadded, last] = [0, 1, 2].map(
       (partition) => rows.find(({ index }) => index === partition)?.errorCode,
     );

@@ -9,6 +9,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { FailoverClient } from '../../driver/client/failover-client.ts';
 import { grantedMsOf } from '../../driver/stall-rule.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
@@ -245,9 +246,6 @@ export class Brokers extends FailoverClient {
   }
 }
 
-/** The elements of a list in a response; none if the list or the response is missing. */
-export const rowsOf = (list: unknown): readonly Tree[] => (Array.isArray(list) ? list : []);
-
 /** The first element of the inner list of the first element: the only partition of the only topic. */
 export const onlyRow = (topics: unknown, partitions = 'partitions'): Tree | undefined =>
-  rowsOf(rowsOf(topics)[0]?.[partitions])[0];
+  asList(asList(topics)[0]?.[partitions])[0];

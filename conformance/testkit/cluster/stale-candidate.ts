@@ -2,7 +2,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
@@ -32,7 +32,7 @@ async function isEligible(client: Client, { topic, partition = 0 }: Place, node:
   const reply = await client.tryRequest('DescribeTopicPartitions', 0, body);
   if (reply.kind !== 'answer') return false;
 
-  const row = rowsOf(rowsOf(reply.body.topics)[0]?.partitions).find(
+  const row = asList(asList(reply.body.topics)[0]?.partitions).find(
     (each) => each.partitionIndex === partition,
   );
   return ((row?.eligibleLeaderReplicas ?? []) as readonly number[]).includes(node);

@@ -3,7 +3,7 @@
  *
  * Errors  `Broken`; see player.ts.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Broken, errorsIn, type Player } from './player.ts';
 import { findController, findTopic, requireEntry } from './topics.ts';
@@ -18,7 +18,7 @@ export const refusalsOf = (configs: readonly Tree[]): string[] =>
   configs.length > 0 ? ['INVALID_CONFIG', 'POLICY_VIOLATION'] : [];
 
 function requireKnownSources(player: Player, api: string, { configs }: Tree = {}): void {
-  const isUnknown = rowsOf(configs).some(({ configSource }) => Number(configSource) < 0);
+  const isUnknown = asList(configs).some(({ configSource }) => Number(configSource) < 0);
   if (isUnknown && player.failsOn('an unknown config source'))
     throw new Broken(`${api} gives a setting a negative source, which the client does not know`, undefined, {
       field: 'configSource',
@@ -35,7 +35,7 @@ async function create(player: Player, name: string, configs: readonly Tree[] = [
 async function createAndDelete(player: Player, name: string): Promise<void> {
   const creation = await create(player, name, player.sends.topicConfigs);
   requireEntry(player, 'CreateTopics', creation.topics, { name });
-  const [created] = rowsOf(creation.topics);
+  const [created] = asList(creation.topics);
   const isDescribed = Number(created?.numPartitions) >= 0 && !created?.topicConfigErrorCode;
   if (isDescribed && created?.configs === null && player.failsOn('null configs'))
     throw new Broken('CreateTopics without an error has null configs', 'TOP-020', { field: 'configs' });
@@ -54,7 +54,7 @@ async function describeSettings(player: Player, resourceName: string): Promise<v
     resources: [{ resourceType: topicResource, resourceName, configurationKeys: null }],
     includeSynonyms: player.sends.includeSynonyms ?? false,
   });
-  const result = rowsOf(results).find((each) => each.resourceName === resourceName);
+  const result = asList(results).find((each) => each.resourceName === resourceName);
   if (!result) throw new Broken('DescribeConfigs has no result for the requested topic', 'RSP-001');
   requireKnownSources(player, 'DescribeConfigs', result);
 }

@@ -5,7 +5,7 @@
  * Errors  `Broken`; see player.ts.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { Reader } from '../../wire/reader.ts';
 import { decodeResponse, encodeRequest, writtenVersion } from '../../wire/request.ts';
@@ -47,7 +47,7 @@ function requestOf(version: number, clusterId: string | null = null, nodeId = -1
 export async function connectAgain(player: Player): Promise<void> {
   if (!versionsOf(versionsOfClient(player.facts, api)).includes(newestKnown + 1)) return;
   const { clusterId, brokers } = await metadata(player, 'brokers');
-  const nodeId = Number(rowsOf(brokers)[0]?.nodeId);
+  const nodeId = Number(asList(brokers)[0]?.nodeId);
   if (typeof clusterId !== 'string') return;
   const connection = await player.client.connect(nodeId).catch(() => undefined);
   await connection?.sendFrame(requestOf(newestKnown + 1, clusterId, nodeId));

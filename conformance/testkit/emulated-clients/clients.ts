@@ -8,7 +8,7 @@
 import type { VersionRange } from '../../driver/subject/ranges.ts';
 import type { Codec } from '../../wire/compression.ts';
 import { versionsOf } from '../../wire/schema.ts';
-import type { ClientFeature } from './columns.ts';
+import type { ClientFeature } from './client-features.ts';
 
 export type PlayedApi = keyof typeof versionTable;
 

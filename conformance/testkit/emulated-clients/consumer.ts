@@ -4,7 +4,7 @@
  * Errors  `Broken`; see player.ts.
  */
 import { readFetch, readListOffset } from '../../driver/client/data-requests.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { controlTypeOf, type ParsedBatch } from '../../wire/batch.ts';
 import { sameValue, type Tree } from '../../wire/tree.ts';
 import { contents } from '../records/batches.ts';
@@ -85,7 +85,7 @@ export class Consumer {
     const id = player.facts.opensFetchSessions && !response.errorCode ? Number(response.sessionId ?? 0) : 0;
     this.#session =
       id === 0 ? undefined : { id, epoch: (this.#session?.epoch ?? 0) + 1, position: this.position };
-    if (rowsOf(rowsOf(response.responses)[0]?.partitions).length === 0) return;
+    if (asList(asList(response.responses)[0]?.partitions).length === 0) return;
     requireEntry(player, 'Fetch', response.responses, this.#topic);
     const { batches, partition } = readFetch(response);
     const field =
@@ -112,7 +112,7 @@ export class Consumer {
           field: 'preferredReadReplica',
         },
       );
-    const isVisible = isCommitted(this.#isolationLevel === 1 ? rowsOf(partition.abortedTransactions) : []);
+    const isVisible = isCommitted(this.#isolationLevel === 1 ? asList(partition.abortedTransactions) : []);
     for (const batch of batches) this.#take(batch, isVisible(batch));
   }
 

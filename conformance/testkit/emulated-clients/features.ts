@@ -8,8 +8,8 @@ import { type VersionRange, zstdApis } from '../../driver/subject/ranges.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { administer } from './administration.ts';
 import { connect, connectAgain } from './api-versions.ts';
+import { type ClientFeature, featureCases } from './client-features.ts';
 import { highestCommon, type PlayedApi, type PlayedClient, versionsOfClient } from './clients.ts';
-import { type ClientFeature, columns } from './columns.ts';
 import { consume, consumeInGroup } from './consuming.ts';
 import { Broken, isRefusal, lackOf, type Player } from './player.ts';
 import { prepareTopic } from './preparation.ts';
@@ -178,7 +178,7 @@ async function playUntilBroken(player: Player, feature: ClientFeature, topic: st
 /** A client that cannot connect violates the requirement about connections, whatever it was going to do. */
 function asFailedConnection(error: unknown): never {
   if (!(error instanceof Broken) || error.requirement || error.facts.lacks) throw error;
-  throw new Broken(error.message, columns.connect.requirement, error.facts);
+  throw new Broken(error.message, featureCases.connect.requirement, error.facts);
 }
 
 async function listTopics(player: Player): Promise<void> {

@@ -4,7 +4,7 @@
  * Errors  `Broken`; see player.ts.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../wire/codec.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
@@ -46,13 +46,13 @@ export async function findCoordinator(player: Player, keyType: 0 | 1, key: strin
   if (undetected) throw undetected;
   if (keyType === 1 && player.failsOn('transactions without FindCoordinator v1'))
     player.requireVersion('FindCoordinator', 1);
-  const brokers = rowsOf((await metadata(player, 'brokers')).brokers);
+  const brokers = asList((await metadata(player, 'brokers')).brokers);
   const field = ['host', 'port'].find((name) =>
     brokers.some((each) => each[name] === '' || Number(each[name]) <= 0),
   );
   if (field) throw new Broken(`Metadata lists a broker without a ${field}`, 'META-017', { field });
   const response = await player.ask('FindCoordinator', { key, keyType, coordinatorKeys: [key] });
-  const found = rowsOf(response.coordinators)[0] ?? response;
+  const found = asList(response.coordinators)[0] ?? response;
   if (player.failsOn('an unknown coordinator address') && !brokers.map(addressOf).includes(addressOf(found)))
     throw new Broken('FindCoordinator names an address that Metadata does not list', 'TOP-026.1', {
       field: 'port',
@@ -126,7 +126,7 @@ export class Member {
   /** `first` sends its SyncGroup before the other one. */
   async rebalanceWith(other: Member, first: 'leader' | 'follower'): Promise<void> {
     const members = await this.admit(other);
-    const listed = rowsOf(members[0].joined.members).map(({ memberId }) => memberId);
+    const listed = asList(members[0].joined.members).map(({ memberId }) => memberId);
     if (!members.every(({ identity }) => listed.includes(identity.memberId)))
       throw new Broken('JoinGroup does not list both members for the leader', 'GRP-004');
     const [leader, follower] = members;
@@ -176,7 +176,7 @@ export class Member {
   #requireAssignment(synced: Tree, members: readonly Member[], request: string): void {
     const { name } = this.#topic;
     this.#requireProtocol('SyncGroup', synced, String(this.joined.protocolName));
-    const assigned = rowsOf(readConsumerMessage('Assignment', synced.assignment).assignedPartitions);
+    const assigned = asList(readConsumerMessage('Assignment', synced.assignment).assignedPartitions);
     if (
       !assigned.some(
         ({ topic, partitions }) => topic === name && (partitions as number[]).includes(members.indexOf(this)),
@@ -234,9 +234,9 @@ export class Member {
     const response = await this.#player.ask('OffsetFetch', body, {
       atMost: versionLimit(this.#topic, 'offsets'),
     });
-    const { topics } = rowsOf(response.groups).find((each) => each.groupId === groupId) ?? response;
+    const { topics } = asList(response.groups).find((each) => each.groupId === groupId) ?? response;
     requireEntry(this.#player, 'OffsetFetch', topics, this.#topic, partition);
-    return (rowsOf(rowsOf(topics)[0]?.partitions)[0]?.committedOffset ?? -1n) as bigint;
+    return (asList(asList(topics)[0]?.partitions)[0]?.committedOffset ?? -1n) as bigint;
   }
 
   /** Clients only log a failure of this request. */
@@ -249,7 +249,7 @@ export class Member {
 
   #requireLeadership({ leader, members, protocolName }: Tree): void {
     const { memberId } = this.identity;
-    const own = rowsOf(members).find((member) => member.memberId === memberId);
+    const own = asList(members).find((member) => member.memberId === memberId);
     if (leader !== memberId || !own)
       throw new Broken('JoinGroup does not make the only member the leader and list it', 'GRP-004');
     if (!Object.hasOwn(this.#player.sends.assignors, String(protocolName)))

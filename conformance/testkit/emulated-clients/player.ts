@@ -11,7 +11,7 @@ import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Meaning } from '../../driver/checks/meaning.ts';
 import type { Client, Connection, Reply } from '../../driver/client/client.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Cause } from '../../driver/endings.ts';
 import type { VersionRange } from '../../driver/subject/ranges.ts';
 import { misplacedTags } from '../../wire/misplaced-tags.ts';
@@ -68,7 +68,7 @@ export const errorsIn = (row: Tree): number[] =>
   Object.entries(row).flatMap(([key, value]) =>
     /^(e|partitionE)rrorCode$/.test(key) && value !== 0
       ? Number(value)
-      : rowsOf(value).flatMap((each) => errorsIn(each ?? {})),
+      : asList(value).flatMap((each) => errorsIn(each ?? {})),
   );
 
 export interface Asking {
@@ -248,7 +248,7 @@ function inVersion(tree: Tree, fields: readonly Field[], version: number): Tree 
   const kept = fields.filter(({ key, inVersion: has }) => has(version) && key in tree);
   const inner = ({ key, fields: nested }: Field): Value =>
     nested && Array.isArray(tree[key])
-      ? rowsOf(tree[key]).map((row) => inVersion(row, nested, version))
+      ? asList(tree[key]).map((row) => inVersion(row, nested, version))
       : tree[key]!;
   return Object.fromEntries(kept.map((field) => [field.key, inner(field)]));
 }

@@ -5,7 +5,7 @@
 import type { Client } from '../../driver/client/client.ts';
 import { CaseEnded, hasCause } from '../../driver/endings.ts';
 import { contents } from '../records/batches.ts';
-import type { ClientFeature } from './columns.ts';
+import type { ClientFeature } from './client-features.ts';
 import { store } from './records.ts';
 
 /** Each letter is the value of a record. */

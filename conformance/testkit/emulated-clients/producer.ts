@@ -5,7 +5,7 @@
  * Errors  `Broken`; see player.ts.
  */
 import type { Connection } from '../../driver/client/client.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Broken, isRefusal, type Player } from './player.ts';
 import { encoded, type ProducerFields, wallMs } from './records.ts';
@@ -71,7 +71,7 @@ export class Producer {
       if (isRepeated)
         await player.ask('Produce', body, { atMost, handles: ['DUPLICATE_SEQUENCE_NUMBER'] }).catch(asRetry);
       if (ignoringNames.Produce!.includes(player.facts.key) && entries.length > 1) return [];
-      const rows = rowsOf(responses).flatMap(({ partitionResponses }) => rowsOf(partitionResponses));
+      const rows = asList(responses).flatMap(({ partitionResponses }) => asList(partitionResponses));
       return entries.map(
         ({ partition }) => rows.find(({ index }) => index === partition)?.baseOffset as bigint | undefined,
       );

@@ -4,7 +4,7 @@
  * Errors  `Broken`; see player.ts.
  */
 
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { zstdApis } from '../../driver/subject/ranges.ts';
 import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { contents } from '../records/batches.ts';
@@ -152,8 +152,8 @@ export async function produceIdempotently(player: Player, name: string): Promise
 function compressedBatches({ facts }: Player): ParsedBatch[] {
   const batches = recordings
     .filter(({ client, feature }) => client === facts.key && feature === 'compression')
-    .flatMap((recording) => rowsOf(decoded(recording).body.topicData))
-    .flatMap(({ partitionData }) => rowsOf(partitionData))
+    .flatMap((recording) => asList(decoded(recording).body.topicData))
+    .flatMap(({ partitionData }) => asList(partitionData))
     .flatMap(({ records }) => parseBatches(records as Uint8Array))
     .filter(({ codec, producerId }) => codec !== 'none' && producerId >= 0n === !!facts.producerId);
   const kindOf = (batch: ParsedBatch): string =>

@@ -6,9 +6,9 @@ import { type CaseDefinition, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { connect } from './api-versions.ts';
+import { reporting } from './client-feature-case.ts';
+import { type ClientFeature, featureCases } from './client-features.ts';
 import { type PlayedApi, playedClients } from './clients.ts';
-import { reporting } from './column-case.ts';
-import { type ClientFeature, columns } from './columns.ts';
 import { features } from './features.ts';
 import { formsOf, withNewForms } from './forms.ts';
 import { Broken, Player } from './player.ts';
@@ -44,7 +44,7 @@ function apisOf(feature: ClientFeature): PlayedApi[] {
 }
 
 export function recordedCase(feature: ClientFeature): CaseDefinition {
-  const { caseId, requirement } = columns[feature];
+  const { caseId, requirement } = featureCases[feature];
   const own = recordings.filter((each) => each.feature === feature);
   return defineCase({
     id: caseId.replace('known-clients', 'recorded-requests'),

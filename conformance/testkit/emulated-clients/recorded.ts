@@ -6,8 +6,8 @@
 import { gunzipSync } from 'node:zlib';
 import fixture from '../../../spec/fixtures/client-requests.json' with { type: 'json' };
 import { decodeRequest } from '../../wire/request.ts';
+import type { ClientFeature } from './client-features.ts';
 import type { ClientKey } from './clients.ts';
-import type { ClientFeature } from './columns.ts';
 import type { DecodedRequest } from './forms.ts';
 
 export interface Recording {

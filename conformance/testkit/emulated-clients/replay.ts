@@ -7,7 +7,7 @@
  * Errors  `Broken`; see player.ts.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { buildBatch, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
@@ -40,7 +40,7 @@ const rowsWith = (field: string, row: Tree): Tree[] =>
   field in row
     ? [row]
     : Object.values(row)
-        .flatMap(rowsOf)
+        .flatMap(asList)
         .flatMap((each) => (typeof each === 'object' ? rowsWith(field, each) : []));
 
 const isAbsent = (value: Value): boolean =>
@@ -251,7 +251,7 @@ async function produce(scene: Scene): Promise<void> {
     index,
     records: renewed(batch, timestamp, identity ?? {}),
   }));
-  const live = { ...body, topicData: [{ ...rowsOf(body.topicData)[0], partitionData }] };
+  const live = { ...body, topicData: [{ ...asList(body.topicData)[0], partitionData }] };
   scene.isSent = true;
   if (body.acks !== 0) await scene.send(live);
   else
@@ -283,7 +283,7 @@ async function fetch(scene: Scene): Promise<void> {
     body = { ...body, sessionId, sessionEpoch: Math.min(Number(body.sessionEpoch), 1) };
     return void (await scene.send(body, { handles: ['FETCH_SESSION_ID_NOT_FOUND'] }));
   }
-  if (rowsOf(body.topics).length === 0) return void (await scene.send(body));
+  if (asList(body.topics).length === 0) return void (await scene.send(body));
   await scene.player.until(async () => {
     const hasRecords = rowsWith('records', await scene.send(body)).some(
       ({ records }) => (records as Uint8Array | null)?.length,
@@ -307,7 +307,7 @@ async function joinGroup(scene: Scene): Promise<void> {
 /** The request is that of a leader with one or two members, or that of a follower. */
 async function syncGroup(scene: Scene): Promise<void> {
   const { player, topic, id, request } = scene;
-  const recorded = rowsOf(request.body.assignments);
+  const recorded = asList(request.body.assignments);
   const first = new Member(player, topic, id);
   await (recorded.length === 1 ? first.enter() : first.join());
   const members = recorded.length === 1 ? [first] : await first.admit(new Member(player, topic, id));
@@ -328,11 +328,11 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
     // Other topics may have errors.
     const reads = (all: Tree): Tree => ({
       ...all,
-      topics: rowsOf(all.topics).filter(({ name }) => name === scene.topic.name),
+      topics: asList(all.topics).filter(({ name }) => name === scene.topic.name),
     });
     const { brokers, topics } = await scene.send(scene.body(), { reads });
-    if (rowsOf(brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
-    if (scene.request.body.topics === null && rowsOf(topics).length === 0)
+    if (asList(brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
+    if (scene.request.body.topics === null && asList(topics).length === 0)
       throw new Broken('Metadata for all topics does not list a new topic', 'META-005');
   },
   Produce: produce,

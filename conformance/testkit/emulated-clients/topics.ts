@@ -3,7 +3,7 @@
  *
  * Errors  `Broken`; see player.ts.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import type { PlayedApi } from './clients.ts';
@@ -37,26 +37,26 @@ export async function metadata(player: Player, purpose: Purpose, name?: string):
     allowAutoTopicCreation: allowsCreationFor.includes(purpose),
   };
   const response = await player.ask('Metadata', body, {
-    reads: (whole) => ({ ...whole, topics: rowsOf(whole.topics).filter((topic) => topic.name === name) }),
+    reads: (whole) => ({ ...whole, topics: asList(whole.topics).filter((topic) => topic.name === name) }),
   });
-  if (rowsOf(response.brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
+  if (asList(response.brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
   return response;
 }
 
 export async function findTopic(player: Player, purpose: Purpose, name: string): Promise<Topic> {
   return await player.until(async () => {
     const { topics, brokers } = await metadata(player, purpose, name);
-    const [topic] = rowsOf(topics);
+    const [topic] = asList(topics);
     // A producer or consumer then asks for the topic by name.
     if (!topic && player.sends.asksAllTopicsFor.includes(purpose))
       return purpose === 'list'
         ? new Broken('Metadata for all topics does not list a new topic', 'META-005')
         : await findTopic(player, 'assign', name);
-    const partition = rowsOf(topic?.partitions).find(({ partitionIndex }) => partitionIndex === 0);
-    if (!rowsOf(brokers).some(({ nodeId }) => nodeId === partition?.leaderId))
+    const partition = asList(topic?.partitions).find(({ partitionIndex }) => partitionIndex === 0);
+    if (!asList(brokers).some(({ nodeId }) => nodeId === partition?.leaderId))
       return new Broken('Metadata names none of its brokers as the leader of a partition', 'META-017');
     const leaderEpoch = Number(partition!.leaderEpoch ?? -1);
-    const partitions = rowsOf(topic!.partitions)
+    const partitions = asList(topic!.partitions)
       .flatMap(({ leaderId, partitionIndex }) =>
         leaderId === partition!.leaderId ? Number(partitionIndex) : [],
       )
@@ -78,13 +78,13 @@ export function requireEntry(
   const isOurs = (entry: Tree): boolean => {
     const name = entry.name ?? entry.topic;
     const partitions = entry.partitions ?? entry.partitionResponses ?? entry.resultsByPartition;
-    const hasPartition = rowsOf(partitions).some((row) => (row.partitionIndex ?? row.index) === partition);
+    const hasPartition = asList(partitions).some((row) => (row.partitionIndex ?? row.index) === partition);
     return (
       (name === undefined ? entry.topicId === topic.topicId : name === topic.name) &&
       (!partitions || hasPartition)
     );
   };
-  if (!rowsOf(entries).some(isOurs) && !ignoringNames[api]?.includes(player.facts.key))
+  if (!asList(entries).some(isOurs) && !ignoringNames[api]?.includes(player.facts.key))
     throw new Broken(`${api} has no result for the requested topic or partition`, 'RSP-001');
 }
 
@@ -92,7 +92,7 @@ export async function findController(player: Player): Promise<void> {
   await player.until(async () => {
     const { brokers, controllerId } = await metadata(player, 'brokers');
     const isListed =
-      controllerId === undefined || rowsOf(brokers).some(({ nodeId }) => nodeId === controllerId);
+      controllerId === undefined || asList(brokers).some(({ nodeId }) => nodeId === controllerId);
     return isListed || new Broken('Metadata names none of its brokers as the controller', 'META-013');
   });
 }

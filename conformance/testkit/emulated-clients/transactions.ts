@@ -3,7 +3,7 @@
  *
  * Errors  `Broken`; see player.ts.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Consumer } from './consumer.ts';
 import { findCoordinator, joinGroup, Member } from './member.ts';
@@ -16,7 +16,7 @@ import { findTopic, requireEntry, type Topic } from './topics.ts';
 export const lastOfV1: Readonly<Record<string, number>> = { Produce: 11, EndTxn: 4, TxnOffsetCommit: 4 };
 
 export const hasTransactionsV2 = ({ finalizedFeatures }: Tree): boolean =>
-  Number(rowsOf(finalizedFeatures).find(({ name }) => name === 'transaction.version')?.maxVersionLevel) >= 2;
+  Number(asList(finalizedFeatures).find(({ name }) => name === 'transaction.version')?.maxVersionLevel) >= 2;
 
 export class TransactionalProducer {
   identity!: Identity;

@@ -1,7 +1,7 @@
 /** Groups as DescribeGroups shows them. */
 
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../cluster/brokers.ts';
 import type { Group } from './classic-member.ts';
 
 /** Describes the group, with its members in the order of their ids. */
@@ -12,4 +12,4 @@ export async function describeSorted(group: Group): Promise<Tree> {
 
 /** Sorts the members of a response by their ids. */
 export const byMemberId = (members: unknown): Tree[] =>
-  rowsOf(members).toSorted((one, other) => (String(one.memberId) < String(other.memberId) ? -1 : 1));
+  asList(members).toSorted((one, other) => (String(one.memberId) < String(other.memberId) ? -1 : 1));

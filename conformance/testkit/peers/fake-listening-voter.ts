@@ -11,10 +11,11 @@
 import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Listener, NodeRequest } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';
-import { onlyRow, rowsOf } from '../cluster/brokers.ts';
+import { onlyRow } from '../cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
 import { FakeVoter } from './fake-voter.ts';
 import { whileServing } from './own-requests.ts';
@@ -135,7 +136,7 @@ export class FakeListeningVoter {
       if (isOfVoter) this.received.push({ api, partition });
       const fields = isOfVoter ? this.fetched : { errorCode: NOT_LEADER_OR_FOLLOWER };
       const partitions = [{ partitionIndex: 0, highWatermark: -1n, records: new Uint8Array(0), ...fields }];
-      return { responses: [{ topicId: rowsOf(body.topics)[0]?.topicId ?? '', partitions }] };
+      return { responses: [{ topicId: asList(body.topics)[0]?.topicId ?? '', partitions }] };
     }
     this.received.push({ api, partition });
     if (body.topics === undefined) return { errorCode: NONE };

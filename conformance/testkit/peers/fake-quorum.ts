@@ -17,11 +17,12 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, Reply } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Awaited, WaitLimits } from '../../driver/waits.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator } from '../admin/voter-administrator.ts';
-import { onlyRow, rowsOf } from '../cluster/brokers.ts';
+import { onlyRow } from '../cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
 import { sorted } from '../cluster/replicas.ts';
 import { fakeBrokerConfig } from './fake-broker.ts';
@@ -47,7 +48,7 @@ export const withFakeQuorum = {
 
 /** The node ids in rows of a response or record, sorted. */
 export const idsOf = (rows: unknown, field: string): number[] =>
-  sorted(rowsOf(rows).map((row) => Number(row[field])));
+  sorted(asList(rows).map((row) => Number(row[field])));
 
 /**
  * A wait takes about a minute: a round of work without requests takes 40 ms, and the later rounds have a
@@ -181,7 +182,7 @@ export class FakeQuorum {
   async untilCopied(): Promise<void> {
     await this.waitFor(preparation('the end offsets of the fake voters in DescribeQuorum'), async () => {
       const { currentVoters, observers } = await this.describe();
-      const rows = [...rowsOf(currentVoters), ...rowsOf(observers)];
+      const rows = [...asList(currentVoters), ...asList(observers)];
       const endOf = (id: number): unknown => rows.find(({ replicaId }) => replicaId === id)?.logEndOffset;
       return this.voters.every(({ id, follows }) => !follows || endOf(id) === endOf(this.node));
     });
@@ -248,7 +249,7 @@ export class FakeQuorum {
     const nodeEndpoints = leader
       ? [{ nodeId: leader.id, host: leader.listener.host, port: leader.listener.port }]
       : [];
-    return { responses: [{ topicId: rowsOf(body.topics)[0]?.topicId ?? '', partitions }], nodeEndpoints };
+    return { responses: [{ topicId: asList(body.topics)[0]?.topicId ?? '', partitions }], nodeEndpoints };
   }
 
   /** A response to FetchSnapshot; `fields` are those of the partition. */

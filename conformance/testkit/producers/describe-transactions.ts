@@ -1,14 +1,14 @@
 /** Transactions as DescribeTransactions and the logs of their partitions show them. */
 import type { Client } from '../../driver/client/client.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../cluster/brokers.ts';
 import { sorted } from '../cluster/replicas.ts';
 
 /** Describes a transactional id, with its partitions as sorted texts such as `orders-0`. */
 export async function describeTransaction(client: Client, transactionalId: string): Promise<Tree> {
   const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
-  const { topics, ...row } = rowsOf(answer.transactionStates)[0] ?? {};
-  const partitions = rowsOf(topics).flatMap(({ topic, partitions: numbers }) =>
+  const { topics, ...row } = asList(answer.transactionStates)[0] ?? {};
+  const partitions = asList(topics).flatMap(({ topic, partitions: numbers }) =>
     sorted(numbers ?? []).map((number) => `${topic}-${number}`),
   );
   return { ...row, partitions: partitions.sort() };

@@ -305,5 +305,5 @@ export const recordOffsets = (batches: readonly ParsedBatch[]): bigint[] =>
   dataOf(batches).map(({ offset }) => offset);
 
 /** `count` rows with the keys `<prefix>0` … in turn, and different values of at least 40 characters. */
-export const rowsOf = (count: number, keys: number, generation: number | string, prefix = 'k'): Row[] =>
+export const keyedRows = (count: number, keys: number, generation: number | string, prefix = 'k'): Row[] =>
   Array.from({ length: count }, (_, at) => [`${prefix}${at % keys}`, `${generation}-${at}-`.padEnd(40, 'v')]);

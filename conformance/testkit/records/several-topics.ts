@@ -4,9 +4,9 @@
  */
 
 import type { CaseContext } from '../../case.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../cluster/brokers.ts';
 import { wallClock } from './appends.ts';
 import { batch, records } from './batches.ts';
 
@@ -78,9 +78,9 @@ export function entriesOf(
 
 /** All results for one partition in the topics of a response. */
 export const resultsFor = (place: Place, layout: Layout, topics: unknown): Tree[] =>
-  rowsOf(topics)
+  asList(topics)
     .filter((topic) => topic[layout.topic] === nameOf(place, layout))
-    .flatMap((topic) => rowsOf(topic[layout.list]))
+    .flatMap((topic) => asList(topic[layout.list]))
     .filter((row) => row[layout.number] === place.partition);
 
 /** Whether a client would send the request again. */

@@ -2,7 +2,7 @@
  * Derives from the message definitions the fields of a whole request, and its forms with one or several
  * entries.
  */
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { defaultOf, type Field, messageOf } from '../../wire/schema.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 
@@ -27,7 +27,7 @@ const listIn = (row: Value): string | undefined =>
 export function entryCounts(row: Tree): number[] {
   const list = listIn(row);
   if (list === undefined) return [];
-  const entries = rowsOf(row[list]);
+  const entries = asList(row[list]);
   return [entries.length, ...entryCounts(entries[0] ?? {})];
 }
 
@@ -35,7 +35,7 @@ export function entryCounts(row: Tree): number[] {
 export function singleRequests(row: Tree): Tree[] {
   const list = listIn(row);
   if (list === undefined) return [row];
-  return rowsOf(row[list])
+  return asList(row[list])
     .flatMap(singleRequests)
     .map((entry) => ({ ...row, [list]: [entry] }));
 }
@@ -44,7 +44,7 @@ export function singleRequests(row: Tree): Tree[] {
 function narrowed(row: Tree, levels: number): Tree {
   const list = listIn(row);
   if (list === undefined) return row;
-  const entries = rowsOf(row[list]).slice(0, levels & 1 ? undefined : 1);
+  const entries = asList(row[list]).slice(0, levels & 1 ? undefined : 1);
   return { ...row, [list]: entries.map((entry) => narrowed(entry, levels >> 1)) };
 }
 

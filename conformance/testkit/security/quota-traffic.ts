@@ -9,7 +9,7 @@ import type { FetchResponse, ProduceResponse } from '../../../spec/protocol/gene
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
 import { type FetchAsked, fetchBody, produceBody } from '../../driver/client/data-requests.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
+import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -34,8 +34,8 @@ export const isThrottled = (response: Tree): boolean => throttleOf(response) > 0
 
 /** The first partition of a Produce or Fetch response. */
 export const firstPartition = ({ responses }: Tree): Tree | undefined => {
-  const [topic] = rowsOf(responses);
-  return rowsOf(topic?.partitionResponses ?? topic?.partitions)[0];
+  const [topic] = asList(responses);
+  return asList(topic?.partitionResponses ?? topic?.partitions)[0];
 };
 
 export class Traffic {

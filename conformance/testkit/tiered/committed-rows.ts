@@ -2,7 +2,7 @@
 import type { Tree } from '../../wire/tree.ts';
 import { nextOffset } from '../records/fetches.ts';
 import { isCommitted } from '../records/read-committed.ts';
-import { type Row, rowsOf } from './rows.ts';
+import { type Row, recordRows } from './rows.ts';
 import type { TieredTopic } from './tiered-topic.ts';
 
 export interface CommittedRead {
@@ -29,8 +29,8 @@ export async function fetchCommitted(
   const isWanted = (row: Row): boolean => row.offset >= offset;
   return {
     errorCode,
-    served: rowsOf(batches).filter(isWanted),
-    delivered: rowsOf(committed).filter(isWanted),
+    served: recordRows(batches).filter(isWanted),
+    delivered: recordRows(committed).filter(isWanted),
     next: nextOffset(answer, offset),
   };
 }

@@ -64,7 +64,7 @@ export function filledBatch(
 }
 
 /** The records of the batches, without markers. */
-export const rowsOf = (batches: readonly ParsedBatch[]): Row[] =>
+export const recordRows = (batches: readonly ParsedBatch[]): Row[] =>
   batches
     .filter(({ control }) => !control)
     .flatMap(({ records, crcValid }) =>

@@ -25,7 +25,7 @@ import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from '../records/appends.ts';
 import { nextOffset } from '../records/fetches.ts';
 import { special } from '../records/list-offsets.ts';
-import { expectRows, filledBatch, type Row, rowsOf } from './rows.ts';
+import { expectRows, filledBatch, type Row, recordRows } from './rows.ts';
 import {
   boundaryOf,
   type Configs,
@@ -147,7 +147,7 @@ export class TieredTopic {
   /** Adds the records of an acknowledged batch to those that the topic must serve. */
   noteStored(bytes: Uint8Array, baseOffset: bigint): void {
     this.#rows.push(
-      ...rowsOf(parseBatches(bytes)).map((row) => ({ ...row, offset: baseOffset + row.offset })),
+      ...recordRows(parseBatches(bytes)).map((row) => ({ ...row, offset: baseOffset + row.offset })),
     );
   }
 
@@ -167,7 +167,7 @@ export class TieredTopic {
    * times.
    */
   async #endIfRepeated(baseOffset: bigint): Promise<void> {
-    const before = rowsOf((await this.fetch(baseOffset - 1n)).batches).find(
+    const before = recordRows((await this.fetch(baseOffset - 1n)).batches).find(
       ({ offset }) => offset === baseOffset - 1n,
     );
     if (before?.content === this.#rows.at(-1)?.content)
@@ -331,7 +331,7 @@ export class TieredTopic {
     for (let offset = from; ;) {
       const answer = await this.fetch(offset, options);
       if (answer.errorCode !== NONE) return [...rows, { offset, content: nameOf(answer.errorCode) }];
-      rows.push(...rowsOf(answer.batches).filter((row) => row.offset >= offset));
+      rows.push(...recordRows(answer.batches).filter((row) => row.offset >= offset));
       const next = nextOffset(answer, offset);
       if (next >= answer.highWatermark) return rows;
       if (next <= offset) return [...rows, { offset, content: 'no records below the high watermark' }];

@@ -9,7 +9,7 @@ import { stringify } from 'yaml';
 import { runSubject } from '../../../cli/run/run-subject.ts';
 import { chosenAdapter } from '../../../cli/subjects/chosen-adapter.ts';
 import { choiceOf } from '../../../cli/subjects/subject-flags.ts';
-import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
+import { asList } from '../../../conformance/driver/client/destinations.ts';
 import { hasRequiredGap } from '../../../conformance/judging/attempts.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { caseName } from '../../../conformance/judging/result.ts';
@@ -49,11 +49,11 @@ function configFor(user: string, { home }: Secured): string {
 
 /** What a run must leave as it was. */
 async function stateOf({ operator }: Secured): Promise<unknown> {
-  const names = rowsOf((await operator.call('Metadata', 1, { topics: null })).topics).map(({ name }) =>
+  const names = asList((await operator.call('Metadata', 1, { topics: null })).topics).map(({ name }) =>
     String(name),
   );
   const sorted = (rows: unknown): string[] =>
-    rowsOf(rows as never)
+    asList(rows as never)
       .map((row) => JSON.stringify(row))
       .sort();
   return {

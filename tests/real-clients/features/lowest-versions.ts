@@ -2,7 +2,7 @@
  * Brokers whose ranges end at the versions that `spec/features` gives as the lowest with which common clients
  * work.
  */
-import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/columns.ts';
+import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { recordings } from '../../../conformance/testkit/emulated-clients/recorded.ts';
 import { type FeatureId, features } from '../../../spec/features/index.ts';
 

@@ -3,7 +3,7 @@
  * it affects. recorded/broken-clients.json has the real clients that fail on each.
  */
 
-import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
+import { asList } from '../../../conformance/driver/client/destinations.ts';
 import { zeroTopicId } from '../../../conformance/driver/topics/topics.ts';
 import type { ClientFeature } from '../../../conformance/judging/report.ts';
 import type { StructChange } from '../../../conformance/mutants/messages/struct-changes.ts';
@@ -37,7 +37,7 @@ const upTo = (api: string, maxVersion: number): StructChange => advertises(api, 
 const hides = (api: string): StructChange => ({
   api: 'ApiVersions',
   response: ({ apiKeys }) =>
-    !!apiKeys && { apiKeys: rowsOf(apiKeys).filter(({ apiKey }) => apiKey !== keyOf(api)) },
+    !!apiKeys && { apiKeys: asList(apiKeys).filter(({ apiKey }) => apiKey !== keyOf(api)) },
 });
 
 const inBatches =
@@ -69,7 +69,7 @@ const emptyMarkers: StructChange = {
 
 const ownAssignment: StructChange = {
   api: 'SyncGroup',
-  when: ({ body }) => rowsOf(body.assignments).length === 1,
+  when: ({ body }) => asList(body.assignments).length === 1,
   response: (_, { groupId }) => {
     const body = {
       assignedPartitions: [{ topic: groupId!, partitions: [0, 1] }],
@@ -94,7 +94,7 @@ export const oddities = (otherPort: number): Record<string, readonly [ClientFeat
     'produce',
     {
       ...answers('Produce', 'index', 1),
-      when: ({ body }) => rowsOf(rowsOf(body.topicData)[0]!.partitionData).length === 1,
+      when: ({ body }) => asList(asList(body.topicData)[0]!.partitionData).length === 1,
     },
   ],
   'sequences are ignored': [
@@ -140,7 +140,7 @@ export const oddities = (otherPort: number): Record<string, readonly [ClientFeat
     'groups',
     {
       api: 'OffsetFetch',
-      response: (row) => rowsOf(row.partitions)[0]?.committedOffset === -1n && { partitions: [] },
+      response: (row) => asList(row.partitions)[0]?.committedOffset === -1n && { partitions: [] },
     },
   ],
   'no LeaveGroup': ['groups', hides('LeaveGroup')],

@@ -4,8 +4,8 @@ import { type Command, commandOf } from '../../../cli/real-clients/libraries.ts'
 import { KafkaClient } from '../../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../../conformance/driver/client/transcript.ts';
 import type { Session } from '../../../conformance/driver/subject/session.ts';
+import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import type { ClientKey, PlayedClient } from '../../../conformance/testkit/emulated-clients/clients.ts';
-import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/columns.ts';
 import { withRelay } from './relay.ts';
 
 const commands = new Map<ClientKey, Command>();

@@ -9,13 +9,16 @@ import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
+import { asList } from '../../../conformance/driver/client/destinations.ts';
 import { Permits } from '../../../conformance/driver/permits.ts';
 import type { Session } from '../../../conformance/driver/subject/session.ts';
 import type { StructChange } from '../../../conformance/mutants/messages/struct-changes.ts';
 import { startCluster } from '../../../conformance/runner/execution/cluster-host.ts';
+import {
+  type ClientFeature,
+  clientFeatures,
+} from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { type PlayedClient, playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
-import { type ClientFeature, clientFeatures } from '../../../conformance/testkit/emulated-clients/columns.ts';
 import { formsOf, withNewForms } from '../../../conformance/testkit/emulated-clients/forms.ts';
 import { type Recording, recordings } from '../../../conformance/testkit/emulated-clients/recorded.ts';
 import { jsonLines } from '../../../conformance/wire/json-lines.ts';
@@ -58,7 +61,7 @@ function featureOf(request: TappedRequest, application: ClientFeature): ClientFe
 
 /** sarama asks for the topic of a coordinator that is not available yet. */
 const isOfStart = ({ api, body }: TappedRequest): boolean =>
-  api === 'Metadata' && rowsOf(body.topics).some(({ name }) => String(name).startsWith('__'));
+  api === 'Metadata' && asList(body.topics).some(({ name }) => String(name).startsWith('__'));
 
 async function requestsOf(session: Session, facts: PlayedClient): Promise<Recording[]> {
   const ofFeature = async (feature: ClientFeature) => {

@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
-import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
+import { asList } from '../../../conformance/driver/client/destinations.ts';
 import type { Sent } from '../../../conformance/driver/security/refusals.ts';
 import { checkedState } from '../../../conformance/judging/verdict/case-outcomes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -47,8 +47,8 @@ async function useOf(definition: CaseDefinition): Promise<Use> {
   const request = (sent: Sent): Sent => {
     const { api, version, body } = sent;
     versions[api] = [...new Set([...(versions[api] ?? []), version])];
-    for (const { configs } of rowsOf(body.topics ?? body.resources))
-      for (const { name } of rowsOf(configs)) settings.add(String(name));
+    for (const { configs } of asList(body.topics ?? body.resources))
+      for (const { name } of asList(configs)) settings.add(String(name));
     return sent;
   };
   const results = await runLimited({ names: [], brokers: 1 }, briefly(definition, []), {

@@ -16,10 +16,10 @@ import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { checkedState } from '../../../conformance/judging/verdict/case-outcomes.ts';
 import { decidingCases } from '../../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
-import { findingsOf } from '../../../conformance/reports/findings.ts';
+import { entriesOf } from '../../../conformance/reports/entries.ts';
 import { ownCheckFor } from '../../../conformance/reports/same-cause.ts';
 import { missingApi } from '../../../conformance/runner/plan.ts';
-import { columns } from '../../../conformance/testkit/emulated-clients/columns.ts';
+import { featureCases } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isKill } from '../kill.ts';
 import { touches, type UsingCase } from './case-uses.ts';
@@ -123,8 +123,8 @@ const casesOf = ({ all }: Trial, id: string): UsingCase[] =>
 
 /** These apply only where the broker has the APIs and versions that a whole application needs. */
 const isOfKnownClients = (id: RequirementId): boolean =>
-  id !== columns.compression.requirement &&
-  Object.values(columns).some(({ requirement }) => requirement === id);
+  id !== featureCases.compression.requirement &&
+  Object.values(featureCases).some(({ requirement }) => requirement === id);
 
 const isOwed = ({ broker, listed }: Trial, id: RequirementId): boolean =>
   isEnforced(requirements[id], claimsOf(broker.names)) &&
@@ -224,11 +224,11 @@ function falseFailures({ listed }: Trial, result: CaseResult): Problem[] {
 
 /** The report must list the failures that follow from a violated requirement under its entry. */
 function splitEntries(cases: readonly CaseResult[]): Problem[] {
-  const entries = findingsOf({ cases }).map(({ requirement }) => requirement);
-  const entriesOf = (...ids: string[]): number => entries.filter((id) => id && ids.includes(id)).length;
+  const entries = entriesOf({ cases }).map(({ requirement }) => requirement);
+  const countEntries = (...ids: string[]): number => entries.filter((id) => id && ids.includes(id)).length;
   return cases
     .flatMap(({ checks }) => checks.filter(isViolation))
-    .filter(({ req, followsFrom = req }) => entriesOf(req, followsFrom) > 1)
+    .filter(({ req, followsFrom = req }) => countEntries(req, followsFrom) > 1)
     .map(({ req, followsFrom = req }) => ({
       text: `false failure: ${followsFrom} has a second entry, for ${req}`,
     }));

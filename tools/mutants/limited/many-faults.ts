@@ -15,8 +15,8 @@ import { settled } from '../../../conformance/judging/verdict/problems/settle.ts
 import { smallFaults } from '../../../conformance/mutants/messages/faults.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
+import { type Entry, entriesOf } from '../../../conformance/reports/entries.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
-import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
 import { outcomeOf as outcomeOfTest } from '../../../conformance/reports/verdict-words.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
 import { briefly, type LimitedBroker, runLimited } from './limited-run.ts';
@@ -87,8 +87,8 @@ export async function tryDraw(draw: Draw): Promise<DrawOutcome> {
 }
 
 export function outcomeOf(without: readonly CaseResult[], withMutant: readonly CaseResult[]): DrawOutcome {
-  const [known, entries] = [findingsOf({ cases: without }), findingsOf({ cases: withMutant })];
-  const isOfMutant = ({ title, consequence }: Finding): boolean =>
+  const [known, entries] = [entriesOf({ cases: without }), entriesOf({ cases: withMutant })];
+  const isOfMutant = ({ title, consequence }: Entry): boolean =>
     isAboutData(consequence) &&
     !known.some((each) => each.title === title && each.consequence === consequence);
   const place = entries.findIndex(isOfMutant) + 1;

@@ -7,11 +7,11 @@ import { openSimulated } from '../../../adapters/reference/reference-adapter.ts'
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { cellsOf } from '../../../conformance/reports/client-cells.ts';
+import { type Entry, entriesOf } from '../../../conformance/reports/entries.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
-import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
+import { clientFeatureCase } from '../../../conformance/testkit/emulated-clients/client-feature-case.ts';
+import { clientFeatures } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
-import { columnCase } from '../../../conformance/testkit/emulated-clients/column-case.ts';
-import { clientFeatures } from '../../../conformance/testkit/emulated-clients/columns.ts';
 import { runLimited } from '../limited/limited-run.ts';
 import { tryBugs } from '../try-bugs.ts';
 import { drawFault, type FaultDraw, seenCases, wordsOf } from './field-faults.ts';
@@ -28,17 +28,17 @@ const hidesRecords = /^wrong:(ListOffsets\S*\.offset:higher|Fetch\.responses(\.p
  * Runs one emulated client and some cases that meet the fault on one broker, and returns the entries of their
  * report. A whole run can have more entries.
  */
-export async function entriesOf(
+export async function entriesAfterRun(
   { name, cases, wholeCases = [] }: FaultDraw,
   played: string,
-): Promise<Finding[]> {
+): Promise<Entry[]> {
   const run = (some: readonly CaseDefinition[]): Promise<readonly CaseResult[]> =>
     runLimited({ names: [name], brokers: 1 }, some, { openReference: openSimulated });
   const { key, without } = playedClients.find((client) => client.name === played)!;
   const ofColumns = await run(
     clientFeatures
       .filter((feature) => !without?.includes(feature))
-      .map((feature) => ({ ...columnCase(feature), axes: { client: [key] } })),
+      .map((feature) => ({ ...clientFeatureCase(feature), axes: { client: [key] } })),
   );
   const results: CaseResult[] = [];
   const parts = [
@@ -48,13 +48,13 @@ export async function entriesOf(
   ];
   for (const part of parts.filter(({ length }) => length > 0)) {
     results.push(...(await run(part)));
-    if (findingsOf({ cases: results }).length > 0) break;
+    if (entriesOf({ cases: results }).length > 0) break;
   }
-  return findingsOf({ cases: [...ofColumns, ...results], summary: { clients: cellsOf(ofColumns) ?? [] } });
+  return entriesOf({ cases: [...ofColumns, ...results], summary: { clients: cellsOf(ofColumns) ?? [] } });
 }
 
 /** Whether the entry shows the API of the fault, and its field, error or header. */
-function names({ exchange, found, title }: Finding, fault: string): boolean {
+function names({ exchange, found, title }: Entry, fault: string): boolean {
   const [kind, what = '', error = ''] = fault.split(':');
   const [api, ...path] = what.split('.');
   const text = `${title} ${found} ${exchange?.field?.replace(/^[^:]*\./, '') ?? ''}`;
@@ -63,7 +63,7 @@ function names({ exchange, found, title }: Finding, fault: string): boolean {
 }
 
 /** What is wrong with the report; nothing if it is good. */
-export function flawsOf(entries: readonly Finding[], fault: string): string[] {
+export function flawsOf(entries: readonly Entry[], fault: string): string[] {
   const [first] = entries;
   if (!first) return ['no entry'];
   return [
@@ -74,7 +74,7 @@ export function flawsOf(entries: readonly Finding[], fault: string): string[] {
   ];
 }
 
-export const falseLossIn = (entries: readonly Finding[], fault: string): Finding | undefined =>
+export const falseLossIn = (entries: readonly Entry[], fault: string): Entry | undefined =>
   hidesRecords.test(fault) ? undefined : entries.find(isLoss);
 
 /** Returns the exit code: 1 if fewer than 90 % of the reports are good, or one has a false loss. */
@@ -92,7 +92,7 @@ export async function runReports({ only, cases, size, seed: firstSeed }: ScoreRe
   const results = await tryBugs(
     draws,
     async (draw) => {
-      const entries = await entriesOf(draw, playedClients[draw.seed % playedClients.length]!.name);
+      const entries = await entriesAfterRun(draw, playedClients[draw.seed % playedClients.length]!.name);
       return {
         count: entries.length,
         flaws: flawsOf(entries, draw.name),

@@ -5,7 +5,7 @@
  * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree
  *         show none.
  */
-import { rowsOf } from '../../../driver/client/destinations.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { Tree } from '../../../wire/tree.ts';
@@ -39,7 +39,7 @@ function sinceLastSighting(sightings: Sightings | undefined): Sign['sinceMs'] {
  */
 function permittedWaitMs({ api, request }: Reading): number {
   const waitsForMembers =
-    api === 'JoinGroup' || (api === 'SyncGroup' && rowsOf(request.assignments).length === 0);
+    api === 'JoinGroup' || (api === 'SyncGroup' && asList(request.assignments).length === 0);
   return waitsForMembers ? Number.POSITIVE_INFINITY : Number(request.maxWaitMs ?? 0);
 }
 
@@ -71,7 +71,7 @@ export class Disturbances {
       this.#noteIfFirst({ kind: 'delay', node, text, sinceMs: () => sentMs });
     }
     if (api !== 'Metadata') return;
-    const ids = rowsOf(response.brokers).map(({ nodeId }) => Number(nodeId));
+    const ids = asList(response.brokers).map(({ nodeId }) => Number(nodeId));
     entryOf(this.#brokerLists, ids.join(), () => ({
       ids,
       sinceMs: sinceLastSighting(this.#brokerSightings),

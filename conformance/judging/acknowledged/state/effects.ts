@@ -6,7 +6,7 @@
  * Units   milliseconds of the journal.
  */
 import { NONE } from '../../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../../driver/client/destinations.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { type PerformedFault, performedFaults } from './faults.ts';
 import type { PartitionScope } from './partition-scope.ts';
@@ -57,7 +57,7 @@ export class Effects {
     this.#lastAnsweredMs = Math.max(this.#lastAnsweredMs, sentMs);
 
     const isCreation = api === 'CreateTopics' && !request.validateOnly;
-    if (isCreation && rowsOf(response.topics).some(({ errorCode }) => errorCode === NONE))
+    if (isCreation && asList(response.topics).some(({ errorCode }) => errorCode === NONE))
       this.#creations.set(lastFaultMs, { node, sentMs, atMs });
   }
 

@@ -2,7 +2,7 @@
  * The records of a Produce request or a Fetch response, each reduced to a short text that tells it from
  * others.
  */
-import { rowsOf } from '../../../driver/client/destinations.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
 import { type ParsedBatch, type ParsedRecord, readBatches } from '../../../wire/batch.ts';
@@ -78,7 +78,7 @@ export function valueText(whole: Uint8Array | null): string {
 export function servedRecords({ records, abortedTransactions }: Tree): ServedRecord[] {
   // For each producer, the first offsets of its aborted transactions that have not ended, the lowest last.
   const aborted = new Map<Value | undefined, number[]>();
-  for (const { producerId, firstOffset } of rowsOf(abortedTransactions))
+  for (const { producerId, firstOffset } of asList(abortedTransactions))
     entryOf(aborted, producerId, () => []).push(Number(firstOffset));
   for (const firstOffsets of aborted.values()) firstOffsets.sort((a, b) => b - a);
 

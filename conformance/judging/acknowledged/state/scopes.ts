@@ -5,7 +5,7 @@
  */
 
 import { GROUP_ID_NOT_FOUND } from '../../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../../driver/client/destinations.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
@@ -164,7 +164,7 @@ export class Scopes {
     if (api === 'ListOffsets')
       for (const part of this.#rowsIn(request)) this.#partition(part).listing(sent, part.row);
     else
-      for (const { groupId } of [request, ...rowsOf(request.groups)])
+      for (const { groupId } of [request, ...asList(request.groups)])
         for (const { proof } of this.#coordinated.get(`group ${groupId}`)?.offsets ?? []) proof.asking(sent);
   }
 
@@ -180,8 +180,8 @@ export class Scopes {
    * A marker for an internal topic also sets `hasPlayedNode`.
    */
   #noteSentMarkers({ request }: Request): void {
-    for (const { name, partitionIndexes } of rowsOf(request.markers).flatMap(({ topics }) =>
-      rowsOf(topics),
+    for (const { name, partitionIndexes } of asList(request.markers).flatMap(({ topics }) =>
+      asList(topics),
     )) {
       this.hasPlayedNode ||= String(name).startsWith('__');
       for (const index of partitionIndexes as readonly number[])
@@ -207,7 +207,7 @@ export class Scopes {
    * Passes the metadata of each partition, or the error of its topic, to its scope and to the disturbances.
    */
   #readLeaders(reading: Reading): void {
-    const topics = rowsOf(reading.response?.topics).filter(
+    const topics = asList(reading.response?.topics).filter(
       ({ name }) => !listsAllTopics(reading) || this.topics.states.has(String(name)),
     );
     for (const part of this.#rowsIn({ topics })) {
@@ -243,9 +243,9 @@ export class Scopes {
   }
 
   #readOffsetsHolders(reading: Reading): void {
-    const topic = rowsOf(reading.response?.topics).find(({ name }) => name === '__consumer_offsets');
+    const topic = asList(reading.response?.topics).find(({ name }) => name === '__consumer_offsets');
     const nodes = new Set(
-      rowsOf(topic?.partitions).flatMap(({ leaderId, isrNodes }) => [
+      asList(topic?.partitions).flatMap(({ leaderId, isrNodes }) => [
         Number(leaderId),
         ...(isrNodes as number[]),
       ]),
@@ -255,7 +255,7 @@ export class Scopes {
 
   #readListing({ response, atMs }: Reading): void {
     if (response === undefined) return;
-    const brokers = rowsOf(response.brokers)
+    const brokers = asList(response.brokers)
       .map(({ nodeId }) => Number(nodeId))
       .sort((a, b) => a - b);
     const controller = Number(response.controllerId ?? -1);
@@ -266,7 +266,7 @@ export class Scopes {
   }
 
   #readController({ response, atMs }: Reading): void {
-    const [row] = rowsOf(rowsOf(response?.topics)[0]?.partitions);
+    const [row] = asList(asList(response?.topics)[0]?.partitions);
     const node = row?.errorCode === 0 ? Number(row.leaderId) : -1;
     if (node >= 0 && node !== this.controllers.at(-1)?.node) this.controllers.push({ atMs, node });
   }
@@ -274,7 +274,7 @@ export class Scopes {
   /** Passes each result of FindCoordinator to its group or transactional id, and to the disturbances. */
   #readCoordinators(reading: Reading): void {
     const { request, response } = reading;
-    const batch = rowsOf(response?.coordinators);
+    const batch = asList(response?.coordinators);
     for (const { key, errorCode, nodeId } of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = request.keyType === 1 ? this.#transactionalScope(key) : this.#groupScope(key);
       const isFound = response && !errorCode;
@@ -305,7 +305,7 @@ export class Scopes {
   /** Passes each offset or error of OffsetFetch to its group. An unknown group has no offsets. */
   #readFetchedOffsets(reading: Reading): void {
     const { request, response } = reading;
-    const batch = rowsOf((response ?? request).groups);
+    const batch = asList((response ?? request).groups);
     for (const group of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = this.#groupScope(group.groupId);
       const answer = group.errorCode === GROUP_ID_NOT_FOUND ? withoutOffsets(request, group.groupId) : group;
@@ -349,9 +349,9 @@ export class Scopes {
 
   /** Returns the partition entries of a request or response, whatever its API calls them. */
   #rowsIn(message: Tree = {}): PartitionRow[] {
-    return rowsOf(message.topics ?? message.topicData ?? message.responses).flatMap((each) => {
+    return asList(message.topics ?? message.topicData ?? message.responses).flatMap((each) => {
       const topic = this.topics.nameOf(each);
-      return rowsOf(each.partitions ?? each.partitionData ?? each.partitionResponses).flatMap((row) => {
+      return asList(each.partitions ?? each.partitionData ?? each.partitionResponses).flatMap((row) => {
         const index = row.partitionIndex ?? row.index ?? row.partition;
         return index === undefined ? [] : [{ topic, index: Number(index), name: `${topic}-${index}`, row }];
       });
@@ -385,7 +385,7 @@ const resultText = ({ leaderEpoch, endOffset }: Tree): string =>
 /** The first error code at any depth. */
 export function firstError(message: Tree = {}): Value | undefined {
   const rows = Object.values(message)
-    .flatMap(rowsOf)
+    .flatMap(asList)
     .filter((row) => typeof row === 'object');
   return (
     message.errorCode || message.partitionErrorCode || rows.map((row) => firstError(row ?? {})).find(Boolean)
@@ -439,8 +439,8 @@ function bodyIfDecodable(decode: () => { readonly body: Tree }): Tree | undefine
 
 /** Returns the answer to an OffsetFetch request in which the group has no offset for any partition. */
 function withoutOffsets(request: Tree, groupId: Value | undefined): Tree {
-  const asked = rowsOf(request.groups).find((group) => group.groupId === groupId) ?? request;
-  const topics = rowsOf(asked.topics).map(({ partitionIndexes = [], ...topic }) => ({
+  const asked = asList(request.groups).find((group) => group.groupId === groupId) ?? request;
+  const topics = asList(asked.topics).map(({ partitionIndexes = [], ...topic }) => ({
     ...topic,
     partitions: (partitionIndexes as readonly number[]).map((partitionIndex) => ({
       partitionIndex,

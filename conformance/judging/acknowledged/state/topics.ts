@@ -5,7 +5,7 @@ import {
   UNKNOWN_TOPIC_ID,
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../../driver/client/destinations.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import { limits } from '../../../driver/limits.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
@@ -60,17 +60,17 @@ export class Topics {
 
     if (api === 'DeleteTopics') {
       const byName = (request.topicNames ?? []) as readonly string[];
-      for (const name of [...byName, ...rowsOf(request.topics).map((each) => this.nameOf(each))]) {
+      for (const name of [...byName, ...asList(request.topics).map((each) => this.nameOf(each))]) {
         this.#state(name).deleting();
         for (const scope of this.partitionsOf(name)) scope.reset();
       }
     }
 
     if (api !== 'CreateTopics' && !api.endsWith('AlterConfigs')) return;
-    for (const row of rowsOf(request.topics ?? request.resources)) {
+    for (const row of asList(request.topics ?? request.resources)) {
       const isOfTopic = (row.resourceType ?? topicResource) === topicResource;
       const state = isOfTopic ? this.#state(String(row.name ?? row.resourceName)) : undefined;
-      const configs = rowsOf(row.configs);
+      const configs = asList(row.configs);
       for (const { name, value } of configs) (state?.removals ?? this.defaults).note(String(name), value);
 
       if (!state) continue;
@@ -86,12 +86,12 @@ export class Topics {
   read(reading: Reading): void {
     const { api, request, response } = reading;
     if (response === undefined || request.validateOnly) return;
-    for (const { name, topicId, errorCode } of rowsOf(response.topics))
+    for (const { name, topicId, errorCode } of asList(response.topics))
       if (name && topicId && !errorCode) this.names.set(topicId, String(name));
-    if (api === 'Metadata') this.#described(reading, rowsOf(response.topics));
+    if (api === 'Metadata') this.#described(reading, asList(response.topics));
     if (api === 'CreateTopics' || api === 'CreatePartitions')
-      this.#created(reading, rowsOf(response.topics ?? response.results));
-    if (api === 'DeleteTopics') for (const row of rowsOf(response.responses)) this.#deleted(reading, row);
+      this.#created(reading, asList(response.topics ?? response.results));
+    if (api === 'DeleteTopics') for (const row of asList(response.responses)) this.#deleted(reading, row);
   }
 
   /** Records the response to the deletion of one topic. A success is an event of each of its partitions. */
@@ -109,12 +109,12 @@ export class Topics {
    * Records the number of partitions of each topic for which CreateTopics or CreatePartitions has succeeded.
    */
   #created(reading: Reading, results: readonly Tree[]): void {
-    const asked = new Map(rowsOf(reading.request.topics).map((row) => [row.name, row]));
+    const asked = new Map(asList(reading.request.topics).map((row) => [row.name, row]));
     for (const { name } of results.filter((row) => row.errorCode === NONE && asked.has(row.name))) {
       const { numPartitions, assignments, count } = asked.get(name)!;
       const state = this.#state(String(name));
       if (reading.api === 'CreatePartitions') state.requirePartitions(reading, Number(count));
-      else state.created(reading, Math.max(1, Number(numPartitions), rowsOf(assignments).length));
+      else state.created(reading, Math.max(1, Number(numPartitions), asList(assignments).length));
     }
   }
 
@@ -126,7 +126,7 @@ export class Topics {
     for (const name of listsAllTopics(reading) ? this.states.keys() : listed.keys()) {
       const { errorCode = UNKNOWN_TOPIC_OR_PARTITION, partitions } = listed.get(name) ?? {};
       if (errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION)
-        this.#state(name).described(reading, errorCode === NONE ? rowsOf(partitions).length : 0);
+        this.#state(name).described(reading, errorCode === NONE ? asList(partitions).length : 0);
     }
   }
 
@@ -137,4 +137,4 @@ export class Topics {
 
 /** Whether the request asks for all topics. Its response then also has the topics of other cases. */
 export const listsAllTopics = ({ api, version, request: { topics } }: Request): boolean =>
-  topics === null || (rowsOf(topics).length === 0 && (api !== 'Metadata' || version === 0));
+  topics === null || (asList(topics).length === 0 && (api !== 'Metadata' || version === 0));

@@ -10,7 +10,7 @@ import { attemptsOf, hasVerdict } from '../../attempts.ts';
 import { type Baseline, explanationOf, listable, rowFor } from '../../baseline.ts';
 import { type Acceptance, isOutcome, type Problem, type ProblemKind } from '../../problem.ts';
 import type { CaseResult } from '../../result.ts';
-import { faultCausing, faultsShownBy } from '../known-faults.ts';
+import { bugCausing, bugsShownBy } from '../known-bugs.ts';
 import { staysUndecided } from '../rule.ts';
 import type { FoundProblem } from './problems.ts';
 
@@ -103,7 +103,7 @@ function acceptKnownBug(
   const isNamed = basis === 'stated' || (basis === undefined && result.knownFault !== undefined);
   if (!isNamed && (problem.kind === 'data' || problem.kind === 'unread')) return undefined;
 
-  const bugs = checks.map((check) => faultCausing(check, faultsShownBy(result)));
+  const bugs = checks.map((check) => bugCausing(check, bugsShownBy(result)));
   const bug = checks.length === 0 ? result.knownFault : bugs.every(Boolean) ? bugs[0] : undefined;
   return bug && { by: 'known-bug', bug: bug.id };
 }

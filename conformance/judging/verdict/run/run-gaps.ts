@@ -1,5 +1,5 @@
 /** Finds the evidence that a run as a whole requires and lacks. */
-import { realLibrary } from '../../../testkit/emulated-clients/columns.ts';
+import { realLibrary } from '../../../testkit/emulated-clients/client-features.ts';
 import { hasVerdict } from '../../attempts.ts';
 import { type CaseResult, caseName } from '../../result.ts';
 import { coreFaults, missingEffects, playsFault } from '../core-faults.ts';

@@ -1,7 +1,8 @@
 /** Cases in which a leader or a coordinator stays down, and another broker takes over. */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientCase, ClientContext } from '../client-case.ts';
 import { coordinatorAt } from '../coordinator-at.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import { expectRecovery, longFaultMs } from '../recovery/application.ts';
 import { type Role, roles } from '../recovery/roles.ts';
 import { Topic } from '../topic.ts';
@@ -20,7 +21,7 @@ function fencedBrokers({ proxy }: ClientContext, controllerId: number): Set<unkn
     async ({ forward }) => {
       if (fenced.size === 0) return undefined;
       const answer = await forward();
-      const brokers = rowsOf(answer.brokers).filter(({ nodeId }) => !fenced.has(nodeId));
+      const brokers = asList(answer.brokers).filter(({ nodeId }) => !fenced.has(nodeId));
       return { ...answer, brokers, ...('controllerId' in answer && { controllerId }) };
     },
     { isOptional: true },

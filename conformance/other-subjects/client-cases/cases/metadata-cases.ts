@@ -1,10 +1,11 @@
+import { asList } from '../../../driver/client/destinations.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import { type ClientCase, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
 import { faultTable } from '../fuzz/fault-table.ts';
 import { Producer } from '../producer.ts';
-import { rowsOf, withPartitions } from '../proxy/answers.ts';
+import { withPartitions } from '../proxy/answers.ts';
 import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 import { withoutLeader } from './without-leader.ts';
@@ -112,7 +113,7 @@ export const metadataCases: readonly ClientCase[] = [
       const astray = proxy
         .sent('Produce')
         .some(({ node, request }) =>
-          rowsOf(rowsOf(request.topicData)[0]?.partitionData).some(
+          asList(asList(request.topicData)[0]?.partitionData).some(
             ({ index }) => topic.brokers[index as number] !== node,
           ),
         );
@@ -140,7 +141,7 @@ export const metadataCases: readonly ClientCase[] = [
         'Metadata',
         async ({ forward }) => {
           const answer = await forward();
-          const hasMoved = rowsOf(rowsOf(answer.topics)[0]?.partitions)[0]?.leaderId === next;
+          const hasMoved = asList(asList(answer.topics)[0]?.partitions)[0]?.leaderId === next;
           return hasMoved ? withPartitions(answer, before) : undefined;
         },
         { times: 2, unless: 'the client took the new leader from the answer to Fetch' },

@@ -1,10 +1,12 @@
 /** Cases on what a producer does after an error, and what it reports. */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
 import { type ClientCase, producerCase } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { misplacedRecords } from '../histories.ts';
 import { Producer } from '../producer.ts';
-import { batchesIn, refusal, refusedBatch, rowsOf, withRows } from '../proxy/answers.ts';
+import { batchesIn, refusal, refusedBatch, withRows } from '../proxy/answers.ts';
 import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 import { withoutLeader } from './without-leader.ts';
@@ -87,9 +89,9 @@ export const retryCases: readonly ClientCase[] = [
       const topic = await Topic.create(context, 2);
       const producer = await Producer.writing(context, topic);
       proxy.on('Produce', async (call) => {
-        const [only] = rowsOf(call.request.topicData);
-        const others = rowsOf(only!.partitionData).filter(({ index }) => index !== 1);
-        if (others.length === rowsOf(only!.partitionData).length) return undefined;
+        const [only] = asList(call.request.topicData);
+        const others = asList(only!.partitionData).filter(({ index }) => index !== 1);
+        if (others.length === asList(only!.partitionData).length) return undefined;
         if (others.length === 0) return refusal(call, 'INVALID_RECORD');
         const answer = await call.forward(call.node, {
           ...call.request,
@@ -97,7 +99,7 @@ export const retryCases: readonly ClientCase[] = [
         });
         return withRows(answer, 'responses', (row) => ({
           ...row,
-          partitionResponses: [...rowsOf(row.partitionResponses), refusedBatch(1, 'INVALID_RECORD')],
+          partitionResponses: [...asList(row.partitionResponses), refusedBatch(1, 'INVALID_RECORD')],
         }));
       });
       proxy.situation({

@@ -1,12 +1,12 @@
 /** Cases on the versions that brokers advertise. */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import { apiNameOf, specifiedRange } from '../../../driver/subject/ranges.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import type { Call } from '../proxy/fault.ts';
 import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
@@ -37,7 +37,7 @@ type Highest = (api: string) => number | undefined;
 async function asOlderBroker(call: Call, highest: Highest): Promise<Tree> {
   if (call.version > highest('ApiVersions')!)
     return { errorCode: errorCodes.UNSUPPORTED_VERSION, apiKeys: [] };
-  const apiKeys = rowsOf((await call.forward()).apiKeys).flatMap((row) => {
+  const apiKeys = asList((await call.forward()).apiKeys).flatMap((row) => {
     const max = highest(apiNameOf(row.apiKey as number) ?? '') ?? -1;
     return max < (row.minVersion as number)
       ? []

@@ -2,11 +2,11 @@
  * A connection of the example client to one broker, with the versions of this broker. One request at a time.
  */
 
+import { asList } from '../../../driver/client/destinations.ts';
 import { apiNameOf } from '../../../driver/subject/ranges.ts';
 import { RawClient } from '../../../wire/raw-client.ts';
 import { decodeResponse, encodeRequest, writtenVersion } from '../../../wire/request.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import { Retriable } from './errors.ts';
 
 /** The highest versions that this client knows. */
@@ -47,7 +47,7 @@ export class Broker {
     const broker = new Broker(socket, timeoutMs);
     let answer = await broker.#exchange('ApiVersions', 3, software);
     if (answer.errorCode !== 0) answer = await broker.#exchange('ApiVersions', 0, {}); // CLT-004
-    for (const { apiKey, maxVersion } of rowsOf(answer.apiKeys))
+    for (const { apiKey, maxVersion } of asList(answer.apiKeys))
       broker.#versions.set(apiNameOf(apiKey as number), maxVersion as number);
     return broker;
   }

@@ -1,7 +1,7 @@
 /** What the example client knows of the cluster: brokers, the leaders of one topic, and one coordinator. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import { Broker } from './broker.ts';
 import { Retriable, throwIfError } from './errors.ts';
 
@@ -61,12 +61,12 @@ export class Cluster {
       topics: [{ name: topic }],
       allowAutoTopicCreation: false,
     });
-    const brokers = rowsOf(answer.brokers);
+    const brokers = asList(answer.brokers);
     if (brokers.length === 0) throw new Retriable('Metadata names no broker'); // CLT-007
     this.#addresses = new Map(brokers.map((row) => [row.nodeId as number, addressOf(row)])); // CLT-011
-    const [described] = rowsOf(answer.topics);
+    const [described] = asList(answer.topics);
     throwIfError(described!.errorCode);
-    const partitions = rowsOf(described!.partitions);
+    const partitions = asList(described!.partitions);
     const leaderIn = (row: Tree): Leader => ({
       id: row.leaderId as number,
       epoch: (row.leaderEpoch ?? -1) as number,

@@ -2,9 +2,9 @@
  * The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs, ClientEvent } from '../../../driver/subject/client-adapter.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import { Cluster } from './cluster.ts';
 import { Fatal, nameOf, throwIfError } from './errors.ts';
 import { type Position, takeRecords } from './fetched-records.ts';
@@ -120,7 +120,7 @@ export class ExampleConsumer {
       { name: this.#settings.topic, partitions: [{ partitionIndex, timestamp: timestampOf[reset] }] },
     ]; // CLT-083
     const answer = await leader.ask('ListOffsets', { replicaId: -1, topics });
-    const [row] = rowsOf(rowsOf(answer.topics)[0]!.partitions);
+    const [row] = asList(asList(answer.topics)[0]!.partitions);
     throwIfError(row!.errorCode); // CLT-020
     return row!.offset as bigint;
   }
@@ -149,7 +149,7 @@ export class ExampleConsumer {
     const sessionId = answer.sessionId as number;
     // CLT-057
     if (sessionId !== 0) this.#sessions.set(leader, { sessionId, sessionEpoch: session.sessionEpoch + 1 });
-    const rows = rowsOf(answer.responses).flatMap((topic) => rowsOf(topic.partitions));
+    const rows = asList(answer.responses).flatMap((topic) => asList(topic.partitions));
     for (const row of rows) await this.#take(row); // CLT-059, CLT-068
   }
 

@@ -2,9 +2,11 @@
  * Takes the records for the application out of one partition of an answer to Fetch, and moves the position
  * past what was read.
  */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import { lastOffset, type ParsedBatch, type ParsedRecord, readBatches } from '../../../wire/batch.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf, textOf } from '../proxy/answers.ts';
+import { textOf } from '../proxy/answers.ts';
 import type { TopicRecord } from '../topic.ts';
 import { Fatal } from './errors.ts';
 
@@ -33,7 +35,7 @@ function forApplication(batch: ParsedBatch, record: ParsedRecord): Taken {
 /** Returns the records of a fetched partition that the application must get, and advances the position. */
 export function takeRecords(partition: Tree, position: Position): Taken[] {
   const { batches } = readBatches((partition.records ?? new Uint8Array(0)) as Uint8Array); // CLT-044, CLT-051
-  let pending = rowsOf(partition.abortedTransactions);
+  let pending = asList(partition.abortedTransactions);
   const aborting = new Set<unknown>();
   const taken: Taken[] = [];
   for (const batch of batches) {

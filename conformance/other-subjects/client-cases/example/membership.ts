@@ -2,12 +2,13 @@
  * The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads
  * and commits offsets.
  */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';
 import { subscription } from '../../../testkit/groups/classic-member.ts';
 import { joinBytes } from '../../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../../wire/codec.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import type { Cluster } from './cluster.ts';
 import { nameOf, throwIfError } from './errors.ts';
 
@@ -44,7 +45,7 @@ export class Membership {
     this.#check(joined.errorCode);
     this.#generationId = joined.generationId as number;
     this.#partitionsAtJoin = this.#cluster.leaders.size;
-    const assignments = rowsOf(joined.members).map(({ memberId }, at, all) => ({
+    const assignments = asList(joined.members).map(({ memberId }, at, all) => ({
       memberId: memberId!,
       assignment: this.#share(at, all.length),
     }));
@@ -53,7 +54,7 @@ export class Membership {
     const bytes = synced.assignment as Uint8Array;
     const own =
       bytes.length === 0 ? {} : decodeMessage('ConsumerProtocolAssignment', 0, bytes, { start: 2 }).value;
-    this.assigned = rowsOf(own.assignedPartitions).flatMap(({ partitions }) => partitions as number[]);
+    this.assigned = asList(own.assignedPartitions).flatMap(({ partitions }) => partitions as number[]);
   }
 
   /** Sends a heartbeat, or gives up the assignment if the number of partitions has changed. */
@@ -70,7 +71,7 @@ export class Membership {
     const requireStable = coordinator.version('OffsetFetch') >= 7;
     const answer = await coordinator.ask('OffsetFetch', { groupId: this.#groupId, topics, requireStable });
     throwIfError(answer.errorCode); // CLT-061
-    const [row = { errorCode: 0, committedOffset: -1n }] = rowsOf(rowsOf(answer.topics)[0]?.partitions);
+    const [row = { errorCode: 0, committedOffset: -1n }] = asList(asList(answer.topics)[0]?.partitions);
     throwIfError(row.errorCode); // CLT-062
     return row.committedOffset as bigint;
   }
@@ -78,7 +79,7 @@ export class Membership {
   async commit(partitionIndex: number, committedOffset: bigint): Promise<void> {
     const topics = [{ name: this.#topic, partitions: [{ partitionIndex, committedOffset }] }];
     const answer = await this.#ask('OffsetCommit', { generationIdOrMemberEpoch: this.#generationId, topics });
-    this.#check(rowsOf(rowsOf(answer.topics)[0]!.partitions)[0]!.errorCode); // CLT-087, CLT-088
+    this.#check(asList(asList(answer.topics)[0]!.partitions)[0]!.errorCode); // CLT-087, CLT-088
   }
 
   /** Encodes the partitions that round robin gives one member. */

@@ -1,8 +1,9 @@
 /** The producer id, the epoch, the sequences and the open transaction of the example client. */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';
 import type { BatchSpec } from '../../../wire/batch.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import type { Cluster } from './cluster.ts';
 import { Fatal, throwIfError } from './errors.ts';
 
@@ -78,7 +79,7 @@ export class ProducerIdentity {
       v3AndBelowProducerEpoch: producerEpoch,
       v3AndBelowTopics: topics,
     });
-    for (const row of rowsOf(rowsOf(answer.resultsByTopicV3AndBelow)[0]!.resultsByPartition))
+    for (const row of asList(asList(answer.resultsByTopicV3AndBelow)[0]!.resultsByPartition))
       throwIfError(row.partitionErrorCode);
     for (const partition of partitions) this.#added.add(partition); // CLT-106
   }

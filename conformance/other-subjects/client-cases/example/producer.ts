@@ -1,8 +1,9 @@
 /** The producer of the example client: one request at a time, in the order of the calls. */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs, ClientEvent, NewRecord } from '../../../driver/subject/client-adapter.ts';
 import { buildBatch, type RecordSpec } from '../../../wire/batch.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
 import { Cluster } from './cluster.ts';
 import { throwIfError } from './errors.ts';
 import { ProducerIdentity } from './producer-identity.ts';
@@ -112,7 +113,7 @@ export class ExampleProducer {
       timeoutMs,
       topicData: [{ name: topic, partitionData }],
     });
-    const rows = rowsOf(rowsOf(answer.responses)[0]!.partitionResponses);
+    const rows = asList(asList(answer.responses)[0]!.partitionResponses);
     const stored = rows.filter(({ errorCode }) => errorCode === 0); // CLT-024, CLT-028, CLT-100
     for (const row of stored) this.#stored(row, open);
     for (const row of rows) if (open.has(row.index as number)) throwIfError(row.errorCode); // CLT-035

@@ -5,9 +5,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import { joinBytes } from '../../../wire/bytes.ts';
 import type { Tree } from '../../../wire/tree.ts';
-import { type ErrorName, refusal, rowsOf, withPartitions, withRecords, withRows } from '../proxy/answers.ts';
+import { type ErrorName, refusal, withPartitions, withRecords, withRows } from '../proxy/answers.ts';
 import type { Call, Fault } from '../proxy/fault.ts';
 import type { Message } from '../proxy/hold.ts';
 
@@ -52,7 +53,7 @@ const namesTopicById = ({ api, version }: Call): boolean =>
 
 /** Whether a request states a current leader epoch. */
 const hasLeaderEpoch = ({ request }: Call): boolean =>
-  Number(rowsOf(rowsOf(request.topics)[0]?.partitions)[0]?.currentLeaderEpoch ?? -1) >= 0;
+  Number(asList(asList(request.topics)[0]?.partitions)[0]?.currentLeaderEpoch ?? -1) >= 0;
 
 const ofLeader: Faults = {
   ...errors(['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR']),
@@ -132,8 +133,8 @@ const ofMetadata: Faults = {
   ),
   'no leaders': changed((answer) => withPartitions(answer, leaderless)),
   reversed: changed((answer) => ({
-    ...withRows(answer, 'topics', (row) => ({ ...row, partitions: rowsOf(row.partitions).toReversed() })),
-    brokers: rowsOf(answer.brokers).toReversed(),
+    ...withRows(answer, 'topics', (row) => ({ ...row, partitions: asList(row.partitions).toReversed() })),
+    brokers: asList(answer.brokers).toReversed(),
   })),
 };
 

@@ -4,10 +4,11 @@
  * Shape   pure. Each rule yields what is wrong with one request. The chapter on clients has the same table.
  */
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs, ClientOperation } from '../../../driver/subject/client-adapter.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import { assignedPartitions } from '../other-members.ts';
-import { partitionsIn, rowsOf } from '../proxy/answers.ts';
+import { partitionsIn } from '../proxy/answers.ts';
 import type { Exchange } from '../proxy/proxy-connection.ts';
 import type { Told } from './told.ts';
 
@@ -111,7 +112,7 @@ function* offsets({ exchange: { api, request }, told, calls }: Seen): Iterable<B
 /** Checks that a SyncGroup assigns no partition twice. */
 function* assignment({ exchange: { api, request } }: Seen): Iterable<Broken> {
   if (api !== 'SyncGroup') return;
-  const all = rowsOf(request.assignments).flatMap((each) =>
+  const all = asList(request.assignments).flatMap((each) =>
     assignedPartitions(each.assignment as Uint8Array),
   );
   const keys = all.map(({ topic, partition }) => `${topic} ${partition}`);

@@ -3,9 +3,11 @@
  *
  * Shape   pure. It only grows, so a request that was already on its way is never judged by a later response.
  */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import { lastOffset, type ParsedBatch, readBatches } from '../../../wire/batch.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
-import { errorsIn, partitionsIn, rowsOf } from '../proxy/answers.ts';
+import { errorsIn, partitionsIn } from '../proxy/answers.ts';
 import type { Exchange } from '../proxy/proxy-connection.ts';
 
 /** The place of a batch in its log. */
@@ -72,11 +74,11 @@ export class Told {
   /** Notes what a response has told the client. */
   learn(exchange: Exchange, response: Tree): void {
     const { api, node, request, arrivedMs } = exchange;
-    if (api === 'Metadata') for (const topic of rowsOf(response.topics)) this.#learnTopic(topic);
+    if (api === 'Metadata') for (const topic of asList(response.topics)) this.#learnTopic(topic);
     for (const { topic, index, row } of partitionsIn(response))
       this.#learnPartition(exchange, this.partition(topic, index), row);
     if (api === 'FindCoordinator')
-      for (const { nodeId } of [response, ...rowsOf(response.coordinators)]) this.coordinators.add(nodeId);
+      for (const { nodeId } of [response, ...asList(response.coordinators)]) this.coordinators.add(nodeId);
     if (api === 'Fetch') {
       const session = `${node} ${response.sessionId || request.sessionId}`;
       this.sessions.set(session, highest(this.sessions.get(session), request.sessionEpoch));
@@ -143,7 +145,7 @@ export class Told {
     );
     if (api !== 'AddPartitionsToTxn' || row.partitionErrorCode !== 0) return;
     const { producerId = request.v3AndBelowProducerId, producerEpoch = request.v3AndBelowProducerEpoch } =
-      rowsOf(request.transactions)[0] ?? {};
+      asList(request.transactions)[0] ?? {};
     known.addedMs.set(`${producerId} ${producerEpoch}`, answeredMs!);
   }
 }

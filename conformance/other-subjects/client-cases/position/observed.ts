@@ -1,10 +1,12 @@
 /** Gives the model of the position what the adapter and the proxy have seen of a consumer. */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';
 import { lastOffset } from '../../../wire/batch.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import type { Violation } from '../expect-none.ts';
 import { batchesOf } from '../invariants/told.ts';
-import { errorsIn, partitionsIn, rowsOf } from '../proxy/answers.ts';
+import { errorsIn, partitionsIn } from '../proxy/answers.ts';
 import { whyForeign } from '../record-texts.ts';
 import type { Focus, RunningClient } from '../running-client.ts';
 import type { Topic, TopicRecord } from '../topic.ts';
@@ -88,9 +90,9 @@ function stepsOf({ calls, events, seenMs }: RunningClient, partition: number): P
  */
 function committedOffsets({ proxy }: RunningClient, topic: Topic, partition: number): Committed[] {
   const offsetIn = (body: Tree): number | undefined => {
-    const row = rowsOf((rowsOf(body.groups)[0] ?? body).topics)
+    const row = asList((asList(body.groups)[0] ?? body).topics)
       .filter(({ name, topicId }) => (name ? name === topic.name : topicId === topic.id))
-      .flatMap(({ partitions }) => rowsOf(partitions))
+      .flatMap(({ partitions }) => asList(partitions))
       .find(({ partitionIndex, errorCode }) => partitionIndex === partition && !errorCode);
     return row && Number(row.committedOffset);
   };

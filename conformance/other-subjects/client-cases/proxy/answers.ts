@@ -1,22 +1,21 @@
 /** Answers that a broker gives in an error, built from the request, and changes of real answers. */
+
 import { errorCodes, errorName } from '../../../../spec/protocol/errors.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import { type ParsedBatch, parseBatches } from '../../../wire/batch.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import type { Call } from './fault.ts';
 
 export type ErrorName = keyof typeof errorCodes;
 
-/** Reads a field of a message as a list of rows, which is empty if the field is absent or null. */
-export const rowsOf = (value: Value | undefined): readonly Tree[] => (value ?? []) as readonly Tree[];
-
 /**
  * The entries for partitions in a request or response of any API. One that is only a number has an empty
  * `row`.
  */
 export const partitionsIn = (message: Tree): { topic: Tree; index: number; row: Tree }[] =>
-  [message, ...rowsOf(message.groups ?? message.transactions ?? message.resultsByTransaction)]
+  [message, ...asList(message.groups ?? message.transactions ?? message.resultsByTransaction)]
     .flatMap((each) =>
-      rowsOf(
+      asList(
         each.topics ??
           each.responses ??
           each.topicData ??
@@ -26,7 +25,7 @@ export const partitionsIn = (message: Tree): { topic: Tree; index: number; row: 
       ),
     )
     .flatMap((topic) =>
-      rowsOf(
+      asList(
         topic.partitions ??
           topic.partitionData ??
           topic.partitionResponses ??
@@ -48,7 +47,7 @@ const nowhere = { nodeId: -1, host: '', port: -1 };
 
 /** Builds the results of AddPartitionsToTxn with this error for every partition. */
 const notAdded = (topics: Value | undefined, partitionErrorCode: number): Tree[] =>
-  rowsOf(topics).map(({ name, partitions }) => ({
+  asList(topics).map(({ name, partitions }) => ({
     name: name!,
     resultsByPartition: (partitions as number[]).map((partitionIndex) => ({
       partitionIndex,
@@ -65,18 +64,18 @@ export function refusal(
   switch (api) {
     case 'Produce':
       return {
-        responses: rowsOf(request.topicData).map((topic) => ({
+        responses: asList(request.topicData).map((topic) => ({
           ...picked(topic, 'name', 'topicId'),
-          partitionResponses: rowsOf(topic.partitionData).map(({ index }) =>
+          partitionResponses: asList(topic.partitionData).map(({ index }) =>
             refusedBatch(index as number, name),
           ),
         })),
       };
     case 'Fetch':
       return {
-        responses: rowsOf(request.topics).map((topic) => ({
+        responses: asList(request.topics).map((topic) => ({
           ...picked(topic, 'topic', 'topicId'),
-          partitions: rowsOf(topic.partitions).map(({ partition }) => ({
+          partitions: asList(topic.partitions).map(({ partition }) => ({
             partitionIndex: partition!,
             errorCode,
             highWatermark: -1n,
@@ -87,9 +86,9 @@ export function refusal(
       };
     case 'ListOffsets':
       return {
-        topics: rowsOf(request.topics).map((topic) => ({
+        topics: asList(request.topics).map((topic) => ({
           name: topic.name!,
-          partitions: rowsOf(topic.partitions).map(({ partitionIndex }) => ({
+          partitions: asList(topic.partitions).map(({ partitionIndex }) => ({
             partitionIndex: partitionIndex!,
             errorCode,
           })),
@@ -97,24 +96,24 @@ export function refusal(
       };
     case 'OffsetForLeaderEpoch':
       return {
-        topics: rowsOf(request.topics).map((topic) => ({
+        topics: asList(request.topics).map((topic) => ({
           topic: topic.topic!,
-          partitions: rowsOf(topic.partitions).map(({ partition }) => ({ partition: partition!, errorCode })),
+          partitions: asList(topic.partitions).map(({ partition }) => ({ partition: partition!, errorCode })),
         })),
       };
     case 'AddPartitionsToTxn':
       if (version < 4) return { resultsByTopicV3AndBelow: notAdded(request.v3AndBelowTopics, errorCode) };
       return {
-        resultsByTransaction: rowsOf(request.transactions).map(({ transactionalId, topics }) => ({
+        resultsByTransaction: asList(request.transactions).map(({ transactionalId, topics }) => ({
           transactionalId: transactionalId!,
           topicResults: notAdded(topics, errorCode),
         })),
       };
     case 'OffsetCommit':
       return {
-        topics: rowsOf(request.topics).map((topic) => ({
+        topics: asList(request.topics).map((topic) => ({
           ...picked(topic, 'name', 'topicId'),
-          partitions: rowsOf(topic.partitions).map(({ partitionIndex }) => ({
+          partitions: asList(topic.partitions).map(({ partitionIndex }) => ({
             partitionIndex: partitionIndex!,
             errorCode,
           })),
@@ -123,7 +122,7 @@ export function refusal(
     case 'OffsetFetch':
       if (version < 2)
         return {
-          topics: rowsOf(request.topics).map(({ name, partitionIndexes }) => ({
+          topics: asList(request.topics).map(({ name, partitionIndexes }) => ({
             name: name!,
             partitions: (partitionIndexes as number[]).map((partitionIndex) => ({
               partitionIndex,
@@ -133,7 +132,7 @@ export function refusal(
           })),
         };
       if (version < 8) return { errorCode };
-      return { groups: rowsOf(request.groups).map(({ groupId }) => ({ groupId: groupId!, errorCode })) };
+      return { groups: asList(request.groups).map(({ groupId }) => ({ groupId: groupId!, errorCode })) };
     case 'FindCoordinator':
       if (version < 4) return { errorCode, ...nowhere };
       return {
@@ -158,7 +157,7 @@ export const refusedBatch = (index: number, name: ErrorName): Tree => ({
 /** Replaces each row of a list in a tree. */
 export const withRows = (tree: Tree, list: string, change: (row: Tree) => Tree): Tree => ({
   ...tree,
-  [list]: rowsOf(tree[list]).map(change),
+  [list]: asList(tree[list]).map(change),
 });
 
 /** Replaces each partition in the topics of an answer to Metadata or OffsetFetch. */
@@ -167,7 +166,7 @@ export const withPartitions = (answer: Tree, change: (partition: Tree) => Tree):
 
 /** The offset from which a Fetch asks for its first partition. */
 export const fetchOffsetOf = ({ request }: Pick<Call, 'request'>): bigint | undefined =>
-  rowsOf(rowsOf(request.topics)[0]?.partitions)[0]?.fetchOffset as bigint | undefined;
+  asList(asList(request.topics)[0]?.partitions)[0]?.fetchOffset as bigint | undefined;
 
 /**
  * Forwards a Fetch, and returns its answer with other bytes in place of its batches. Returns `undefined` if
@@ -191,8 +190,8 @@ export async function withRecords(
 
 /** The batches in a Produce. */
 export const batchesIn = ({ request }: Pick<Call, 'request'>): ParsedBatch[] =>
-  rowsOf(request.topicData)
-    .flatMap(({ partitionData }) => rowsOf(partitionData))
+  asList(request.topicData)
+    .flatMap(({ partitionData }) => asList(partitionData))
     .flatMap(({ records }) => parseBatches((records ?? noRecords) as Uint8Array, { tolerant: true }));
 
 /** The names of the errors anywhere in an answer. */

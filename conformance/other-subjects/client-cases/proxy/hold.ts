@@ -2,7 +2,7 @@
  * Delays the requests of one API before they reach the broker, or their responses after the broker has made
  * them.
  */
-import { rowsOf } from './answers.ts';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { Reaction } from './fault.ts';
 import { Gate } from './gate.ts';
 
@@ -14,8 +14,8 @@ export const apiOf = (message: Message): string => message.split('-')[0]!;
 
 const hasRecords = (response: Reaction): boolean =>
   typeof response === 'object' &&
-  rowsOf(response.responses)
-    .flatMap(({ partitions }) => rowsOf(partitions))
+  asList(response.responses)
+    .flatMap(({ partitions }) => asList(partitions))
     .some(({ records }) => records instanceof Uint8Array && records.length > 0);
 
 export class Hold {

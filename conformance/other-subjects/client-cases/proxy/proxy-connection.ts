@@ -4,6 +4,7 @@
  * Units   times are those of `performance.now()`.
  */
 import type { Socket } from 'node:net';
+import { asList } from '../../../driver/client/destinations.ts';
 import type { NodeAddress } from '../../../driver/subject/operations.ts';
 import { framed } from '../../../driver/subject/session.ts';
 import { FrameSplitter } from '../../../wire/frames.ts';
@@ -18,7 +19,6 @@ import {
 import type { Tree } from '../../../wire/tree.ts';
 import { WireError } from '../../../wire/wire-error.ts';
 import type { RunnerDelay } from '../runner-delay.ts';
-import { rowsOf } from './answers.ts';
 import type { Call, Fault, Reaction } from './fault.ts';
 import type { Hold } from './hold.ts';
 import type { Situation } from './situation.ts';
@@ -253,7 +253,7 @@ export class ProxyConnection {
     const lists = ['brokers', 'coordinators', 'nodeEndpoints'].filter((name) => name in answer);
     return {
       ...moved(answer),
-      ...Object.fromEntries(lists.map((name) => [name, rowsOf(answer[name]).map(moved)])),
+      ...Object.fromEntries(lists.map((name) => [name, asList(answer[name]).map(moved)])),
     };
   }
 }

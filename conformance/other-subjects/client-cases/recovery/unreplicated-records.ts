@@ -1,8 +1,10 @@
 /** Lets a consumer read two records that only the leader has. The proxy adds them to the responses. */
+
+import { asList } from '../../../driver/client/destinations.ts';
 import { buildBatch } from '../../../wire/batch.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import { isSame } from '../histories.ts';
-import { rowsOf, withPartitions, withRows } from '../proxy/answers.ts';
+import { withPartitions, withRows } from '../proxy/answers.ts';
 import type { Call, Fault, Reaction } from '../proxy/fault.ts';
 import type { Scene } from './application.ts';
 
@@ -27,8 +29,8 @@ export async function readUnreplicated(
     row.partition === partition && (row.fetchOffset as bigint) >= baseOffset;
 
   const respond = async ({ node, request, forward }: Call): Promise<Reaction> => {
-    const asked = rowsOf(request.topics)
-      .flatMap(({ partitions }) => rowsOf(partitions))
+    const asked = asList(request.topics)
+      .flatMap(({ partitions }) => asList(partitions))
       .find(isAtEnd);
     if (asked === undefined) return undefined;
     const inRange = withPartitions(request, (row) =>

@@ -52,7 +52,7 @@ export const assignmentRows = (): Row[] => [
 ];
 
 /** Racks change the answers of newer releases. */
-const rowsOf = (assignor: Assignor): Row[] =>
+const assignorVectors = (assignor: Assignor): Row[] =>
   assignmentRows().filter((row) => row.assignor === assignor && row.replicaRacks === undefined);
 
 function argsOf({ partitions, members }: Row, assignor: Assignor): LibraryArgs<'assignor.assign'> {
@@ -95,7 +95,7 @@ const forEachRow =
     compare: (expect: Expect, row: Row, found: Assignment) => void,
   ): LibraryCase['run'] =>
   async ({ call, expect, example }) => {
-    for (const row of rowsOf(assignor))
+    for (const row of assignorVectors(assignor))
       await example(requirement, `example ${row.case}, round ${row.round}`, async () =>
         compare(expect, row, assignmentOf(await call('assignor.assign', argsOf(row, assignor)))),
       );

@@ -12,7 +12,7 @@ interface Row {
   readonly expected: Readonly<Record<string, string | number>>;
 }
 
-const rowsOf = (index: Row['index']): Row[] =>
+const indexVectors = (index: Row['index']): Row[] =>
   specJson<{ rows: Row[] }>('vectors/index/lookup.json').rows.filter((row) => row.index === index);
 
 interface CleanedLog {
@@ -65,7 +65,7 @@ export const indexCases: readonly LibraryCase[] = [
     checks: ['IDX-006'],
     operations: ['offsetIndex.lookup'],
     async run(context) {
-      await answersAtAllMagnitudes(context, 'offsetIndex.lookup', rowsOf('offset'), (row) => ({
+      await answersAtAllMagnitudes(context, 'offsetIndex.lookup', indexVectors('offset'), (row) => ({
         requirement: 'IDX-006',
         args: {
           baseOffset: row.baseOffset,
@@ -85,7 +85,7 @@ export const indexCases: readonly LibraryCase[] = [
     checks: ['IDX-006'],
     operations: ['timeIndex.lookup'],
     async run(context) {
-      await answersAtAllMagnitudes(context, 'timeIndex.lookup', rowsOf('time'), (row) => ({
+      await answersAtAllMagnitudes(context, 'timeIndex.lookup', indexVectors('time'), (row) => ({
         requirement: 'IDX-006',
         args: {
           baseOffset: row.baseOffset,

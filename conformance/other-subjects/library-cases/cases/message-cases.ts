@@ -9,11 +9,11 @@ type Value = LibraryArgs<'message.encode'>['value'];
 let all: readonly WireRow[] | undefined;
 
 /** The examples of these messages; the files are read once. */
-function rowsOf(...names: readonly string[]): WireRow[] {
+function messageVectors(...names: readonly string[]): WireRow[] {
   all ??= wireRows();
   return all.filter(({ message }) => names.includes(message));
 }
-const rowsOfApi = (api: string): WireRow[] => rowsOf(`${api}Request`, `${api}Response`);
+const rowsOfApi = (api: string): WireRow[] => messageVectors(`${api}Request`, `${api}Response`);
 
 const bodyOf = ({ hex, headerBytes = 0 }: WireRow): string =>
   Buffer.from(hex, 'hex').subarray(headerBytes).toString('base64');
@@ -70,7 +70,7 @@ const decodedInGroups = defineLibraryCase({
   checks: ['WIRE-019'],
   operations: ['message.decode'],
   axes: { message },
-  run: async (context) => await decodeAll(context, rowsOf(context.axis.message!)),
+  run: async (context) => await decodeAll(context, messageVectors(context.axis.message!)),
 });
 
 const encodedInGroups = defineLibraryCase({
@@ -79,7 +79,7 @@ const encodedInGroups = defineLibraryCase({
   checks: ['WIRE-019'],
   operations: ['message.encode'],
   axes: { message },
-  run: async (context) => await encodeAll(context, rowsOf(context.axis.message!)),
+  run: async (context) => await encodeAll(context, messageVectors(context.axis.message!)),
 });
 
 export const messageCases: readonly LibraryCase[] = [decoded, encoded, decodedInGroups, encodedInGroups];

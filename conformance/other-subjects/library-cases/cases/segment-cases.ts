@@ -5,7 +5,7 @@ import { specJson } from '../../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 import { answersAtAllMagnitudes, forAllMagnitudes } from '../magnitudes.ts';
 
-const rowsOf = <Row>(path: string): Row[] => specJson<{ rows: Row[] }>(`vectors/${path}`).rows;
+const readVectors = <Row>(path: string): Row[] => specJson<{ rows: Row[] }>(`vectors/${path}`).rows;
 
 interface RollRow {
   readonly segment: {
@@ -38,7 +38,7 @@ const roll = defineLibraryCase({
   operations: ['segment.mustRoll'],
   async run(context) {
     // Kafka also replaces an empty segment, which nobody can observe.
-    const filled = rowsOf<RollRow>('storage/roll.json').filter(({ segment }) => segment.sizeBytes > 0);
+    const filled = readVectors<RollRow>('storage/roll.json').filter(({ segment }) => segment.sizeBytes > 0);
     await answersAtAllMagnitudes(context, 'segment.mustRoll', filled, (row) => {
       const { firstBatchTimestamp: firstTimestamp, ...segment } = row.segment;
       const args = {
@@ -70,7 +70,7 @@ const retention = defineLibraryCase({
   checks: ['RET-001', 'RET-002', 'RET-005', 'RET-011'],
   operations: ['retention.apply'],
   async run(context) {
-    const rows = rowsOf<RetentionRow>('storage/retention.json');
+    const rows = readVectors<RetentionRow>('storage/retention.json');
     await answersAtAllMagnitudes(context, 'retention.apply', rows, (row) => {
       const { config, expected, ...log } = row;
       const args = {
@@ -110,7 +110,7 @@ const ends = defineLibraryCase({
   checks: ['OLE-001', 'OLE-003', 'OLE-005', 'OLE-008'],
   operations: ['leaderEpochs.endOffset'],
   async run(context) {
-    const rows = rowsOf<EndRow>('offsets/end-of-epoch.json');
+    const rows = readVectors<EndRow>('offsets/end-of-epoch.json');
     await answersAtAllMagnitudes(context, 'leaderEpochs.endOffset', rows, (row) => {
       const { epochs, logEndOffset, requested, expected } = row;
       const args = { epochs: epochList(epochs), logEndOffset, leaderEpoch: requested };
@@ -147,7 +147,7 @@ const changes = defineLibraryCase({
   checks: ['CKP-006'],
   operations: ['leaderEpochs.update'],
   async run(context) {
-    const rows = rowsOf<ChangeRow>('storage/leader-epochs.json');
+    const rows = readVectors<ChangeRow>('storage/leader-epochs.json');
     await answersAtAllMagnitudes(
       context,
       'leaderEpochs.update',
@@ -201,7 +201,7 @@ const aborted = defineLibraryCase({
   checks: ['MARK-007', 'MARK-008'],
   operations: ['transactions.aborted'],
   async run({ call, expect, example }) {
-    const ranges = rowsOf<TransactionRow>('storage/transaction-index.json').flatMap(rangesOf);
+    const ranges = readVectors<TransactionRow>('storage/transaction-index.json').flatMap(rangesOf);
     await forAllMagnitudes('transactions.aborted', ranges, async ({ name, args, ok }, suffix) => {
       const at = `from offset ${args.fromOffset} to ${args.endOffset} of the example "${name}"${suffix}`;
       return await example('MARK-007', `the range ${at}`, async () => {
@@ -227,7 +227,7 @@ const groupPartition = defineLibraryCase({
   checks: ['GRP-001'],
   operations: ['group.partition'],
   async run({ answers }) {
-    for (const { id: groupId, partition } of rowsOf<GroupRow>('hashes/coordinator-partition.json'))
+    for (const { id: groupId, partition } of readVectors<GroupRow>('hashes/coordinator-partition.json'))
       for (const [count, expected] of Object.entries(partition))
         await answers(
           'GRP-001',

@@ -7,7 +7,7 @@
  */
 import { gunzipSync } from 'node:zlib';
 import { deadlinesOf } from '../../../driver/deadlines.ts';
-import { AdapterFault } from '../../../driver/library/subject.ts';
+import { AdapterError } from '../../../driver/library/subject.ts';
 import type { Capability, OperationName, Subject } from '../../../driver/subject/operations.ts';
 import { usableRange } from '../../../driver/subject/ranges.ts';
 import type { Session } from '../../../driver/subject/session.ts';
@@ -95,7 +95,7 @@ export class Replay {
     if (call.done === undefined) return await new Promise(() => undefined);
     await this.#awaitTurn(call.done);
     this.#next = Math.max(this.#next, call.done + 1);
-    if (call.fault !== undefined) throw new AdapterFault(call.fault);
+    if (call.fault !== undefined) throw new AdapterError(call.fault);
     return call.answer;
   }
 

@@ -11,7 +11,7 @@ import {
   NONE,
 } from '../../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../../case.ts';
-import { destinationOf, hasError, keyOf, rowsOf } from '../../../driver/client/destinations.ts';
+import { asList, destinationOf, hasError, keyOf } from '../../../driver/client/destinations.ts';
 import { protocolRetriableErrors } from '../../../driver/client/retriable-errors.ts';
 import type { RecentExchanges } from '../../../driver/client/transcript.ts';
 import { CaseEnded, type Unexpected } from '../../../driver/endings.ts';
@@ -156,7 +156,7 @@ export class Sender {
       });
     if (!('keyType' in destination)) return this.#nextNode();
 
-    const key = 'key' in destination ? destination.key : String(keyOf(rowsOf(body[destination.asked])[0]!));
+    const key = 'key' in destination ? destination.key : String(keyOf(asList(body[destination.asked])[0]!));
     const keyType = destination.keyType === 'group' ? 0 : 1;
     return await this.#route(`${destination.keyType} ${key}`, isStale, async (node) => {
       const version = client.version('FindCoordinator', 3);

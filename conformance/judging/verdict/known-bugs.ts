@@ -10,10 +10,10 @@ import recorded from '../../../spec/known-faults.json' with { type: 'json' };
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { Derivation } from '../../driver/subject/apache-release.ts';
 import { appliesTo } from '../../driver/subject/releases.ts';
-import type { CaseResult, CheckResult, KnownFault } from '../result.ts';
+import type { CaseResult, CheckResult, KnownBug } from '../result.ts';
 import { harmsData } from './data-rule.ts';
 
-export const knownFaults: readonly KnownFault[] = recorded;
+export const knownBugs: readonly KnownBug[] = recorded;
 
 type Faults = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
 
@@ -23,12 +23,12 @@ type Faults = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
  * as an ordinary failure. `alsoIn` has generated cases too, because these avoid no bug on a release that was
  * only recognised.
  */
-export function faultsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownFault[] {
+export function bugsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownBug[] {
   // Any bug can harm acknowledged data, so those findings identify none.
   const identifying = checks.filter(
     ({ req, verdict }) => verdict === 'fail' && !ofAcknowledgedData.some((id) => id === req),
   );
-  return knownFaults.filter(
+  return knownBugs.filter(
     (fault) =>
       [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
       identifying.some((check) => causes(fault, check)),
@@ -41,7 +41,7 @@ export function faultsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | '
  * `until`, including those on which it was never tested. If ktck has only recognised the release, a failure
  * that harms data is not known, because only the user can accept that.
  */
-export function recognisedFaults(
+export function recognisedBugs(
   { caseId, verdict, checks }: Pick<CaseResult, 'caseId' | 'verdict' | 'checks'>,
   address: string,
   basis: Derivation['basis'] = 'stated',
@@ -50,7 +50,7 @@ export function recognisedFaults(
   if (verdict !== 'fail' || release === undefined) return {};
 
   const failed = checks.filter((check) => check.verdict === 'fail');
-  const shownFaults = faultsMatching({ caseId, checks }).filter(({ since, until }) =>
+  const shownFaults = bugsMatching({ caseId, checks }).filter(({ since, until }) =>
     appliesTo(release, since, until),
   );
   const [knownFault] = shownFaults;
@@ -62,20 +62,20 @@ export function recognisedFaults(
 }
 
 /** Returns the known bugs that a result shows, even if it has other failures too. */
-export const faultsShownBy = ({ knownFault, shownFaults }: Faults): readonly KnownFault[] =>
+export const bugsShownBy = ({ knownFault, shownFaults }: Faults): readonly KnownBug[] =>
   shownFaults ?? (knownFault ? [knownFault] : []);
 
 /** Finds the one of these bugs that has the signature of a failed check. */
-export const faultCausing = (check: CheckResult, faults: readonly KnownFault[]): KnownFault | undefined =>
+export const bugCausing = (check: CheckResult, faults: readonly KnownBug[]): KnownBug | undefined =>
   faults.find((fault) => causes(fault, check));
 
 /** Returns the bug that explains a failed check of a result, if the whole failure of the result is known. */
-export const faultBehind = (check: CheckResult, result: Faults): KnownFault | undefined =>
-  result.knownFault && faultCausing(check, faultsShownBy(result));
+export const bugBehind = (check: CheckResult, result: Faults): KnownBug | undefined =>
+  result.knownFault && bugCausing(check, bugsShownBy(result));
 
 /** The result with the faults that explain it, which may have been recorded after the run. */
-export function withKnownFault(result: CaseResult, address: string, basis?: Derivation['basis']): CaseResult {
-  const faults = recognisedFaults(result, address, basis);
+export function withKnownBugs(result: CaseResult, address: string, basis?: Derivation['basis']): CaseResult {
+  const faults = recognisedBugs(result, address, basis);
   if (faults.knownFault) return { ...result, ...faults };
   return faults.shownFaults && !result.knownFault ? { ...result, ...faults } : result;
 }
@@ -91,7 +91,7 @@ const releaseAt = (address: string): string | undefined =>
  * Whether the check is one of the recorded failures of the known bug. A recorded difference leaves out the
  * fields that vary from run to run.
  */
-const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
+const causes = ({ failures }: KnownBug, check: CheckResult): boolean =>
   failures.some(
     ({ req, key, difference }) =>
       req === check.req &&

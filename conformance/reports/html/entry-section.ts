@@ -3,9 +3,9 @@
 import type { VNode } from 'preact';
 import { attemptsOf } from '../../judging/attempts.ts';
 import type { Report } from '../../judging/report.ts';
-import { findingsOfReport } from '../derived-facts.ts';
-import { type FindingLine, linesOf } from '../finding-text.ts';
-import type { Finding } from '../findings.ts';
+import { entriesOfReport } from '../derived-facts.ts';
+import type { Entry } from '../entries.ts';
+import { type EntryLine, linesOf } from '../entry-text.ts';
 import { h } from './element.ts';
 import { badge, requirementLink, resultLink, withCommas } from './parts.ts';
 import { accountTextView, accountViews, outputViews } from './timeline-view.ts';
@@ -13,30 +13,30 @@ import { accountTextView, accountViews, outputViews } from './timeline-view.ts';
 type Frames = ReadonlyMap<string, Uint8Array>;
 
 const shownCases = 5;
-const shownFindings = 10;
+const shownEntries = 10;
 
-/** Renders the findings, worst first. An example of each says what was seen. */
-export function findingList(report: Report, frames: Frames): VNode[] {
-  const findings = findingsOfReport(report);
-  if (findings.length === 0) return [];
-  const items = findings.map((finding, at) =>
-    findingItem(finding, at === 0 ? drawingView(finding, report, frames) : undefined),
+/** Renders the entries, worst first. An example of each says what was seen. */
+export function entrySection(report: Report, frames: Frames): VNode[] {
+  const entries = entriesOfReport(report);
+  if (entries.length === 0) return [];
+  const items = entries.map((entry, at) =>
+    entryItem(entry, at === 0 ? drawingView(entry, report, frames) : undefined),
   );
   const list = (from: number, to: number): VNode =>
-    h('ol', { class: 'findings', start: from + 1 }, items.slice(from, to));
-  const rest = findings.length - shownFindings;
+    h('ol', { class: 'entries', start: from + 1 }, items.slice(from, to));
+  const rest = entries.length - shownEntries;
   return [
-    h('h3', {}, findings.every(({ verdict }) => verdict === 'warn') ? 'Warnings' : 'Failures'),
-    list(0, shownFindings),
+    h('h3', {}, entries.every(({ verdict }) => verdict === 'warn') ? 'Warnings' : 'Failures'),
+    list(0, shownEntries),
     ...(rest > 0
-      ? [h('details', {}, [h('summary', {}, `${rest} more`), list(shownFindings, findings.length)])]
+      ? [h('details', {}, [h('summary', {}, `${rest} more`), list(shownEntries, entries.length)])]
       : []),
   ];
 }
 
-/** Renders a finding as a list item, with links to its cases. A drawing replaces its timeline. */
-function findingItem(finding: Finding, drawing: VNode | undefined): VNode {
-  const { verdict, requirement, title, cases } = finding;
+/** Renders an entry as a list item, with links to its cases. A drawing replaces its timeline. */
+function entryItem(entry: Entry, drawing: VNode | undefined): VNode {
+  const { verdict, requirement, title, cases } = entry;
   const links = cases.map(({ id, axes, failures: times }) =>
     h('span', {}, [resultLink(id, axes), ...(times > 1 ? [` and ${times - 1} more`] : [])]),
   );
@@ -45,9 +45,9 @@ function findingItem(finding: Finding, drawing: VNode | undefined): VNode {
     h('summary', {}, `${rest.length} more cases`),
     h('div', {}, withCommas(rest)),
   ]);
-  const { observed, explanation, commands } = linesOf(finding);
-  const timeline = finding.timeline &&
-    !drawing && [h('dt', {}, 'Timeline'), h('dd', {}, accountTextView(finding.timeline))];
+  const { observed, explanation, commands } = linesOf(entry);
+  const timeline = entry.timeline &&
+    !drawing && [h('dt', {}, 'Timeline'), h('dd', {}, accountTextView(entry.timeline))];
   const where = [
     h('dt', {}, 'Tests'),
     h('dd', {}, [...withCommas(links.slice(0, shownCases)), rest.length > 0 && more]),
@@ -73,13 +73,10 @@ function findingItem(finding: Finding, drawing: VNode | undefined): VNode {
 /** Returns a function that renders a labelled line as a term and its definition. */
 const fact =
   (tag: 'code' | 'span') =>
-  ({ label, text }: FindingLine): VNode[] => [
-    h('dt', {}, label),
-    h('dd', { class: 'seen' }, h(tag, {}, text)),
-  ];
+  ({ label, text }: EntryLine): VNode[] => [h('dt', {}, label), h('dd', { class: 'seen' }, h(tag, {}, text))];
 
-/** Draws the timeline of a finding, and adds the output of the nodes, to which its steps lead. */
-function drawingView({ timeline }: Finding, { cases }: Report, frames: Frames): VNode | undefined {
+/** Draws the timeline of an entry, and adds the output of the nodes, to which its steps lead. */
+function drawingView({ timeline }: Entry, { cases }: Report, frames: Frames): VNode | undefined {
   const evidence = cases
     .flatMap(attemptsOf)
     .find((attempt) => attempt.evidence.some(({ account }) => account && account === timeline))?.evidence;

@@ -1,37 +1,35 @@
 /** What reports say about the recorded faults of Apache Kafka. */
 
 import type { Header } from '../judging/report.ts';
-import type { CaseResult, KnownFault } from '../judging/result.ts';
-import { faultsMatching, faultsShownBy } from '../judging/verdict/known-faults.ts';
+import type { CaseResult, KnownBug } from '../judging/result.ts';
+import { bugsMatching, bugsShownBy } from '../judging/verdict/known-bugs.ts';
 import { settled } from '../judging/verdict/problems/settle.ts';
 
 /** The requirements that the fault violates. */
-export const violatedBy = ({ failures }: KnownFault): string[] => [
-  ...new Set(failures.map(({ req }) => req)),
-];
+export const violatedBy = ({ failures }: KnownBug): string[] => [...new Set(failures.map(({ req }) => req))];
 
 /** The faults that explain these results, each once. */
-export const faultsIn = (results: readonly CaseResult[]): KnownFault[] => [
+export const knownBugsIn = (results: readonly CaseResult[]): KnownBug[] => [
   ...new Map(
     results
       .filter(({ knownFault }) => knownFault)
-      .flatMap(faultsShownBy)
+      .flatMap(bugsShownBy)
       .map((fault) => [fault.id, fault]),
   ).values(),
 ];
 
 /** Whether the requirement is violated in these results, and only by known bugs. */
-export function isViolatedByKnownFaults(id: string, results: readonly CaseResult[]): boolean {
+export function isViolatedByKnownBugs(id: string, results: readonly CaseResult[]): boolean {
   const violating = results.filter(({ checks }) =>
     checks.some(({ req, verdict }) => req === id && verdict === 'fail'),
   );
   return violating.length > 0 && violating.every(({ knownFault }) => knownFault !== undefined);
 }
 
-export const faultTitle = ({ id, title }: KnownFault): string => `${id}: ${title}`;
+export const bugTitle = ({ id, title }: KnownBug): string => `${id}: ${title}`;
 
 /** Returns one line for the steps, each piece of evidence, the cause and the releases. */
-export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownFault): string[] => [
+export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownBug): string[] => [
   ...(steps ? [`Steps: ${steps.join(' ')}`] : []),
   ...evidence.map(({ shows, source }) => `${shows} (${source})`),
   ...(cause ? [`Cause: ${cause.says} (${cause.source})`] : []),
@@ -39,7 +37,7 @@ export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownFau
 ];
 
 /** Returns the result as an ordinary failure if a known bug explains it, so that it is printed like one. */
-export function withoutKnownFault(result: CaseResult): CaseResult {
+export function withoutKnownBugs(result: CaseResult): CaseResult {
   const { knownFault, shownFaults: _shown, ...rest } = result;
   return knownFault ? settled(rest) : result;
 }
@@ -50,7 +48,7 @@ export function withoutKnownFault(result: CaseResult): CaseResult {
  */
 export function signatureLines({ caseId, checks }: CaseResult, requirement?: string): string[] {
   const own = checks.filter(({ req }) => req === (requirement ?? req));
-  return faultsMatching({ caseId, checks: own }).map(
+  return bugsMatching({ caseId, checks: own }).map(
     ({ id, title, since, until }) =>
       `${id} of Apache Kafka, from ${since} to before ${until}, has the same signature: ${title}.`,
   );

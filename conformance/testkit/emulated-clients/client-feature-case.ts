@@ -8,14 +8,20 @@ import { splitClause } from '../../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import {
+  afterBasicUse,
+  type ClientFeature,
+  featureCases,
+  theApplication,
+  unprepared,
+} from './client-features.ts';
 import { playedClients } from './clients.ts';
-import { afterBasicUse, type ClientFeature, columns, theApplication, unprepared } from './columns.ts';
 import { play } from './features.ts';
 import { Broken, Player } from './player.ts';
 import { Unprepared } from './preparation.ts';
 
-export function columnCase(feature: ClientFeature): CaseDefinition {
-  const { caseId, requirement } = columns[feature];
+export function clientFeatureCase(feature: ClientFeature): CaseDefinition {
+  const { caseId, requirement } = featureCases[feature];
   return defineCase({
     id: caseId,
     why: 'An ordinary application must work with each widely used client library.',

@@ -1,7 +1,7 @@
 /** The columns of the table of clients. Each is a case with one result for each client. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 
-export const columns = {
+export const featureCases = {
   connect: { caseId: 'metadata/known-clients', requirement: 'META-035' },
   produce: { caseId: 'produce/known-clients', requirement: 'PRD-036' },
   compression: { caseId: 'records/known-clients', requirement: 'BAT-008' },
@@ -12,12 +12,12 @@ export const columns = {
   admin: { caseId: 'controller/known-clients', requirement: 'TOP-063' },
 } as const satisfies Record<string, { caseId: string; requirement: RequirementId }>;
 
-export type ClientFeature = keyof typeof columns;
+export type ClientFeature = keyof typeof featureCases;
 
-export const clientFeatures = Object.keys(columns) as readonly ClientFeature[];
+export const clientFeatures = Object.keys(featureCases) as readonly ClientFeature[];
 
-export const columnOf = (caseId: string): ClientFeature | undefined =>
-  clientFeatures.find((feature) => columns[feature].caseId === caseId);
+export const clientFeatureOf = (caseId: string): ClientFeature | undefined =>
+  clientFeatures.find((feature) => featureCases[feature].caseId === caseId);
 
 /** The evidence counter of a result in which the real library has run. */
 export const realLibrary = 'real library';

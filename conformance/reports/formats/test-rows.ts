@@ -15,7 +15,7 @@ import { repeatCommand } from '../../runner/command-line.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import { accountLines } from '../account-text.ts';
 import { otherAttemptLines } from '../attempts-text.ts';
-import { evidenceLines, faultTitle, signatureLines } from '../known-faults.ts';
+import { bugTitle, evidenceLines, signatureLines } from '../known-bugs.ts';
 import { leftOutText } from '../not-run.ts';
 import { fixedRowOf, listedRowOf, rowText } from '../result-fields.ts';
 import { outcomeOf } from '../verdict-words.ts';
@@ -24,7 +24,7 @@ import { outcomeOf } from '../verdict-words.ts';
 export type Outcome = 'passed' | 'failed' | 'error' | 'skipped';
 
 /** One line of a test report. Its texts may contain anything that the subject answered. */
-export interface Entry {
+export interface TestRow {
   readonly name: string;
   readonly mechanism: string;
   readonly outcome: Outcome;
@@ -50,15 +50,15 @@ function outcomeIn(result: CaseResult): Outcome {
 }
 
 /** The entries of a report, in the order in which the cases ended. */
-export function entriesOf({ cases, summary, header }: Report): Entry[] {
-  const entries = cases.map((result) => entryOf(result, header, summary.challenges));
+export function testRowsOf({ cases, summary, header }: Report): TestRow[] {
+  const entries = cases.map((result) => testRowOf(result, header, summary.challenges));
   const isRed = entries.some(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const undecided = summary.notRun !== undefined || (summary.exitCode !== 0 && !isRed);
   return [...entries, ...leftOut(summary), ...(undecided ? [wholeRun(summary)] : [])];
 }
 
 /** Returns a skipped entry for the cases that a time limit has left out. They are no failure. */
-function leftOut(summary: Summary): Entry[] {
+function leftOut(summary: Summary): TestRow[] {
   const message = leftOutText(summary);
   return message === undefined
     ? []
@@ -76,15 +76,15 @@ const ofRun = {
 } as const;
 
 /** How many entries have each outcome. */
-export function countsOf(entries: readonly Entry[]): Readonly<Record<Outcome, number>> {
+export function countsOf(entries: readonly TestRow[]): Readonly<Record<Outcome, number>> {
   const counts = { passed: 0, failed: 0, error: 0, skipped: 0 };
   for (const { outcome } of entries) counts[outcome]++;
   return counts;
 }
 
 /** The entries of each mechanism, in their order. */
-export function byMechanism(entries: readonly Entry[]): ReadonlyMap<string, readonly Entry[]> {
-  const groups = new Map<string, Entry[]>();
+export function byMechanism(entries: readonly TestRow[]): ReadonlyMap<string, readonly TestRow[]> {
+  const groups = new Map<string, TestRow[]>();
   for (const entry of entries) {
     const group = groups.get(entry.mechanism);
     if (group) group.push(entry);
@@ -94,7 +94,7 @@ export function byMechanism(entries: readonly Entry[]): ReadonlyMap<string, read
 }
 
 /** Converts a result into the entry that all formats for CI show. */
-function entryOf(result: CaseResult, header: Header, challenges: readonly Challenge[] = []): Entry {
+function testRowOf(result: CaseResult, header: Header, challenges: readonly Challenge[] = []): TestRow {
   const { caseId, axes, verdict, durationMs, reqs, checks, reason, repro } = result;
   const broken = checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');
   const messages = [...new Set(broken.map(({ req, message }) => `${req}: ${message}`))];
@@ -141,13 +141,13 @@ function prefixOf(result: CaseResult, { baseline }: Header): string {
   const outcome = outcomeOf(result);
   const [fixed, listed] = [fixedRowOf(result), listedRowOf(result)];
   if (outcome === 'failed') return baseline ? 'new failure: ' : '';
-  if (result.knownFault) return `known bug (${faultTitle(result.knownFault)}): `;
+  if (result.knownFault) return `known bug (${bugTitle(result.knownFault)}): `;
   if (fixed) return `a known failure went away (${rowText(fixed)}): `;
   return listed && outcome === 'failed as expected' ? `known failure (${rowText(listed)}): ` : '';
 }
 
 /** Says why the exit code is not 0 where no single case does. */
-function wholeRun({ notRun, exitCode, exitReason, counts }: Summary): Entry {
+function wholeRun({ notRun, exitCode, exitReason, counts }: Summary): TestRow {
   const message = notRun
     ? `${notRun.cases} ${notRun.cases === 1 ? 'case was' : 'cases were'} not run: ${notRun.reason}`
     : (exitReason ?? `the exit code is ${exitCode}`);

@@ -24,13 +24,13 @@ import {
   severityOf,
 } from './failures.ts';
 import { groupedByCause } from './follow-ups.ts';
-import { signatureLines } from './known-faults.ts';
+import { signatureLines } from './known-bugs.ts';
 import { withListed } from './listed-failures.ts';
 import { unreadKey, withOpenWaits } from './open-waits.ts';
 import { diagnose } from './suggestions/suggestion.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */
-export interface Finding
+export interface Entry
   extends Pick<
     Failure,
     | 'verdict'
@@ -87,10 +87,10 @@ export interface Finding
   readonly command: string | undefined;
 }
 
-type Unranked = Omit<Finding, 'number' | 'name' | 'command'>;
+type Unranked = Omit<Entry, 'number' | 'name' | 'command'>;
 
-/** What findings are made from. */
-export interface Findable {
+/** What entries are made from. */
+export interface EntrySource {
   readonly cases: readonly CaseResult[];
   readonly header?: {
     readonly subject: Pick<Header['subject'], 'identity'> &
@@ -101,12 +101,12 @@ export interface Findable {
   readonly summary?: Pick<Summary, 'clients' | 'leftOut' | 'notRun'>;
 }
 
-/** Whether `ktck verify` can repeat the finding. An open wait has no result to repeat. */
-export const isRepeatable = ({ cases, cells }: Pick<Finding, 'cases' | 'cells'>): boolean =>
+/** Whether `ktck verify` can repeat the entry. An open wait has no result to repeat. */
+export const isRepeatable = ({ cases, cells }: Pick<Entry, 'cases' | 'cells'>): boolean =>
   cases.length + cells.length > 0;
 
-/** Groups the failures of a report by their causes into findings, worst first. */
-export function findingsOf({ cases, header, summary }: Findable): Finding[] {
+/** Groups the failures of a report by their causes into entries, worst first. */
+export function entriesOf({ cases, header, summary }: EntrySource): Entry[] {
   const cells = summary?.clients ?? [];
   const ofCases = cases.filter((result) => !failsAsExpected(result)).flatMap(failuresOf);
   const failures = underOwnRules([
@@ -119,17 +119,17 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const violatedAlone = new Set(
     failures.flatMap(({ requirement = [], followUpOf }) => (followUpOf ? [] : requirement)),
   );
-  const findings = [...byCause].map(([key, group]) =>
-    findingOf(key, group, violatedAlone, header?.subject.claims),
+  const entries = [...byCause].map(([key, group]) =>
+    entryOf(key, group, violatedAlone, header?.subject.claims),
   );
-  return findings.sort(worstFirst(broken)).map((finding, at, all) => {
-    const isFirst = all.findIndex(({ requirement }) => requirement === finding.requirement) === at;
-    const name = (isFirst && finding.requirement) || String(at + 1);
+  return entries.sort(worstFirst(broken)).map((entry, at, all) => {
+    const isFirst = all.findIndex(({ requirement }) => requirement === entry.requirement) === at;
+    const name = (isFirst && entry.requirement) || String(at + 1);
     return {
-      ...finding,
+      ...entry,
       number: at + 1,
       name,
-      command: isRepeatable(finding)
+      command: isRepeatable(entry)
         ? verifyCommandOf(name, header?.subject.address, header?.invocation)
         : undefined,
     };
@@ -144,14 +144,14 @@ const followsNodeLoss = ({ trigger, consequence }: Unranked): boolean =>
  * Ranks an entry by its severity. Of requests that should have been refused, those that can damage data come
  * first, whatever it takes to send them.
  */
-function rankOf(finding: Unranked): number {
-  if (finding.consequence !== 'accepted') return severityOf(finding);
-  const isOfData = requirements[finding.requirement as RequirementId]?.harm === 'data';
-  return severityOf({ ...finding, trigger: isOfData ? 'fault' : 'invalid' });
+function rankOf(entry: Unranked): number {
+  if (entry.consequence !== 'accepted') return severityOf(entry);
+  const isOfData = requirements[entry.requirement as RequirementId]?.harm === 'data';
+  return severityOf({ ...entry, trigger: isOfData ? 'fault' : 'invalid' });
 }
 
 /**
- * Returns the comparator for findings. Lost records come first, then other harm to acknowledged data, missing
+ * Returns the comparator for entries. Lost records come first, then other harm to acknowledged data, missing
  * features, wrong data, crashes, other harm after the loss of a node, what breaks the most clients, and the
  * rest by severity; warnings and known failures come last. A bug in ktck puts everything else in doubt, and
  * so precedes it.
@@ -162,16 +162,16 @@ function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => n
     [...broken, undefined].findIndex(
       (each) => !each || (consequence !== 'accepted' && cases.some(({ id }) => id === each.firstTest?.case)),
     );
-  const keys: ((finding: Unranked) => number | boolean)[] = [
+  const keys: ((entry: Unranked) => number | boolean)[] = [
     ({ verdict }) => verdict !== 'kit-fault',
     ({ isListed }) => isListed,
     ({ verdict }) => verdict === 'warn',
-    (finding) => !isLoss(finding),
-    (finding) => !finding.harmsAcknowledged,
+    (entry) => !isLoss(entry),
+    (entry) => !entry.harmsAcknowledged,
     firstTestOf,
     ({ showsWrongData }) => !showsWrongData,
     ({ verdict }) => verdict !== 'crash',
-    (finding) => !followsNodeLoss(finding),
+    (entry) => !followsNodeLoss(entry),
     ({ cells }) => -cells.length,
     rankOf,
     ({ call }) => call?.steps ?? 0,
@@ -219,7 +219,7 @@ const requirementsIn = (failures: readonly Failure[]): string[] => [
  * Builds the entry for the failures with one cause. It does not name a follow-up whose requirement is also
  * violated without an earlier failure, because that violation has its own place in the list.
  */
-function findingOf(
+function entryOf(
   key: string,
   group: readonly Failure[],
   violatedAlone: ReadonlySet<string>,
@@ -282,7 +282,7 @@ function findingOf(
  * Chooses the failure that `ktck verify` repeats: the quickest of the worst, if possible one that does not
  * depend on chance.
  */
-function sampleOf(failures: readonly Failure[]): Finding['sample'] {
+function sampleOf(failures: readonly Failure[]): Entry['sample'] {
   const byChance = ({ frequency, result }: Failure): number =>
     Number(frequency !== undefined || result?.isDrawn === true);
   return failures
@@ -319,7 +319,7 @@ const simplerFirst = (a: Failure, b: Failure): number =>
   (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
 
 /**
- * Chooses the failure that a finding shows: the simplest of the worst. Only wrong data is more telling than a
+ * Chooses the failure that an entry shows: the simplest of the worst. Only wrong data is more telling than a
  * response whose wrong field is known.
  */
 function exampleOf(failures: readonly Failure[]): Failure {
@@ -338,7 +338,7 @@ function exampleOf(failures: readonly Failure[]): Failure {
 }
 
 /** Lists the cases of a group with their numbers of failed tests, that of the example first. */
-function casesOf(group: readonly Failure[], example: Failure): Finding['cases'] {
+function casesOf(group: readonly Failure[], example: Failure): Entry['cases'] {
   const results = [...new Set([example, ...group].flatMap(({ result }) => result ?? []))];
   return [...Map.groupBy(results, ({ caseId }) => caseId)]
     .map(([id, own]) => ({ id, axes: own[0]!.axes, failures: own.length }))

@@ -11,30 +11,30 @@ import { caseName, type Exchange } from '../judging/result.ts';
 import type { Account } from '../judging/timeline/account.ts';
 import { type FactName, factNames } from '../judging/timeline/facts.ts';
 import { asTyped } from '../runner/command-line.ts';
-import type { Finding } from './findings.ts';
+import type { Entry } from './entries.ts';
 import { counted, listed, someOf } from './phrases.ts';
 
-export interface FindingLine {
+export interface EntryLine {
   readonly label: string;
   readonly text: string;
 }
 
 /** The timeline stands after `observed`, and the tests before `commands`. */
-type FindingLines = Readonly<Record<'observed' | 'explanation' | 'commands', FindingLine[]>>;
+type EntryLines = Readonly<Record<'observed' | 'explanation' | 'commands', EntryLine[]>>;
 
 const shownRequirements = 8;
 
 /** Converts each text that is present into a line with its key as the label. */
-const labelled = (texts: Readonly<Record<string, string | false | undefined>>): FindingLine[] =>
+const labelled = (texts: Readonly<Record<string, string | false | undefined>>): EntryLine[] =>
   Object.entries(texts).flatMap(([label, text]) => (text ? [{ label, text }] : []));
 
 /**
- * Builds the labelled lines of a finding for all formats: what was observed, its explanation, and commands.
+ * Builds the labelled lines of an entry for all formats: what was observed, its explanation, and commands.
  */
-export function linesOf(finding: Finding): FindingLines {
-  const { requirement, title, found, frequency, exchange, call, timeline, cells, followers } = finding;
-  const { suggestion, comesAfter } = finding;
-  const writers = finding.sample?.result.writers;
+export function linesOf(entry: Entry): EntryLines {
+  const { requirement, title, found, frequency, exchange, call, timeline, cells, followers } = entry;
+  const { suggestion, comesAfter } = entry;
+  const writers = entry.sample?.result.writers;
   const lackingApi = cells.find(({ lacks }) => lacks)?.lacks?.[0]?.split(' ')[0];
   const observed = [
     ...labelled({ Found: found !== title && found, Seen: frequency && `in ${frequency}` }),
@@ -45,22 +45,22 @@ export function linesOf(finding: Finding): FindingLines {
   return {
     observed: observed.map(({ label, text }) => ({ label, text: text.replace(topicPrefix, '…') })),
     explanation: labelled({
-      Facts: factSentences(finding).join(' '),
+      Facts: factSentences(entry).join(' '),
       Suggested: suggestion && `${featureNamed(suggestion.mechanism)!.title}: check ${suggestion.check}.`,
       Read: suggestion && `${suggestion.chapter}, ${suggestion.file}`,
-      Rule: finding.rule,
-      Why: finding.rule && requirements[requirement as RequirementId]?.why.replace(/\s+/g, ' '),
+      Rule: entry.rule,
+      Why: entry.rule && requirements[requirement as RequirementId]?.why.replace(/\s+/g, ' '),
       Hint:
-        finding.hint ??
+        entry.hint ??
         (comesAfter && `Fix ${comesAfter} first. It has failed earlier in this test, and may be the cause.`),
-      Known: finding.knownBugs.join(' '),
+      Known: entry.knownBugs.join(' '),
       Written: writers && `by ${someOf(writers)}`,
       Breaks: cellsText(cells),
       Also: followers.length > 0 && `${someOf(followers, shownRequirements)} failed with it`,
     }),
     commands: labelled({
       Explain: lackingApi && asTyped(`ktck explain ${lackingApi}`),
-      Rerun: finding.command,
+      Rerun: entry.command,
     }),
   };
 }
@@ -82,7 +82,7 @@ const unprinted: readonly FactName[] = ['onlyReplicaRestarted'];
 const ofDeletedRecord: readonly FactName[] = ['lostInRestart', 'recordsDeleted'];
 
 /** Returns the facts of an entry, the most telling first. One that a single exchange explains needs none. */
-export function factSentences({ facts = {}, timeline, suggestion }: Finding): string[] {
+export function factSentences({ facts = {}, timeline, suggestion }: Entry): string[] {
   if (!timeline && !suggestion && !facts.exited) return [];
   return factNames
     .filter((name) => !unprinted.includes(name) && !(timeline && shownByTimeline.includes(name)))
@@ -98,15 +98,15 @@ export const exchangeLines = ({
   response,
   field,
   errorMessage,
-}: Exchange): FindingLine[] =>
+}: Exchange): EntryLine[] =>
   labelled({
     Sent: `${api} v${version} ${request}`.trim(),
     Received: field ? `${field} in ${response}` : response,
     Message: errorMessage,
   });
 
-/** Names the failed tests of a finding, such as `log/killed and 2 more tests`. */
-export const testsText = ({ failures, cases: [first] }: Finding): string =>
+/** Names the failed tests of an entry, such as `log/killed and 2 more tests`. */
+export const testsText = ({ failures, cases: [first] }: Entry): string =>
   first
     ? `${caseName(first.id, first.axes)}${failures > 1 ? ` and ${counted(failures - 1, 'more test')}` : ''}`
     : '';

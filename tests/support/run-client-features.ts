@@ -3,17 +3,17 @@ import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import type { ClientCell } from '../../conformance/judging/report.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import { columnCase } from '../../conformance/testkit/emulated-clients/column-case.ts';
-import type { ClientFeature } from '../../conformance/testkit/emulated-clients/columns.ts';
+import { clientFeatureCase } from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
+import type { ClientFeature } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import { simRun } from './sim-run.ts';
 
-export async function playColumns(
+export async function runClientFeatures(
   subject: Subject,
   { features, ...options }: Partial<RunOptions> & { readonly features: readonly ClientFeature[] },
 ): Promise<ClientCell[]> {
   const { results } = await simRun(
     subject,
-    features.map(columnCase),
+    features.map(clientFeatureCase),
     {},
     { skipsRestarts: true, ...options },
   );

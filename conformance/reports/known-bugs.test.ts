@@ -12,23 +12,23 @@ import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'j
 import { emptyBaseline } from '../judging/baseline.ts';
 import { judge } from '../judging/verdict/attempt.ts';
 import {
-  faultBehind,
-  faultsShownBy,
-  knownFaults,
-  recognisedFaults,
-  withKnownFault,
-} from '../judging/verdict/known-faults.ts';
+  bugBehind,
+  bugsShownBy,
+  knownBugs,
+  recognisedBugs,
+  withKnownBugs,
+} from '../judging/verdict/known-bugs.ts';
 import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/execution/header.ts';
 import { loadCases } from '../runner/suite.ts';
 import { summarise } from '../runner/summary.ts';
 import { withBaseline } from '../runner/testing/made-results.ts';
 import { changed } from './baseline/changed-baseline.ts';
+import { entriesOf } from './entries.ts';
 import { failedCases } from './failed-cases.ts';
-import { findingsOf } from './findings.ts';
 import { formats } from './formats/formats.ts';
 import { renderHtml } from './html/html.ts';
-import { faultsIn, violatedBy } from './known-faults.ts';
+import { knownBugsIn, violatedBy } from './known-bugs.ts';
 import { storedResult } from './result-fields.ts';
 import { committedVerdicts } from './traceability/verdict-file.ts';
 import { totalsText } from './verdict-words.ts';
@@ -39,7 +39,7 @@ const isResult = new Ajv2020({ strict: true, strictRequired: false })
   .getSchema(`${resultSchema.$id}#/$defs/case`);
 
 test('each known bug has an id of its own', () => {
-  expect(new Set(knownFaults.map(({ id }) => id)).size).toBe(knownFaults.length);
+  expect(new Set(knownBugs.map(({ id }) => id)).size).toBe(knownBugs.length);
 });
 
 test.each([
@@ -52,7 +52,7 @@ test.each([
   const checks = [
     { req: 'GUA-019', key: 'read-at-returned-leader', verdict: 'fail', difference: { kind: 'lost-records' } },
   ];
-  expect(recognisedFaults({ caseId, verdict: 'fail', checks }, 'apache-kafka@2.8.2').knownFault?.id).toBe(id);
+  expect(recognisedBugs({ caseId, verdict: 'fail', checks }, 'apache-kafka@2.8.2').knownFault?.id).toBe(id);
 });
 
 test('missing records after a power loss are a known bug only together with a gap', () => {
@@ -60,7 +60,7 @@ test('missing records after a power loss are a known bug only together with a ga
   const loss = { req: 'CMP-001', verdict: 'fail', difference: { kind: 'lost-records' } };
   const gap = { ...loss, key: 'gap-after-power-loss' };
   const idFor = (checks) =>
-    recognisedFaults({ caseId: 'situations/power', verdict: 'fail', checks }, 'apache-kafka@4.3.1').knownFault
+    recognisedBugs({ caseId: 'situations/power', verdict: 'fail', checks }, 'apache-kafka@4.3.1').knownFault
       ?.id;
   expect(idFor([gap, missing])).toBe('FAULT-25');
   for (const checks of [[missing], [loss, missing], [gap, loss]]) expect(idFor(checks)).toBeUndefined();
@@ -68,18 +68,18 @@ test('missing records after a power loss are a known bug only together with a ga
 
 describe('a test with several failures', () => {
   const checksOf = (id) =>
-    knownFaults.find((fault) => fault.id === id).failures.map((failure) => ({ ...failure, verdict: 'fail' }));
+    knownBugs.find((fault) => fault.id === id).failures.map((failure) => ({ ...failure, verdict: 'fail' }));
   const [staleRead, replaced] = checksOf('FAULT-13');
   const [lateFetch] = checksOf('FAULT-17');
   const recognise = (checks, release = '2.8.2') =>
-    recognisedFaults({ caseId: 'situations/pause', verdict: 'fail', checks }, `apache-kafka@${release}`);
+    recognisedBugs({ caseId: 'situations/pause', verdict: 'fail', checks }, `apache-kafka@${release}`);
   const idsOf = (faults) => faults.map(({ id }) => id);
 
   test('is known if two bugs explain them together', () => {
     const checks = [staleRead, lateFetch, replaced];
     const result = recognise(checks);
-    expect(idsOf(faultsIn([result]))).toEqual(['FAULT-13', 'FAULT-17']);
-    expect(idsOf(checks.map((check) => faultBehind(check, result)))).toEqual([
+    expect(idsOf(knownBugsIn([result]))).toEqual(['FAULT-13', 'FAULT-17']);
+    expect(idsOf(checks.map((check) => bugBehind(check, result)))).toEqual([
       'FAULT-13',
       'FAULT-17',
       'FAULT-13',
@@ -93,8 +93,8 @@ describe('a test with several failures', () => {
   ])('counts if %s', (_, checks, release, shown) => {
     const result = recognise(checks, release);
     expect(result.knownFault).toBeUndefined();
-    expect(faultsIn([result])).toEqual([]);
-    expect(idsOf(faultsShownBy(result))).toEqual([shown]);
+    expect(knownBugsIn([result])).toEqual([]);
+    expect(idsOf(bugsShownBy(result))).toEqual([shown]);
   });
 });
 
@@ -103,11 +103,11 @@ test('a finished result gets a fault that was recorded later, only on a release 
     { req: 'GUA-019', key: 'read-at-returned-leader', verdict: 'fail', difference: { kind: 'lost-records' } },
   ];
   const result = { caseId: 'situations/pause', verdict: 'fail', checks };
-  expect(withKnownFault(result, 'apache-kafka@2.8.2')).toMatchObject({
+  expect(withKnownBugs(result, 'apache-kafka@2.8.2')).toMatchObject({
     verdict: 'fail',
     knownFault: { id: 'FAULT-13' },
   });
-  expect(withKnownFault(result, 'apache-kafka@3.9.2')).toBe(result);
+  expect(withKnownBugs(result, 'apache-kafka@3.9.2')).toBe(result);
 });
 
 /** A header takes long to build, because it has a digest of all requirements. */
@@ -119,7 +119,7 @@ const anyHeader = headerOf(
   { version: '0.0.0', commit: 'x' },
 );
 
-describe.each(knownFaults)('$id', async (fault) => {
+describe.each(knownBugs)('$id', async (fault) => {
   const [definition] = await loadCases([fault.case]);
   const observations = fault.failures.map(({ req, key, difference, actual }) => ({
     requirement: req,
@@ -197,7 +197,7 @@ describe.each(knownFaults)('$id', async (fault) => {
   });
 
   // The formats treat all bugs alike.
-  if (knownFaults.indexOf(fault) < 2)
+  if (knownBugs.indexOf(fault) < 2)
     test('is shown with its evidence in every format', () => {
       const report = reportOf();
       const { badge, statement: _, clients: _clients, ...others } = formats;
@@ -210,7 +210,7 @@ describe.each(knownFaults)('$id', async (fault) => {
         expect(text).toContain(fault.evidence[0].shows);
       }
       expect(JSON.parse(badge(report))).toMatchObject({ color: 'yellow' });
-      expect(findingsOf(report)).toEqual([]);
+      expect(entriesOf(report)).toEqual([]);
       expect(totalsText(report.cases)).toBe('1 failed as expected');
     });
 

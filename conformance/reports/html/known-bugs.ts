@@ -1,13 +1,13 @@
 /** A known bug of the tested release, with its evidence. */
 import type { VNode } from 'preact';
-import type { KnownFault } from '../../judging/result.ts';
-import { evidenceLines, faultTitle, violatedBy } from '../known-faults.ts';
+import type { KnownBug } from '../../judging/result.ts';
+import { bugTitle, evidenceLines, violatedBy } from '../known-bugs.ts';
 import { h } from './element.ts';
 import { caseLink, requirementLink } from './parts.ts';
 
-export const knownFaultView = (fault: KnownFault): VNode =>
+export const knownBugView = (fault: KnownBug): VNode =>
   h('div', { class: 'notice' }, [
-    h('p', {}, [h('b', {}, 'Known bug '), `${faultTitle(fault)}.`]),
+    h('p', {}, [h('b', {}, 'Known bug '), `${bugTitle(fault)}.`]),
     h('p', {}, [
       caseLink(fault.case),
       ' shows that it violates',

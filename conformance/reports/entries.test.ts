@@ -13,10 +13,10 @@ import type { Header, Summary } from '../judging/report.ts';
 import { afterSharedEnd } from '../judging/verdict/crashes.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
-import { linesOf } from './finding-text.ts';
-import { findingsOf } from './findings.ts';
+import { entriesOf } from './entries.ts';
+import { linesOf } from './entry-text.ts';
 import { notRunNotice } from './not-run.ts';
-import { findingsText } from './terminal-failures.ts';
+import { entriesText } from './terminal-failures.ts';
 
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 80 };
 
@@ -29,7 +29,7 @@ const cutShort = (req, diagnosis, more) =>
 const crash = (id, more, exit) => ended({ kind: 'gone', how: 'crash', message: id, exit }, { id, ...more });
 const many = (each) => Array.from({ length: 12 }, (_, at) => ({ ...each, caseId: `a/${at}` }));
 
-const findings = (...cases) => findingsOf({ cases });
+const findings = (...cases) => entriesOf({ cases });
 const order = (...cases) => findings(...cases).map(({ requirement, title }) => requirement ?? title);
 const lines = (result) =>
   Object.values(linesOf(findings(result)[0]))
@@ -63,7 +63,7 @@ test('lost and wrong records come before broken clients', () => {
     { client: 'kafka-python 3.0', feature: 'groups', state: 'breaks', requirement: 'WIRE-022' },
   ];
   const cases = [silentMember, differs('GUA-019', ['x'], [], 'records'), inLog('GUA-014', [])];
-  const all = findingsOf({ cases, summary: { clients } });
+  const all = entriesOf({ cases, summary: { clients } });
   expect(all.map(({ requirement }) => requirement)).toEqual(['GUA-014', 'GUA-019', 'WIRE-022', 'GRP-007']);
 });
 
@@ -167,7 +167,7 @@ test('a cause that blocks many cases is shown once, with the message of the brok
     errorMessage: 'partitions must be positive',
   });
   const blocked = many(ended({ kind: 'inconclusive', cause: 'no-topic', reason: 'x' }, seen));
-  const text = findingsText(findings(silentMember, ...blocked), screen);
+  const text = entriesText(findings(silentMember, ...blocked), screen);
   expect(text).toMatch(
     /^ 1\) GRP-007.* 2\) inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION.*partitions must be positive.*--topic.*and 11 more tests/s,
   );
@@ -217,14 +217,14 @@ test('what breaks an emulated client comes first, unless the loss of a node does
     cell('kafka-python 3.0', 'idempotence', 'not offered', 'InitProducerId'),
     cell('kafka-python 3.0', 'transactions', 'not offered', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'),
   ];
-  const [first] = findingsOf({ cases: [silentMember], summary: { clients } });
+  const [first] = entriesOf({ cases: [silentMember], summary: { clients } });
   expect(linesOf(first).explanation.map(({ text }) => text)).toEqual([
     'Advertise and serve InitProducerId.',
     'produce for kafka-python 3.0',
   ]);
 
   const stall = refuses('GUA-008', 15, 'NONE');
-  const afterLoss = findingsOf({ cases: [silentMember, stall], summary: { clients } });
+  const afterLoss = entriesOf({ cases: [silentMember, stall], summary: { clients } });
   expect(afterLoss.map(({ requirement }) => requirement)).toEqual(['GUA-008', undefined, 'GRP-007']);
 });
 
