@@ -11,7 +11,6 @@ import { helpText } from '../help.ts';
 
 interface DumpFlags {
   records: boolean;
-  deep?: boolean;
   hex?: boolean;
   json?: boolean;
   full?: boolean;
@@ -39,7 +38,6 @@ export function dumpCommand(): Command {
     .description('show what is in a file of a data directory, or in all of its files')
     .argument('<path>', 'a file, a partition directory, a log directory or a remote directory')
     .option('--no-records', 'show only the headers of batches')
-    .option('--deep', 'show records too (the default; kafka-dump-log has a flag for it)')
     .option('--hex', 'show a tree of the fields with a hexdump')
     .option('--offset <range>', 'only these offsets: A..B, A.., ..B or A', offsetRange)
     .option('--topic <name>', 'decode records as those of this topic')
