@@ -1,6 +1,6 @@
 /**
  * Tests that small requests which ask for very large responses get an error, and that valid requests with
- * extreme values end no node. `npm run fuzz` sends more of them, with new seeds.
+ * extreme values end no node. `npm run extreme-requests` sends more of them, with new seeds.
  */
 import { beforeAll, expect, test, vi } from 'vitest';
 import { codec } from '../../reference/core/protocol/codec.ts';

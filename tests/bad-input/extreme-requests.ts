@@ -184,17 +184,17 @@ async function reportOf(
     breakLength: 160,
     compact: 9,
   });
-  const repeat = `npm run fuzz -- --clusters 1 --shape ${shape} --seed ${seed} --shrink`;
+  const repeat = `npm run extreme-requests -- --clusters 1 --shape ${shape} --seed ${seed} --shrink`;
   return `${failure.message}\nAfter ${steps.length} requests, at last: ${shown}\nRepeat: ${repeat}\n`;
 }
 
 const text = { type: 'string' } as const;
 const help = `Sends valid requests with extreme values to simulated clusters of the reference.
 
-  npm run fuzz                               300 clusters, beginning with a random seed
-  npm run fuzz -- --clusters 20 --seed 7     the clusters of the seeds 7 to 26
-  npm run fuzz -- --shape zk                 only one kind of cluster: ${shapes.join(', ')}
-  npm run fuzz -- --shrink                   looks for the fewest requests that cause each failure
+  npm run extreme-requests                               300 clusters, beginning with a random seed
+  npm run extreme-requests -- --clusters 20 --seed 7     the clusters of the seeds 7 to 26
+  npm run extreme-requests -- --shape zk                 only one kind of cluster: ${shapes.join(', ')}
+  npm run extreme-requests -- --shrink                   looks for the fewest requests that cause each failure
 `;
 const { values: flags } = flagsOf(help, {
   options: { clusters: text, seed: text, shape: text, shrink: { type: 'boolean', default: false } },

@@ -3,7 +3,7 @@
  *
  * A read makes a large buffer and hardly any object, so V8 sees no reason to collect its young generation.
  * Instead it collects the whole heap every 10 to 50 MB, which took more than half of the CPU time of remote
- * reads in `npm run bench:tiered`.
+ * reads in `npm run bench -- tiered`.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
