@@ -3,7 +3,7 @@
  * command and flag instead.
  */
 import type { Command } from 'commander';
-import { asTyped } from '../conformance/runner/command-line.ts';
+import { asTyped } from '../conformance/driver/as-typed.ts';
 import { helpText } from './help.ts';
 import { guidesFolder, tutorialFile } from './tool.ts';
 

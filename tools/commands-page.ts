@@ -1,7 +1,7 @@
 /** Renders `docs/commands.md` from the complete help of each command of `ktck`. */
 import type { Command } from 'commander';
 import { program } from '../cli/ktck.ts';
-import { asTyped } from '../conformance/runner/command-line.ts';
+import { asTyped } from '../conformance/driver/as-typed.ts';
 
 export const commandsPath = 'docs/commands.md';
 

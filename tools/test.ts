@@ -9,7 +9,7 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseCLI } from 'vitest/node';
-import { quoted } from '../reference/hosts/node/launch/cleanup.ts';
+import { quoted } from '../spec/protocol/shell-word.ts';
 import { repetitionLine, sampleSeed } from '../tests/support/sample-seed.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { leftOutFiles } from './test/sampled-files.ts';

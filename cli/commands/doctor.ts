@@ -7,6 +7,7 @@
 
 import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
 import { AdapterError, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
@@ -20,7 +21,7 @@ import { exampleRequests } from '../../conformance/other-subjects/library-cases/
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { blockingApiText } from '../../conformance/reports/client-needs.ts';
 import { outlineFor, untestableFeaturesOf } from '../../conformance/runner/case-needs.ts';
-import { asTyped, defaultFolder, quoted } from '../../conformance/runner/command-line.ts';
+import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';
 import { probingCase, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
@@ -30,6 +31,7 @@ import { lackingFor } from '../../conformance/runner/scheduling/run-library.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { type MissingApi, untestableLines } from '../../conformance/runner/untestable-requirements.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { wrap } from '../explain/layout.ts';
 import { offerRows } from '../explain/library-offer.ts';

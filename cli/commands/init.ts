@@ -7,7 +7,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { Argument, Command, Option } from 'commander';
-import { asTyped } from '../../conformance/runner/command-line.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { composeStarter } from '../init/compose-starter.ts';

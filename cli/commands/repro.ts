@@ -6,6 +6,7 @@
  */
 
 import { Command } from 'commander';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { traceFrame } from '../../conformance/judging/diagnosis/checked-field.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
@@ -17,7 +18,7 @@ import { bugTitle } from '../../conformance/reports/known-bugs.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
-import { asTyped, repeatFolder } from '../../conformance/runner/command-line.ts';
+import { repeatFolder } from '../../conformance/runner/command-line.ts';
 import { probingCase } from '../../conformance/runner/execution/version-probe.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';

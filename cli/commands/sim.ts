@@ -2,8 +2,8 @@
  * `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time.
  */
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
-import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { type Counts, noCounts } from '../../reference/simulation/counts.ts';
 import { type Mode, modes, type Size } from '../../reference/simulation/layout.ts';
 import {
@@ -17,6 +17,7 @@ import { planRun, type RunOptions, type RunPlan } from '../../reference/simulati
 import { shrink } from '../../reference/simulation/shrink.ts';
 import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
 import { hasRemoteTier } from '../../reference/simulation/tiered-run.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';

@@ -5,12 +5,13 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { lackOf } from '../../conformance/runner/case-needs.ts';
-import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { fewestForFailover } from '../../conformance/soak/load.ts';
 import { killsCase, usualPlan } from '../../conformance/soak/soak-cases.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';

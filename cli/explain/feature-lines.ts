@@ -1,6 +1,7 @@
 /** Explains a feature: its APIs, prerequisites, chapters and first test. */
+
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { readChapters } from '../../conformance/reports/traceability/sources.ts';
-import { asTyped } from '../../conformance/runner/command-line.ts';
 import type { ApiVersions } from '../../spec/features/define.ts';
 import { type Feature, featureOf, features } from '../../spec/features/index.ts';
 import { stages } from '../../spec/features/stages.ts';

@@ -1,6 +1,7 @@
 /** Says which operations a library offers and lacks, by mechanism, and which one to add next. */
+
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { libraryMechanisms, operationsOf } from '../../conformance/driver/library/mechanisms.ts';
-import { asTyped } from '../../conformance/runner/command-line.ts';
 
 type Row = readonly [name: string, text: string];
 

@@ -1,4 +1,6 @@
 /** Explains an operation on a library: its fields, chapters and cases. */
+
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import {
   type FieldSchema,
   fieldsOf,
@@ -12,7 +14,6 @@ import { freedomsOf } from '../../conformance/other-subjects/library-cases/decis
 import { plainText } from '../../conformance/reports/traceability/glossary.ts';
 import { readChapters } from '../../conformance/reports/traceability/sources.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
-import { asTyped } from '../../conformance/runner/command-line.ts';
 import { packageFolder } from '../tool.ts';
 import { shownPath } from './code-lines.ts';
 import { section, wrap } from './layout.ts';

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CaseOutline } from '../../conformance/case.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { operationsOfChapter } from '../../conformance/driver/library/mechanisms.ts';
 import {
   type GlossaryRow,
@@ -15,7 +16,6 @@ import type { Chapter } from '../../conformance/reports/traceability/model.ts';
 import { inReadingOrder } from '../../conformance/reports/traceability/parts.ts';
 import { readChapters } from '../../conformance/reports/traceability/sources.ts';
 import { type Tour, toursIn, toursPath } from '../../conformance/reports/traceability/tours.ts';
-import { asTyped } from '../../conformance/runner/command-line.ts';
 import { simplestCases } from '../run/named-requirements.ts';
 import { packageFolder } from '../tool.ts';
 import { marksOfRequirement, shownPath } from './code-lines.ts';

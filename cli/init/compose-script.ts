@@ -4,7 +4,7 @@
  * Shape   each service starts with --no-deps, so that none starts a broker that a case has stopped. The
  *         script waits for `depends_on` itself.
  */
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import type { Copy } from './compose-copies.ts';
 import { namesOfHost } from './compose-listeners.ts';
 import { shownPath, volumesOf } from './compose-mounts.ts';

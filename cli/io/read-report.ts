@@ -10,7 +10,7 @@ import { basename, dirname, join } from 'node:path';
 import { digest } from '../../conformance/driver/chance.ts';
 import { attemptsOf } from '../../conformance/judging/attempts.ts';
 import type { Report } from '../../conformance/judging/report.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
 
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };

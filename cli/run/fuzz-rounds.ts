@@ -7,15 +7,16 @@
  * Units   real milliseconds.
  */
 
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { Progress, type Screen, standardScreen } from '../../conformance/reports/terminal.ts';
-import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import type { Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { harmlessLines } from '../../conformance/wire/harmless.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { endingText } from './run-ending.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
 import { shrinkOnNewClusters } from './shrink-on-new-clusters.ts';

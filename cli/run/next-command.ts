@@ -1,5 +1,6 @@
 /** The command that the summary of a run proposes. */
 
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
@@ -7,7 +8,6 @@ import { openProblemsOf } from '../../conformance/judging/verdict/problems/settl
 import type { Entry } from '../../conformance/reports/entries.ts';
 import { notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
-  asTyped,
   repeatCommand,
   repeatFolder,
   runCommand,

@@ -1,7 +1,7 @@
 /** The addresses of client libraries: `client:COMMAND`, and the mutants of the example client. */
 import { fileURLToPath } from 'node:url';
 import { fullAddress } from '../../conformance/driver/security/public-address.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClone } from '../tool.ts';
 

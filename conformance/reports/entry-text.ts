@@ -5,12 +5,12 @@
 
 import { featureNamed } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { asTyped } from '../driver/as-typed.ts';
 import { topicPrefix } from '../judging/diagnosis/check-names.ts';
 import type { ClientCell } from '../judging/report.ts';
 import { caseName, type Exchange } from '../judging/result.ts';
 import type { Account } from '../judging/timeline/account.ts';
 import { type FactName, factNames } from '../judging/timeline/facts.ts';
-import { asTyped } from '../runner/command-line.ts';
 import type { Entry } from './entries.ts';
 import { counted, listed, someOf } from './phrases.ts';
 

@@ -1,11 +1,12 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
 
 import { newestRelease } from '../../spec/protocol/releases.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { asTyped } from '../driver/as-typed.ts';
 import type { Header, LeftOut, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { isSkipped } from '../judging/verdict/first-tests.ts';
-import { asTyped, quoted } from '../runner/command-line.ts';
 import { counted, someOf } from './phrases.ts';
 
 /** A sentence, and the command that helps where there is one. */

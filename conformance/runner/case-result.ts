@@ -1,5 +1,6 @@
 /** Builds the `CaseResult` of a case for the reports. */
 
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import type { CaseFacts, CaseOutline } from '../case.ts';
 import { isOwnCase } from '../case.ts';
 import { digest } from '../driver/chance.ts';
@@ -12,7 +13,6 @@ import type { Judgement } from '../judging/verdict/attempt.ts';
 import { recognisedBugs } from '../judging/verdict/known-bugs.ts';
 import { withGaps, withRequiredGap } from '../judging/verdict/result-gaps.ts';
 import { originalOf } from './case-needs.ts';
-import { quoted } from './command-line.ts';
 import { type AxisValues, extentOf, type Refusal } from './plan.ts';
 import { levelOf } from './selection.ts';
 

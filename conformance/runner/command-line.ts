@@ -1,23 +1,7 @@
-/**
- * Commands as a reader can type them: `npm run ktck -- …` in a clone, `npx ktck …` where the package is
- * installed, and `bin/ktck` of the archive as it was called.
- *
- * Shape   functions of the command line that started the run.
- */
+/** Builds the commands that a report offers, such as the one that repeats a case, from the arguments of its run. */
+import { quoted } from '../../spec/protocol/shell-word.ts';
+import { asTyped } from '../driver/as-typed.ts';
 import { publicAddress } from '../driver/security/public-address.ts';
-
-/** A clone runs the sources, the package a bundle. */
-const isClone = import.meta.url.endsWith('.ts');
-
-/** The words that start ktck. Only a shell script knows how it was called, so `bin/ktck` passes that on. */
-function ownName(): string {
-  const calledAs = process.env.KTCK_CALLED_AS;
-  if (calledAs) return quoted(calledAs);
-  return isClone ? 'npm run ktck --' : 'npx ktck';
-}
-
-/** Replaces the leading `ktck` of a command with the words that start it in this installation. */
-export const asTyped = (command: string): string => command.replace(/^ktck(?= )/, ownName);
 
 /** The command line of a whole run. */
 export const runCommand = (argv: readonly string[]): string => asTyped(`ktck ${argv.map(quoted).join(' ')}`);
@@ -114,10 +98,3 @@ export const carriedFlags = (argv: readonly string[], flags: readonly string[] =
     if (flags.includes(word)) return [word, argv[i + 1] ?? ''];
     return flags.some((flag) => word.startsWith(`${flag}=`)) ? [word] : [];
   });
-
-/**
- * Quotes a word for a shell, unless it has only harmless characters. shlex is only an ES module, which Jest
- * cannot load from our CommonJS build.
- */
-export const quoted = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

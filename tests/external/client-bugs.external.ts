@@ -16,7 +16,7 @@ import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { withCommit } from '../../conformance/reports/traceability/measured-commit.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { clientLibraries } from '../client-libraries/libraries.ts';
 import { type PublicBug, publicBugs } from '../client-libraries/public-bugs.ts';
 import {

@@ -21,7 +21,7 @@ import {
   committedVerdicts,
   differences,
 } from '../../conformance/reports/traceability/verdict-file.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { isDecided, renewedVerdicts } from '../../tools/clients/renewed-verdicts.ts';
 import { readVerdicts, writeVerdicts } from '../../tools/products/verdict-files.ts';
 import { clientLibraries } from '../client-libraries/libraries.ts';

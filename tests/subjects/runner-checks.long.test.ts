@@ -1,4 +1,5 @@
 /** Gives the runner the answers in spec/runner-checks, each of which it must accept, fail or reject. */
+
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,6 +9,7 @@ import { defineLibraryCase } from '../../conformance/other-subjects/library-case
 import type { RecordedExample } from '../../conformance/other-subjects/library-cases/recorded-examples.ts';
 import { performCase } from '../../conformance/runner/execution/perform-case.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 
 interface RunnerCheck {
   readonly example: RecordedExample;
@@ -24,8 +26,6 @@ const program = `require('node:readline').createInterface({ input: process.stdin
   const ok = { protocol: 1, name: 'x', version: '1', operations: [process.env.OPERATION] };
   console.log(operation === 'hello' ? JSON.stringify({ id, ok }) : process.env.LINE.replace('"id":1', '"id":' + id));
 });`;
-
-const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 test.each(globSync('*/*.json', { cwd: folder }).sort())('%s', async (file) => {
   const { example, line } = JSON.parse(readFileSync(join(folder, file), 'utf8')) as RunnerCheck;

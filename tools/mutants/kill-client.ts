@@ -8,7 +8,7 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
+import { quoted } from '../../spec/protocol/shell-word.ts';
 import { lineOf } from '../../tests/support/sim-run.ts';
 import type { Kill } from './kill-result.ts';
 

@@ -6,10 +6,10 @@
  */
 
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
+import { quoted } from '../../../spec/protocol/shell-word.ts';
 import type { ClientCell } from '../../judging/report.ts';
 import type { KnownBug } from '../../judging/result.ts';
 import { knownBugs } from '../../judging/verdict/known-bugs.ts';
-import { quoted } from '../../runner/command-line.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { bugTitle, evidenceLines, violatedBy } from '../known-bugs.ts';

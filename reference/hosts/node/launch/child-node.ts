@@ -8,7 +8,8 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { quoted, signalAtExit, watcherPipes } from './cleanup.ts';
+import { quoted } from '../../../../spec/protocol/shell-word.ts';
+import { signalAtExit, watcherPipes } from './cleanup.ts';
 import { reportOnce } from './settings.ts';
 import { type RefusalKind, StartRefused } from './start-refused.ts';
 

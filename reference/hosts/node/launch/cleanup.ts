@@ -7,9 +7,11 @@
  * Errors  none. Without a watcher, as in an image without a shell, a signal leaves everything. On Windows the
  *         watcher only removes directories.
  */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { quoted } from '../../../../spec/protocol/shell-word.ts';
 
 interface CleanupCommand {
   readonly command: string;
@@ -70,12 +72,6 @@ export const watcherPipes = (): Socket[] => {
   const pipe = watcher?.child.pid === undefined ? undefined : watcher.child.stdio[isWindows ? 0 : 3];
   return pipe && !pipe.destroyed ? [pipe as Socket] : [];
 };
-
-/**
- * Quotes a word for the shell. shlex is only an ES module, which Jest cannot load from our CommonJS build.
- */
-export const quoted = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 
 const inOrder = (): [step: string, Cleanup][] =>
   [...pending].reverse().sort(([, a], [, b]) => Number('directory' in a) - Number('directory' in b));
