@@ -91,7 +91,7 @@ const runnerGroups = {
   ],
   'other-subjects': ['library-cases', 'client-cases'],
   mutants: ['source', 'messages'],
-  runner: ['.', 'execution', 'scheduling', 'testing', 'node-traffic'],
+  runner: ['.', 'execution', 'scheduling', 'other-subjects', 'testing', 'node-traffic'],
   reports: ['.', 'traceability'],
   soak: ['.'],
 };

@@ -24,9 +24,9 @@ import { libraryModels } from '../conformance/properties/library/library-models.
 import type { Scenario, Step } from '../conformance/properties/scenarios/model.ts';
 import { StepCoverage } from '../conformance/properties/scenarios/skipped-steps.ts';
 import { stepsSchema } from '../conformance/properties/scenarios/steps-schema.ts';
-import { callOf } from '../conformance/runner/execution/calls/call-text.ts';
-import { performCase } from '../conformance/runner/execution/perform-case.ts';
-import { claimsFor } from '../conformance/runner/scheduling/run-library.ts';
+import { executeOnLibrary } from '../conformance/runner/other-subjects/library-attempt.ts';
+import { callOf } from '../conformance/runner/other-subjects/library-calls/call-text.ts';
+import { claimsFor } from '../conformance/runner/other-subjects/run-library.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 import { newestRelease } from '../spec/protocol/releases.ts';
 import { unknownOption } from '../spec/protocol/similar-name.ts';
@@ -201,7 +201,7 @@ async function perform(
       const message = `${operation} threw ${error}`;
       throw new CaseEnded({ kind: 'unexpected', diagnosis: 'no-answer', message });
     });
-  const { trace, checked: exchanges } = await performCase({
+  const { trace, checked: exchanges } = await executeOnLibrary({
     definition,
     axis: {},
     subject: { ...subject, call },

@@ -71,9 +71,9 @@ function ownSteps(root: string, changed: Changed): Step[] {
     {
       name: 'kinds of cluster',
       async faults() {
-        const { faultsOfKinds } = await import('../conformance/runner/cluster-kinds.ts');
+        const { checkClusterKinds } = await import('../conformance/runner/cluster-kinds.ts');
         const { outlineSuite } = await import('../conformance/runner/suite.ts');
-        return faultsOfKinds(await outlineSuite());
+        return checkClusterKinds(await outlineSuite());
       },
       next: 'Use the settings of a kind in conformance/runner/cluster-kinds.ts, or add yours to a kind there.',
     },

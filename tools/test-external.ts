@@ -28,8 +28,8 @@ import {
   committedVerdicts,
   differences,
 } from '../conformance/reports/traceability/verdict-file.ts';
+import { clusterKeyOf } from '../conformance/runner/case-groups.ts';
 import { recordedDurations } from '../conformance/runner/durations.ts';
-import { clusterKeyOf } from '../conformance/runner/plan.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import { newestRelease, releasesWith } from '../spec/protocol/releases.ts';
 import type { Profile } from '../spec/requirements/define.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Axis, CaseDefinition } from '../../conformance/case.ts';
-import { Run } from '../../conformance/runner/scheduling/run.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { referenceAdapter } from './reference-adapter.ts';
 
@@ -33,7 +33,7 @@ test('--release 3.9 serves the API versions that release 4.0 removed', { timeout
     judged: () => undefined,
     note: () => undefined,
   };
-  const run = new Run({
+  const { results } = await runCases({
     subject,
     cases,
     select: [],
@@ -45,7 +45,6 @@ test('--release 3.9 serves the API versions that release 4.0 removed', { timeout
     failFast: false,
     listener: { ...quiet, keepEvidence: () => [] },
   });
-  const { results } = await run.go();
   await subject.stop();
   expect(results.length).toBeGreaterThan(60);
   expect(

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Adapter } from '../../conformance/driver/subject/operations.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
-import { Run } from '../../conformance/runner/scheduling/run.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { everyNth, isCheap, isInSample, limits, repeating, seed } from '../../tests/support/sim-run.ts';
@@ -51,7 +51,7 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
     note: () => undefined,
   };
   try {
-    const run = new Run({
+    const { results } = await runCases({
       subject,
       cases: (await someCases()).map((definition) => firstOfEachAxis(definition, claims.release)),
       select: [],
@@ -64,7 +64,7 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
       failFast: false,
       listener: { ...quiet, keepEvidence: () => [] },
     });
-    for (const { caseId, verdict } of (await run.go()).results) verdicts.set(caseId, verdict);
+    for (const { caseId, verdict } of results) verdicts.set(caseId, verdict);
   } finally {
     await subject.stop();
     rmSync(workDirectory, { recursive: true, force: true });

@@ -20,7 +20,7 @@ import { counted } from '../../conformance/reports/phrases.ts';
 import { rowName } from '../../conformance/reports/problem-text.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { runCommand } from '../../conformance/runner/command-line.ts';
-import { isDirectoryCase } from '../../conformance/runner/execution/directory-cases.ts';
+import { isDirectoryCase } from '../../conformance/runner/other-subjects/directory-cases.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -13,7 +13,7 @@ import { caseName } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { Progress, type Screen, standardScreen } from '../../conformance/reports/terminal.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import type { Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';

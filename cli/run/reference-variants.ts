@@ -13,7 +13,8 @@ import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { type CaseResult, restartTest } from '../../conformance/judging/result.ts';
 import { withOneRestart } from '../../conformance/judging/verdict/restart-result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
+import type { RunOutcome } from '../../conformance/runner/scheduling/run-outcome.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Mode } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
@@ -51,7 +52,7 @@ export async function runInVariants(
     ...share,
     cases: forRelease(share.cases, share.release),
   }));
-  let whole = await new Run({ ...options, cases: first!.cases }).go();
+  let whole = await runCases({ ...options, cases: first!.cases });
   for (const share of others) {
     const { stoppedEarly } = whole;
     const part: RunOutcome =
@@ -87,7 +88,7 @@ async function runShare(
   };
   try {
     const claims = { ...options.claims, release, mode };
-    const outcome = await new Run({ ...options, subject, cases, claims, listener }).go();
+    const outcome = await runCases({ ...options, subject, cases, claims, listener });
     return { ...outcome, results: outcome.results.map(marked) };
   } finally {
     await subject.stop();

@@ -9,7 +9,7 @@ import { nodeTree } from '../../conformance/inspect/node-tree.ts';
 import { type DirectoryTree, joinPath } from '../../conformance/inspect/source.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import type { Evidence } from '../../conformance/judging/result.ts';
-import { directoryCases, directoryResult } from '../../conformance/runner/execution/directory-cases.ts';
+import { directoryCases, directoryResult } from '../../conformance/runner/other-subjects/directory-cases.ts';
 import { inspected, refuseInside } from '../inspect.ts';
 import { chosenCases } from './chosen-cases.ts';
 import { type ReportRequest, RunReport, reportPath, type SubjectRun } from './run-report.ts';

@@ -14,10 +14,10 @@ import type { Claims } from '../../conformance/judging/claims.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
-import { prepareCluster } from '../../conformance/runner/execution/prepare-cluster.ts';
-import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
+import { startClusterForClients } from '../../conformance/runner/other-subjects/client-cluster.ts';
+import { runClient } from '../../conformance/runner/other-subjects/run-client.ts';
 import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
-import { runClient } from '../../conformance/runner/scheduling/run-client.ts';
+import { endedInTime } from '../../conformance/runner/scheduling/run-outcome.ts';
 import { clientCommand } from '../subjects/client-address.ts';
 import { adapterFor } from '../subjects/subjects.ts';
 import { chosenCases, inSteps } from './chosen-cases.ts';
@@ -49,7 +49,7 @@ export async function runOnClient(
     opening,
   );
   try {
-    const session = await prepareCluster(brokers, claims.release);
+    const session = await startClusterForClients(brokers, claims.release);
     const jobs = request.jobs ?? casesPerCore * usableProcessors();
     const report = new RunReport(request);
     report.opened(

@@ -25,7 +25,7 @@ import type { Progress } from '../../conformance/reports/terminal.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { headerOf, type Invocation, type SubjectFacts } from '../../conformance/runner/execution/header.ts';
-import type { RunOutcome } from '../../conformance/runner/scheduling/run.ts';
+import type { RunOutcome } from '../../conformance/runner/scheduling/run-outcome.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { toolFacts } from '../tool.ts';
 import type { CaseRequest } from './chosen-cases.ts';

@@ -22,12 +22,12 @@ import { plannedMs, recordedDurations } from '../../conformance/runner/durations
 import { evidenceOf } from '../../conformance/runner/execution/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import { stopReason } from '../../conformance/runner/execution/run-stop.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
-import { firstOfEachAxis, shortFormOf, valuesOf, wholeFormOf } from '../../conformance/runner/plan.ts';
-import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
+import { firstOfEachAxis, shortFormOf, valuesOf, wholeFormOf } from '../../conformance/runner/parameters.ts';
 import { mostRequirementsFirst } from '../../conformance/runner/scheduling/order.ts';
-import { stopReason } from '../../conformance/runner/scheduling/run-record.ts';
+import { endedInTime } from '../../conformance/runner/scheduling/run-outcome.ts';
 import { parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/selection.ts';
 import { addOwnCases, outlineSuite } from '../../conformance/runner/suite.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
@@ -343,7 +343,7 @@ async function runOnLibrary(
   refuseQuick(request);
   requireTemporarySpace();
   const { libraryCases } = await import('../../conformance/other-subjects/library-cases/library-cases.ts');
-  const { lackingFor, runLibrary } = await import('../../conformance/runner/scheduling/run-library.ts');
+  const { lackingFor, runLibrary } = await import('../../conformance/runner/other-subjects/run-library.ts');
   // A library claims the requirements of the operations that it offers.
   const claims = claimsOf({ profiles: ['protocol', 'disk', 'apache'], ...request });
   const stop = stopSignal(request.signal, budget);

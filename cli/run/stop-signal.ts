@@ -1,5 +1,5 @@
 /** Ends a run when it is interrupted, or when its time is up. */
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
 /** The time that closing the subject and writing the report takes, at least and as a share of the whole. */

@@ -14,7 +14,8 @@ import { caseName, idOf, restartTest, testsToRepeat } from '../../conformance/ju
 import { harmsData } from '../../conformance/judging/verdict/data-rule.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
+import type { RunOutcome } from '../../conformance/runner/scheduling/run-outcome.ts';
 
 const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 const ignore = (): void => undefined;
@@ -36,14 +37,14 @@ const needsControl = (result: CaseResult): boolean =>
  */
 export async function runWithControl(options: RunOptions): Promise<RunOutcome> {
   const { subject, listener } = options;
-  if (!subject.openUpstream) return await new Run(options).go();
+  if (!subject.openUpstream) return await runCases(options);
   const control = new Control(options);
   const judged = (result: CaseResult): void => {
     if (needsControl(result)) control.add(result);
     else listener.judged(result);
   };
   const failing = (attempt: CaseResult): void => control.add(attempt);
-  const outcome = await new Run({ ...options, listener: { ...listener, judged, failing } }).go();
+  const outcome = await runCases({ ...options, listener: { ...listener, judged, failing } });
   const direct = await control.results();
   const results = outcome.results.map((result) => {
     if (!needsControl(result)) return result;
@@ -103,14 +104,14 @@ class Control {
     } = subject;
     const direct: Subject = { ...facts, stopsAllNodes: false, call, diagnostics, stop, outputs: () => [] };
     try {
-      const { results } = await new Run({
+      const { results } = await runCases({
         ...{ claims, allowCrash, jobs, seed, timeoutScale, select, ...(signal && { signal }) },
         subject: direct,
         cases: cases.filter(({ id }) => select.some((name) => idOf(name) === id)),
         skipsRestarts: !failed.some(({ caseId }) => caseId === restartTest),
         failFast: false,
         listener: silent,
-      }).go();
+      });
       for (const result of results) this.#results.set(testNameOf(result), result);
     } catch (error) {
       if (!(error instanceof SubjectUnavailable)) throw error;

@@ -10,8 +10,7 @@ import { boundaryFaults } from '../../conformance/driver/subject/boundary-faults
 import type { Capability, Subject, Waits } from '../../conformance/driver/subject/operations.ts';
 import { type Claims, isEnforced } from '../../conformance/judging/claims.ts';
 import { isAboutDurability } from '../../conformance/reports/durability.ts';
-import { lackOfEveryForm } from '../../conformance/runner/case-needs.ts';
-import { refusalOf } from '../../conformance/runner/plan.ts';
+import { lackOfEveryForm, refusalOf } from '../../conformance/runner/case-needs.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { promised } from '../driver/waits.ts';
 import { assess } from '../judging/verdict/assessment.ts';
-import { endedInTime } from '../runner/scheduling/left-out.ts';
-import { timeIsUp } from '../runner/scheduling/run-record.ts';
+import { timeIsUp } from '../runner/execution/run-stop.ts';
+import { endedInTime } from '../runner/scheduling/run-outcome.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
 import { make, runOutcomeOf, withSkippedSleeps } from '../runner/testing/scheduled-cases.ts';
 import { EarlyFailures } from './early-failures.ts';

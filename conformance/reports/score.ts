@@ -13,8 +13,9 @@ import { isUndecided } from '../driver/gaps.ts';
 import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { caseIndex } from '../runner/case-index.ts';
-import { directoryCases } from '../runner/execution/directory-cases.ts';
-import { valuesOf, whyInapplicable } from '../runner/plan.ts';
+import { whyInapplicable } from '../runner/case-needs.ts';
+import { directoryCases } from '../runner/other-subjects/directory-cases.ts';
+import { valuesOf } from '../runner/parameters.ts';
 import { counted } from './phrases.ts';
 
 export interface Score {

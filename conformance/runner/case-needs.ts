@@ -5,10 +5,15 @@
  *         started the broker is the reason only if nothing else is lacking.
  */
 
-import { features } from '../../spec/features/index.ts';
+import { type FeatureId, featureOfCase, features } from '../../spec/features/index.ts';
+import type { Profile } from '../../spec/requirements/define.ts';
+import { requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
+import type { UntestableCause } from '../driver/endings.ts';
 import { nameOfCapability } from '../driver/subject/capability-names.ts';
 import type { Capability, Subject } from '../driver/subject/operations.ts';
+import { appliesTo } from '../driver/subject/releases.ts';
+import { isClaimed } from '../judging/claims.ts';
 import { missingWaits, neededMaxWait, workOf } from './background-work.ts';
 
 /** Returns why the subject cannot run the case in one respect, or `undefined` if it can. */
@@ -173,4 +178,63 @@ export function untestableFeaturesOf(
     return lack === undefined ? [] : [[id, lack]];
   });
   return Object.fromEntries(lacks);
+}
+
+/** The verdict and reason of a case that cannot run on this subject. */
+export interface Refusal {
+  readonly verdict: 'inapplicable' | 'untestable';
+  readonly cause?: UntestableCause;
+  readonly reason: string;
+}
+
+/** The release, profiles and features to test against, and whether cases may end the process. */
+export interface Permission {
+  readonly release: string;
+  /** By default all. */
+  readonly profiles?: readonly Profile[];
+  readonly features?: readonly FeatureId[];
+  readonly allowCrash: boolean;
+}
+
+/** Why the case is not for this release, mode or profiles; otherwise `undefined`. */
+export function whyInapplicable(
+  definition: CaseOutline,
+  { release, profiles }: Pick<Permission, 'release' | 'profiles'>,
+  hasZooKeeper: boolean,
+): string | undefined {
+  if (!appliesTo(release, definition.since, definition.until)) {
+    const span = [
+      definition.since && `since ${definition.since}`,
+      definition.until && `before ${definition.until}`,
+    ];
+    return `the case applies to releases ${span.filter(Boolean).join(' and ')}; the subject is tested as ${release}`;
+  }
+
+  if (definition.needs?.includes('zookeeper') && !hasZooKeeper) return 'the case applies to ZooKeeper mode';
+  const isOfKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
+  if (isOfKraft && hasZooKeeper) return 'the case applies to KRaft mode';
+
+  const needed = [...new Set(definition.checks.map((id) => requirements[id].profile))];
+  if (profiles === undefined || needed.some((profile) => isClaimed(profile, { profiles }))) return undefined;
+  return `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
+}
+
+/** Why the case cannot run, as far as this can be decided without a connection; otherwise `undefined`. */
+export function refusalOf(
+  definition: CaseOutline,
+  subject: Subject,
+  permission: Permission,
+): Refusal | undefined {
+  const why = whyInapplicable(definition, permission, subject.capabilities.has('zookeeper'));
+  if (why !== undefined) return { verdict: 'inapplicable', reason: why };
+
+  const feature = featureOfCase(originalOf(definition).checks);
+  if (feature !== undefined && permission.features?.includes(feature.id) === false)
+    return { verdict: 'inapplicable', reason: `the subject does not claim the feature ${feature.id}` };
+
+  const lack = lackOfEveryForm(definition, subject);
+  if (lack !== undefined) return { verdict: 'untestable', cause: 'capability', reason: lack };
+  if (!definition.mayCrash || permission.allowCrash) return undefined;
+  const reason = 'the case may crash the broker; it needs --allow-crash';
+  return { verdict: 'untestable', cause: 'permission', reason };
 }

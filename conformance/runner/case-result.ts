@@ -12,8 +12,8 @@ import { type CaseResult, type CheckResult, caseName, type Evidence } from '../j
 import type { Judgement } from '../judging/verdict/attempt.ts';
 import { recognisedBugs } from '../judging/verdict/known-bugs.ts';
 import { withGaps, withRequiredGap } from '../judging/verdict/result-gaps.ts';
-import { originalOf } from './case-needs.ts';
-import { type AxisValues, extentOf, type Refusal } from './plan.ts';
+import { originalOf, type Refusal } from './case-needs.ts';
+import { type AxisValues, extentOf } from './parameters.ts';
 import { levelOf } from './selection.ts';
 
 /** Everything that the result of one execution contains. */

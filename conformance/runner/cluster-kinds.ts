@@ -96,7 +96,7 @@ export function kindOf(outline: Partial<CaseOutline>): Config | undefined {
 }
 
 /** Returns a sentence for each case whose settings fit no kind, although they would disturb none. */
-export function faultsOfKinds(cases: readonly CaseOutline[]): string[] {
+export function checkClusterKinds(cases: readonly CaseOutline[]): string[] {
   const fitsNone = (form: Partial<CaseOutline>): boolean =>
     needsKind(form) && !kindOf(form) && !settingsOf(form).some(([name]) => disturbingSettings.includes(name));
   return cases

@@ -6,7 +6,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/subject/operations.ts';
-import { groupCases, refusalOf } from './plan.ts';
+import { groupCases } from './case-groups.ts';
+import { refusalOf } from './case-needs.ts';
 import { BadSelection, mayLackValues, parsePattern, selectCases, wantsAxis } from './selection.ts';
 
 const make = (id: string, extra: Partial<CaseDefinition> = {}): CaseDefinition =>

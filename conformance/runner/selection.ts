@@ -9,7 +9,7 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
 import { type CoreFault, faultsOfFeature, playsFault } from '../judging/verdict/core-faults.ts';
 import { originalOf } from './case-needs.ts';
-import type { AxisValues } from './plan.ts';
+import type { AxisValues } from './parameters.ts';
 
 /** A selection with a pattern or requirement that does not exist, or without any case. */
 export class BadSelection extends Error {

@@ -9,8 +9,8 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { foundIn } from '../../conformance/reports/found-text.ts';
 import { leftOutText } from '../../conformance/reports/not-run.ts';
-import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
+import { endedInTime } from '../../conformance/runner/scheduling/run-outcome.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { deleteRecords } from '../../conformance/testkit/admin/delete-records.ts';
 import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';

@@ -23,7 +23,7 @@ import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { statesOfLines } from '../../conformance/reports/traceability/case-line.ts';
 import { committedVerdicts } from '../../conformance/reports/traceability/verdict-file.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf, featureOfCase } from '../../spec/features/index.ts';
 import { allProfiles, isCheap, isThorough, lotOf, repeating, seed } from '../support/sim-run.ts';

@@ -9,7 +9,7 @@ import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { allProfiles, repeating, seed, simRun } from '../support/sim-run.ts';
 import { Witness } from './witness.ts';

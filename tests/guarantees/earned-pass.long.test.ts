@@ -24,7 +24,7 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { entriesOf } from '../../conformance/reports/entries.ts';
 import { summaryRows } from '../../conformance/reports/summary-rows.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { withBaseline } from '../../conformance/runner/testing/made-results.ts';
 import { splitClause } from '../../spec/requirements/clauses.ts';

@@ -11,7 +11,7 @@ import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { brokerWith, type SwitchableBug } from './switchable-bugs.ts';
 
 type Bugs = readonly Omit<SwitchableBug, 'name' | 'cases'>[];

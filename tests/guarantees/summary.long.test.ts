@@ -23,7 +23,7 @@ import { comparisonText } from '../../conformance/reports/baseline/comparison-te
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 

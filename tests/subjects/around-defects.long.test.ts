@@ -21,7 +21,7 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { IdempotentProducer } from '../../conformance/testkit/producers/idempotent-producer.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../conformance/other-subjects/client-cases/fuzz/fault-table.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { everyNth, isInSample, isThorough, limits, lineOf } from '../support/sim-run.ts';

@@ -1,7 +1,7 @@
 /** Tests that the other settings of its kind do not change the verdict of a case. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { clusterKinds, faultsOfKinds, kindOf } from '../../conformance/runner/cluster-kinds.ts';
+import { checkClusterKinds, clusterKinds, kindOf } from '../../conformance/runner/cluster-kinds.ts';
 import { make, noting, verdictsOf } from '../../conformance/runner/testing/scheduled-cases.ts';
 import { allProfiles, briefSuite, lineOf, simRun } from '../support/sim-run.ts';
 
@@ -20,7 +20,7 @@ test.each(Object.entries(clusterKinds))(
 test('a case needs a kind, unless it has a disturbing setting or a cluster of its own', () => {
   const config = { 'group.max.size': '3' };
   const others = [{ config, destructive: true }, { config: { ...config, 'max.connections': '9' } }];
-  expect(faultsOfKinds([{ id: 'a/new', config }, ...others])).toEqual([expect.stringContaining('a/new')]);
+  expect(checkClusterKinds([{ id: 'a/new', config }, ...others])).toEqual([expect.stringContaining('a/new')]);
 });
 
 /** Runs two cases of one kind, and returns their verdicts and the names of the settings of each start. */

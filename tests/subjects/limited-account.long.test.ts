@@ -12,7 +12,7 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import type { Limits, Subject } from '../../conformance/driver/subject/operations.ts';
 import { hasRequiredGap } from '../../conformance/judging/attempts.ts';
 import { ClusterHost } from '../../conformance/runner/execution/cluster-host.ts';
-import { Run } from '../../conformance/runner/scheduling/run.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
 import { buildBatch } from '../../conformance/wire/build-batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -64,7 +64,7 @@ async function run(
     capabilities: new Set(['wire', 'time', 'nodes']),
   };
   const ignore = () => undefined;
-  const { results, leftovers } = await new Run({
+  const { results, leftovers } = await runCases({
     subject: withLimits(attached, { prefix, ...limits }),
     cases: bodies.map((body, at) => ({ id: `own/${at}`, why: '', checks: ['PRD-001'], run: body })),
     select: [],
@@ -75,7 +75,7 @@ async function run(
     timeoutScale: 1,
     failFast: false,
     listener: { opened: ignore, started: ignore, judged: ignore, note: ignore, keepEvidence: () => [] },
-  }).go();
+  });
   await operator.sleep(1000);
   const { topics } = await operator.request('Metadata', 9, { topics: null });
   expect([

@@ -10,7 +10,7 @@ import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { briefly, claimsOf, runLimited, runnableCases } from '../../tools/mutants/limited/limited-run.ts';

@@ -10,8 +10,8 @@ import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { isListening } from '../../adapters/tcp/discover.ts';
 import { defineCase } from '../../conformance/case.ts';
+import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
-import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { simRun } from '../support/sim-run.ts';
 import { smallNode, watchedCommands } from '../support/small-node.ts';
 

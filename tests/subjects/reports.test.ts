@@ -17,7 +17,7 @@ import { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import { challengesTo } from '../../conformance/runner/challenges.ts';
 import { evidenceOf } from '../../conformance/runner/execution/evidence.ts';
 import { brokerFacts, headerOf } from '../../conformance/runner/execution/header.ts';
-import { Run } from '../../conformance/runner/scheduling/run.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -39,7 +39,7 @@ beforeAll(async () => {
     ({ id, checks }) => id === 'protocol/answers-in-order' || checks.includes('WIRE-001'),
   );
   const invocation = { argv: ['run'], seed: 1, jobs: 1, select: [], skip: [], timeoutScale: 1 };
-  const run = new Run({
+  const { results, leftovers } = await runCases({
     subject: await selfTestAdapter.open('builtin:self/out-of-order', { seed: 1 }),
     cases,
     select: [],
@@ -60,7 +60,6 @@ beforeAll(async () => {
       keepEvidence: ({ executed, judgement }) => evidenceOf(executed, judgement, folder, false),
     },
   });
-  const { results, leftovers } = await run.go();
   report = folder.finish(summarise(results, leftovers, false), undefined)!;
   html = renderHtml(report, folder.frames);
 });

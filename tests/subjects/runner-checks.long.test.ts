@@ -7,7 +7,7 @@ import { stdioAdapter } from '../../adapters/stdio/stdio-adapter.ts';
 import { judge } from '../../conformance/judging/verdict/attempt.ts';
 import { defineLibraryCase } from '../../conformance/other-subjects/library-cases/library-case.ts';
 import type { RecordedExample } from '../../conformance/other-subjects/library-cases/recorded-examples.ts';
-import { performCase } from '../../conformance/runner/execution/perform-case.ts';
+import { executeOnLibrary } from '../../conformance/runner/other-subjects/library-attempt.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';
 
@@ -51,7 +51,7 @@ test.each(globSync('*/*.json', { cwd: folder }).sort())('%s', async (file) => {
       check(requirement, code, 'the error').holds((found) => found !== undefined, 'an error');
     },
   });
-  const { trace } = await performCase({ definition, axis: {}, subject, directory: '' });
+  const { trace } = await executeOnLibrary({ definition, axis: {}, subject, directory: '' });
   await subject.stop();
   expect(judge(definition, trace, claims).verdict).toBe(verdicts[dirname(file) as keyof typeof verdicts]);
 });

@@ -8,7 +8,7 @@ import { changesRecords } from '../../conformance/mutants/messages/defects.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

@@ -19,7 +19,7 @@ import { between, listOf } from '../../conformance/properties/scenarios/fields.t
 import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/properties/scenarios/model.ts';
 import { drawnCase, savedCase, writtenCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
 const isScenario = new Ajv2020().compile(scenarioSchema());

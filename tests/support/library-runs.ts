@@ -9,7 +9,7 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { LibraryCase } from '../../conformance/other-subjects/library-cases/library-case.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
-import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
+import { runLibrary } from '../../conformance/runner/other-subjects/run-library.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 

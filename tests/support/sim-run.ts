@@ -7,8 +7,9 @@ import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
-import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
+import { runCases } from '../../conformance/runner/scheduling/run.ts';
+import type { RunOutcome } from '../../conformance/runner/scheduling/run-outcome.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { withRestartApart } from '../../conformance/runner/testing/scheduled-cases.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -79,7 +80,7 @@ export async function simRun(
   options: Partial<RunOptions> = {},
 ): Promise<RunOutcome & { readonly restart: CaseResult | undefined }> {
   const ignore = (): void => undefined;
-  const run = new Run({
+  const outcome = await runCases({
     subject,
     cases,
     select: [],
@@ -100,5 +101,5 @@ export async function simRun(
       ...listener,
     },
   });
-  return withRestartApart(await run.go());
+  return withRestartApart(outcome);
 }

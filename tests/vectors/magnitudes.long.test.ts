@@ -10,7 +10,7 @@ import { referenceLibrary } from '../../adapters/reference-library/reference-lib
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { libraryFeatures, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
-import { performCase } from '../../conformance/runner/execution/perform-case.ts';
+import { executeOnLibrary } from '../../conformance/runner/other-subjects/library-attempt.ts';
 import { lastOffset, parseBatches, readBatches } from '../../conformance/wire/batch.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-magnitudes-'));
@@ -111,7 +111,7 @@ async function requestsOf(cases, features) {
     const axis = Object.fromEntries(
       Object.entries(definition.axes ?? {}).map(([name, [first]]) => [name, first]),
     );
-    const { trace } = await performCase({ definition, subject, axis, directory: folder });
+    const { trace } = await executeOnLibrary({ definition, subject, axis, directory: folder });
     expect(trace.fault, definition.id).toBeUndefined();
   }
   return requests.filter(([first]) => first && !otherOperations.test(first.path.split('/')[0]));
@@ -177,7 +177,14 @@ test('the models send large numbers in every field', async () => {
   const subject = { ...reference, call };
   for (const definition of libraryCases.filter(({ isDrawn, kills }) => isDrawn && !kills)) {
     const random = chanceOf(1, definition.id);
-    await performCase({ definition, subject, axis: {}, directory: folder, random, enforces: () => true });
+    await executeOnLibrary({
+      definition,
+      subject,
+      axis: {},
+      directory: folder,
+      random,
+      enforces: () => true,
+    });
   }
   await reference.stop();
   expect(sent.length).toBeGreaterThan(1_000);

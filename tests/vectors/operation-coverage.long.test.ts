@@ -24,8 +24,8 @@ import type {
 } from '../../conformance/other-subjects/library-cases/library-case.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { recordedExamples } from '../../conformance/other-subjects/library-cases/recorded-examples.ts';
-import { performCase } from '../../conformance/runner/execution/perform-case.ts';
-import { axesOf } from '../../conformance/runner/scheduling/run-each.ts';
+import { executeOnLibrary } from '../../conformance/runner/other-subjects/library-attempt.ts';
+import { axesOf } from '../../conformance/runner/other-subjects/run-each.ts';
 import { libraryRuns } from '../support/library-runs.ts';
 
 const { reference, workDirectory } = await libraryRuns();
@@ -101,7 +101,7 @@ async function failsWith(name: LibraryOperationName, call: typeof reference.call
           ...context,
           example: async (...given) => (isPassing &&= await context.example(...given)),
         });
-      const { trace } = await performCase({
+      const { trace } = await executeOnLibrary({
         definition: { ...definition, run },
         axis,
         subject: { ...reference, call },

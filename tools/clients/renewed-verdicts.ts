@@ -15,7 +15,7 @@ import {
   type CommittedVerdicts,
   committedVerdicts,
 } from '../../conformance/reports/traceability/verdict-file.ts';
-import { axesOf } from '../../conformance/runner/scheduling/run-each.ts';
+import { axesOf } from '../../conformance/runner/other-subjects/run-each.ts';
 
 const isViolated = (state: string | undefined): boolean =>
   state === 'covered-fail' || state === 'covered-warn';

@@ -14,7 +14,7 @@ import { createInterface } from 'node:readline';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { readBugs } from '../../conformance/mutants/source/catalogue.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
-import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { changedNeedsGit, changesIn } from '../changed-files.ts';

@@ -7,7 +7,7 @@
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
 import type { NpmStart } from '../../conformance/judging/report.ts';
 import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
-import { clusterKeyOf } from '../../conformance/runner/plan.ts';
+import { clusterKeyOf } from '../../conformance/runner/case-groups.ts';
 import { type FeatureId, featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 
 export interface Batch {

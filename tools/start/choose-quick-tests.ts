@@ -13,7 +13,7 @@ import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { coreMechanisms } from '../../conformance/judging/verdict/core-faults.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
-import { valuesOf } from '../../conformance/runner/plan.ts';
+import { valuesOf } from '../../conformance/runner/parameters.ts';
 import { cheapMs, sharesOrdinaryCluster } from '../../conformance/runner/scheduling/quick-tests.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';

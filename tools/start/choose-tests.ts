@@ -12,7 +12,7 @@ import type { NpmStart } from '../../conformance/judging/report.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
-import { valuesOf } from '../../conformance/runner/plan.ts';
+import { valuesOf } from '../../conformance/runner/parameters.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

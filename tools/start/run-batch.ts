@@ -11,7 +11,7 @@ import { evidenceOf, type FrameStore } from '../../conformance/runner/execution/
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';
 import type { RunListener } from '../../conformance/runner/execution/run-options.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
-import { firstOfEachAxis, shortFormOf } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis, shortFormOf } from '../../conformance/runner/parameters.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import type { Batch } from './batches.ts';
 import { address, claims, type News, seed } from './jobs.ts';

@@ -16,7 +16,7 @@ import { imageFiles, imageReleases, images } from '../../conformance/inspect/arc
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { memoryTree } from '../../conformance/inspect/source.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';
-import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
+import { runLibrary } from '../../conformance/runner/other-subjects/run-library.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { campaign, pointsOf } from '../../tests/crash/crash-points.ts';

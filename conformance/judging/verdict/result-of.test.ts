@@ -3,7 +3,7 @@
  * Method  each kind of answer under each observation, followed by a pass; then sequences of attempts.
  */
 import { describe, expect, test } from 'vitest';
-import { RunRecord } from '../../runner/scheduling/run-record.ts';
+import { RunResults } from '../../runner/execution/results/run-results.ts';
 import { checked, ended } from '../../runner/testing/made-results.ts';
 import { attemptsOf } from '../attempts.ts';
 import { needsRetry, resultAcrossRuns, resultOf } from './result-of.ts';
@@ -134,13 +134,13 @@ test('a loss counts beside a crash in another attempt', () => {
 });
 
 test('a failed attempt is reported if the run ends before its retry', () => {
-  const record = new RunRecord({ cases: [], subject: {}, listener: { judged: () => undefined } });
+  const record = new RunResults({ cases: [], subject: {}, listener: { judged: () => undefined } });
   const named = (caseId, facts) => ({ ...facts, mayDiffer: true, own: { ...facts.own, caseId } });
   const dismissed = { own: ended(open('dismissed')) };
   for (const facts of [named('a/b', { own: log([]) }), named('a/c', moved), named('a/d', dismissed)])
     record.add(facts.own, facts);
   record.close();
-  expect(record.results.map(({ verdict }) => verdict)).toEqual(['fail', 'inconclusive']);
+  expect(record.judged.map(({ verdict }) => verdict)).toEqual(['fail', 'inconclusive']);
 });
 
 test('a loss is kept behind many other failures of its requirement', () => {

@@ -10,7 +10,7 @@ import type { ClientCell, Header, LeftOut, NotRun, Report } from '../../judging/
 import type { CaseResult } from '../../judging/result.ts';
 import { caseName, restartTest } from '../../judging/result.ts';
 import { withOneRestart } from '../../judging/verdict/restart-result.ts';
-import { testedRequirements } from '../../runner/scheduling/left-out.ts';
+import { testedRequirements } from '../../runner/scheduling/run-outcome.ts';
 import { parseShard, type Shard, shardText } from '../../runner/scheduling/shards.ts';
 
 /** A report with the name under which the user knows it. */

@@ -21,7 +21,7 @@ import type { WaitWatcher } from '../../driver/waits.ts';
 import { type Claims, isEnforced } from '../../judging/claims.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
 import { failedRequest } from '../../judging/verdict/failed-request.ts';
-import { type AxisValues, extentOf, missingApi } from '../plan.ts';
+import { type AxisValues, extentOf, missingApi } from '../parameters.ts';
 import { stallRuleOf } from './case-stalls.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { CutOff } from './cut-off.ts';

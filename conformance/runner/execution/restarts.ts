@@ -16,7 +16,7 @@ import type { CaseData } from '../../judging/acknowledged/case-data.ts';
 import { endFaults } from '../../judging/acknowledged/end-faults.ts';
 import { withoutResult } from '../../judging/acknowledged/reader.ts';
 import { restartTest } from '../../judging/result.ts';
-import { isSecured } from '../plan.ts';
+import { isSecured } from '../case-groups.ts';
 import type { ClusterHost } from './cluster-host.ts';
 
 const readsAtOnce = 32;

@@ -14,7 +14,7 @@ import type { Observed } from '../../judging/timeline/timeline.ts';
 import type { Judgement } from '../../judging/verdict/attempt.ts';
 import type { Trouble } from '../../judging/verdict/machine-trouble.ts';
 import type { Durations } from '../durations.ts';
-import type { AxisValues } from '../plan.ts';
+import type { AxisValues } from '../parameters.ts';
 import type { Debugging } from './case-run.ts';
 import type { Executed } from './execute.ts';
 import type { Recorder } from './recording/recorder.ts';

@@ -14,7 +14,8 @@ import { thresholds } from '../../driver/thresholds.ts';
 import type { Claims } from '../../judging/claims.ts';
 import { type Judgement, judge } from '../../judging/verdict/attempt.ts';
 import { configOf } from '../background-work.ts';
-import { type AxisValues, isSecured } from '../plan.ts';
+import { isSecured } from '../case-groups.ts';
+import type { AxisValues } from '../parameters.ts';
 import { ClusterHost } from './cluster-host.ts';
 import { type Executed, execute } from './execute.ts';
 

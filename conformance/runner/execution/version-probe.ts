@@ -16,7 +16,7 @@ import { answeredKinds } from '../../driver/subject/stalls.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Learnt } from '../../driver/topics/preconditions.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
-import type { AxisValues } from '../plan.ts';
+import type { AxisValues } from '../parameters.ts';
 import { loadCases } from '../suite.ts';
 import { execute } from './execute.ts';
 

@@ -22,14 +22,14 @@ import { DataAttempt } from '../execution/data-attempt.ts';
 import { type Executed, execute } from '../execution/execute.ts';
 import { Recorder } from '../execution/recording/recorder.ts';
 import { firstUnansweredApi, LastRequests, RequestKinds } from '../execution/request-kinds.ts';
+import { isOverdue } from '../execution/results/overdue-states.ts';
+import type { RunResults } from '../execution/results/run-results.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { type StepAttempt, StepSequence } from '../execution/step-sequence.ts';
 import { judgeExecution } from '../execution/unusable-answers.ts';
 import { countedIn, noWork } from '../execution/work.ts';
-import type { AxisValues } from '../plan.ts';
+import type { AxisValues } from '../parameters.ts';
 import { Job, type Jobs } from './jobs.ts';
-import { isOverdue } from './overdue-states.ts';
-import type { RunRecord } from './run-record.ts';
 import type { Participant } from './shared-faults.ts';
 
 /** One case with one combination of axis values. */
@@ -71,7 +71,7 @@ interface Execution {
 /** Objects that all cases of a run share. */
 export interface RunParts {
   readonly options: RunOptions;
-  readonly record: RunRecord;
+  readonly record: RunResults;
   /** Limits the cases that run at the same time, over all clusters. */
   readonly jobs: Jobs;
   readonly underWay: AttemptsUnderWay;

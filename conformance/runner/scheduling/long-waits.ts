@@ -8,7 +8,7 @@
 import type { CaseOutline } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult, Verdict } from '../../judging/result.ts';
-import type { AxisValues } from '../plan.ts';
+import type { AxisValues } from '../parameters.ts';
 
 /** A case that shares a cluster and gets its answers takes a fraction of this. */
 const longMs = 5_000;

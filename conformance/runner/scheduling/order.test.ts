@@ -4,13 +4,13 @@
  */
 import { expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
+import { timeIsUp } from '../execution/run-stop.ts';
 import { parsePattern, wantsAxis } from '../selection.ts';
 import { crashingSubject } from '../testing/crashing.ts';
 import finds from './finds.json' with { type: 'json' };
-import { endedInTime } from './left-out.ts';
 import { bestValues, mostRequirementsFirst, worthOf } from './order.ts';
-import { Run } from './run.ts';
-import { timeIsUp } from './run-record.ts';
+import { runCases } from './run.ts';
+import { endedInTime } from './run-outcome.ts';
 
 const make = (id: string, checks: string[], more: object = {}): CaseDefinition =>
   defineCase({ id, why: 'for this test', checks: checks as never, run: async () => undefined, ...more });
@@ -50,7 +50,7 @@ test('a run whose time is up says what it left out', async () => {
     make('a/three', ['META-001', 'META-002'], { destructive: true }),
   ];
   let judged = 0;
-  const run = new Run({
+  const outcome = await runCases({
     subject: crashingSubject({ lifecycle: true }),
     cases,
     select: [],
@@ -71,7 +71,7 @@ test('a run whose time is up says what it left out', async () => {
       keepEvidence: () => [],
     },
   });
-  const { results, leftOut, notRun, stoppedEarly } = endedInTime(await run.go(), cases, 60_000);
+  const { results, leftOut, notRun, stoppedEarly } = endedInTime(outcome, cases, 60_000);
   expect(results.map(({ caseId, axes }) => [caseId, axes]).sort()).toEqual([
     ['fetch/long-poll', {}],
     ['produce/read-your-write', { size: 1 }],

@@ -9,7 +9,7 @@ import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseFacts, CaseOutline } from '../../case.ts';
 import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
 import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.ts';
-import type { AxisValues } from '../plan.ts';
+import type { AxisValues } from '../parameters.ts';
 import { parsePatterns, wantsAxis } from '../selection.ts';
 import finds from './finds.json' with { type: 'json' };
 import { isOtherVersion } from './long-waits.ts';

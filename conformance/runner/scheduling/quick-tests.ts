@@ -16,11 +16,13 @@ import { type CaseOutline, isOwnCase } from '../../case.ts';
 import { shortSequences } from '../../faults/rounds/short-sequences.ts';
 import { stepSequences } from '../../faults/step-table.ts';
 import { type Claims, isClaimed } from '../../judging/claims.ts';
+import { idOf } from '../../judging/result.ts';
 import { coreFaults } from '../../judging/verdict/core-faults.ts';
 import { isFirstTest, provesClaim } from '../../judging/verdict/first-tests.ts';
 import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.ts';
+import { isSecured } from '../case-groups.ts';
 import { type Durations, recordedDurations } from '../durations.ts';
-import { isSecured, valuesOf } from '../plan.ts';
+import { valuesOf } from '../parameters.ts';
 import { findsKnownBug, productiveTests } from './order.ts';
 import requiredTests from './required-tests.json' with { type: 'json' };
 
@@ -84,8 +86,6 @@ const shortMs = 1_000;
 export const cheapMs = 12_000;
 /** About the time of a step on the reference. */
 const stepMs = 10_000;
-
-export const caseOfRow = (row: string): string => row.split('[')[0]!;
 
 /** The rows of each sequence of steps. A quick run has only the first sequence. */
 export const stepRows: readonly (readonly string[])[] = stepSequences.map((steps) =>
@@ -157,14 +157,14 @@ export function quickCases<Case extends CaseOutline>(
   cases: readonly Case[],
   claims: Pick<Claims, 'features'>,
 ): Case[] {
-  const ids = new Set(Object.values(quickRows(cases, claims)).flat().map(caseOfRow));
+  const ids = new Set(Object.values(quickRows(cases, claims)).flat().map(idOf));
   return cases.filter(({ id }) => ids.has(id));
 }
 
 /** Estimates the time that each of these cases takes with only its quick tests. */
 export function quickDurations(cases: readonly CaseOutline[], durations: Durations): Durations {
   const msOf = (definition: CaseOutline): number => {
-    const steps = stepRows[0]!.filter((row) => caseOfRow(row) === definition.id);
+    const steps = stepRows[0]!.filter((row) => idOf(row) === definition.id);
     return steps.length > 0 ? steps.length * stepMs : bestValuesMs(definition, durations);
   };
   const known = new Map(cases.map((each) => [each.id, Math.round(msOf(each))]));

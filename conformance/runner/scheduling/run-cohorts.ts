@@ -10,8 +10,8 @@
 import type { CaseResult } from '../../judging/result.ts';
 import type { Suspected } from '../../judging/verdict/crashes.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
+import type { RunResults } from '../execution/results/run-results.ts';
 import { isCrowded } from './case-attempts.ts';
-import type { RunRecord } from './run-record.ts';
 import { FaultBarrier, type Participant } from './shared-faults.ts';
 
 /** How long cases wait at a fault for the others. */
@@ -21,7 +21,7 @@ const mostTries = 4;
 
 export interface CohortParts<Case> {
   readonly host: ClusterHost;
-  readonly record: RunRecord;
+  readonly record: RunResults;
   /** The most cases of a cohort. */
   readonly size: number;
   runInCohort(planned: Case, participant: Participant): Promise<Case & Suspected>;

@@ -1,15 +1,15 @@
 /** Tests the list of a run on the real cases, and runs by it on a subject that only notes its operations. */
 import { describe, expect, test } from 'vitest';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
-import { caseName } from '../../judging/result.ts';
+import { caseName, idOf } from '../../judging/result.ts';
 import { coreFaults, coreMechanisms } from '../../judging/verdict/core-faults.ts';
 import { formFor } from '../case-needs.ts';
 import { durationsIn } from '../durations.ts';
-import { listedValuesOf } from '../plan.ts';
+import { listedValuesOf } from '../parameters.ts';
 import { selectCases } from '../selection.ts';
 import { loadCases, outlineSuite } from '../suite.ts';
 import { make, noting, runOutcomeOf } from '../testing/scheduled-cases.ts';
-import { caseOfRow, quickCases, quickRows } from './quick-tests.ts';
+import { quickCases, quickRows } from './quick-tests.ts';
 import { listOf } from './run-list.ts';
 
 const suite = await outlineSuite();
@@ -44,8 +44,8 @@ describe('the list of all cases', () => {
   test('has a case and a value for each row of the quick tests', () => {
     for (const row of quickRows(suite, claims).aimed)
       selectCases(suite, { select: [row], skip: [], reqs: [], levels: [] });
-    const named = Object.values(quickRows(suite, claims)).flat().map(caseOfRow);
-    expect(new Set(quick.map(caseOfRow))).toEqual(new Set(named));
+    const named = Object.values(quickRows(suite, claims)).flat().map(idOf);
+    expect(new Set(quick.map(idOf))).toEqual(new Set(named));
     expect(new Set(quickCases(suite, claims).map(({ id }) => id))).toEqual(new Set(named));
   });
 
@@ -68,13 +68,13 @@ describe('the list of all cases', () => {
       ...['retention/without-the-policy', 'retention/unusual-records', 'compaction/unusual-records'],
       ...['fetch/limits-in-pairs', 'markers/aborted-list', 'markers/wakes', 'transactions/timeout'],
     ];
-    expect(cases.filter((id) => !quick.map(caseOfRow).includes(id))).toEqual([]);
+    expect(cases.filter((id) => !quick.map(idOf).includes(id))).toEqual([]);
   });
 
   test('has each test once', () => {
     expect(whole.toSorted()).toEqual(entriesOf({}).flat().toSorted());
     expect(new Set(whole).size).toBe(whole.length);
-    expect(new Set(whole.map(caseOfRow)).size).toBe(suite.length);
+    expect(new Set(whole.map(idOf)).size).toBe(suite.length);
   });
 
   test('begins with the quick tests, which have every core fault', () => {
@@ -95,9 +95,9 @@ describe('the list of all cases', () => {
 
   test('gives the first of several clusters to the short tests, and begins the long chains early', () => {
     const [short, failover, claimed, ...others] = entriesOf(claiming);
-    expect(short.map(caseOfRow)).toContain('produce/read-your-write');
+    expect(short.map(idOf)).toContain('produce/read-your-write');
     expect([failover, claimed]).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
-    expect(others.slice(0, 7).map(([first]) => caseOfRow(first))).toEqual([
+    expect(others.slice(0, 7).map(([first]) => idOf(first))).toEqual([
       ...['situations/links', 'situations/power', 'situations/pause'],
       ...Array(3).fill('properties/fault-rounds'),
       'properties/fault-rounds-on-one-broker',
@@ -140,7 +140,7 @@ describe('the list of all cases', () => {
   });
 
   test('ends with the cases that may damage their cluster', () => {
-    const isDamaging = (name) => suite.find(({ id }) => id === caseOfRow(name)).mayDamage === true;
+    const isDamaging = (name) => suite.find(({ id }) => id === idOf(name)).mayDamage === true;
     const rest = whole.slice(quick.length).map(isDamaging);
     expect(rest.slice(rest.indexOf(true))).not.toContain(false);
   });

@@ -9,24 +9,17 @@
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import { sequencesWithIsr } from '../../faults/rounds/short-sequences.ts';
 import { isClaimed } from '../../judging/claims.ts';
+import { idOf } from '../../judging/result.ts';
 import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import { configOf } from '../background-work.ts';
+import { type CaseGroup, groupCases, hasSettingsOfKind, isOrdinary, sizeOf } from '../case-groups.ts';
 import { originalOf } from '../case-needs.ts';
 import { recordedDurations } from '../durations.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import {
-  type AxisValues,
-  type Group,
-  groupCases,
-  hasSettingsOfKind,
-  isOrdinary,
-  listedValuesOf,
-  sizeOf,
-  valuesOf,
-} from '../plan.ts';
+import { type AxisValues, listedValuesOf, valuesOf } from '../parameters.ts';
 import { parsePattern, parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
 import { bestValues, worthOf } from './order.ts';
-import { caseOfRow, quickRows, sharesOrdinaryCluster, stepRows } from './quick-tests.ts';
+import { quickRows, sharesOrdinaryCluster, stepRows } from './quick-tests.ts';
 
 /** Some tests of one case. */
 export interface Part {
@@ -35,7 +28,7 @@ export interface Part {
   pick(selected: readonly AxisValues[]): AxisValues[];
 }
 
-export interface Entry extends Group {
+export interface Entry extends CaseGroup {
   /** In the order in which they begin. */
   readonly parts: readonly Part[];
   /** Its tests are steps, which follow each other on the same topics. */
@@ -88,7 +81,7 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
 
   // A selection is not divided, because it would need a second cluster for its other tests.
   const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
-  const beside = scope ? rows.aimed.filter((row) => isShared.has(caseOfRow(row))) : isShared;
+  const beside = scope ? rows.aimed.filter((row) => isShared.has(idOf(row))) : isShared;
   const short = list.take([...beside, ...rows.short]);
   // On the only cluster of a subject, the faults would have to wait with these.
   const hasOneCluster = subject.capabilities.has('lifecycle') && !subject.openAnother;
@@ -133,7 +126,7 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
 }
 
 const isPlayedWithIsr = (row: string): boolean =>
-  row === caseOfRow(row) || sequencesWithIsr.some((each) => row.endsWith(`[sequence=${each}]`));
+  row === idOf(row) || sequencesWithIsr.some((each) => row.endsWith(`[sequence=${each}]`));
 
 /**
  * Replaces the steps of each case that runs as its fallback, which has a situation of its own. So a subject
@@ -141,7 +134,7 @@ const isPlayedWithIsr = (row: string): boolean =>
  */
 function withFallbacks(steps: readonly string[], cases: readonly CaseDefinition[]): string[] {
   const ids = cases.filter((each) => originalOf(each) !== each).map(({ id }) => id);
-  return steps.map((row) => (ids.includes(caseOfRow(row)) ? caseOfRow(row) : row));
+  return steps.map((row) => (ids.includes(idOf(row)) ? idOf(row) : row));
 }
 
 /**
@@ -150,7 +143,7 @@ function withFallbacks(steps: readonly string[], cases: readonly CaseDefinition[
  * they do not outlast all other quick tests.
  */
 function sequencesOf(steps: readonly string[], { subject }: ListFacts): string[][] {
-  const ofPower = steps.filter((row) => caseOfRow(row) === 'situations/power');
+  const ofPower = steps.filter((row) => idOf(row) === 'situations/power');
   const others = steps.filter((row) => !ofPower.includes(row));
   const half = subject.openAnother ? Math.ceil(steps.length / 2) : others.length;
   return [others.slice(0, half), ofPower, others.slice(half)];
@@ -206,7 +199,7 @@ class EntryMaker {
   /** Returns a part for each row that may have a test. A selection takes all tests of the row's case. */
   take(rows: readonly string[]): Part[] {
     return rows.flatMap((row) => {
-      const definition = this.#cases.get(caseOfRow(row));
+      const definition = this.#cases.get(idOf(row));
       if (!definition) return [];
       const { scope } = this.#facts;
       const { axes } = parsePattern(row);
@@ -294,13 +287,13 @@ function memoized(pick: Part['pick']): Part['pick'] {
 }
 
 /** Returns a key that is equal for groups that get the same cluster from this subject. */
-const clusterKey = ({ config, nodes, controllers, secured }: Group, leastNodes: number): string =>
+const clusterKey = ({ config, nodes, controllers, secured }: CaseGroup, leastNodes: number): string =>
   JSON.stringify([Object.entries(config).sort(), Math.max(nodes, leastNodes), controllers, secured]);
 
-const mayDamage = ({ cases }: Group): boolean => cases.some((each) => each.mayDamage);
+const mayDamage = ({ cases }: CaseGroup): boolean => cases.some((each) => each.mayDamage);
 
 /** Joins the shared groups that differ only in a number of brokers which the subject exceeds anyway. */
-function withSharedClusters(groups: readonly Group[], leastNodes: number): Group[] {
+function withSharedClusters(groups: readonly CaseGroup[], leastNodes: number): CaseGroup[] {
   const alike = Map.groupBy(groups, (group) =>
     group.shared && !mayDamage(group) ? clusterKey(group, leastNodes) : group,
   );
@@ -316,11 +309,11 @@ function byCluster(entries: readonly Entry[], { leastNodes }: ListFacts): Entry[
   return descending(together, (entry) => (mayDamage(entry) ? -1 : Number(isOrdinary(entry))));
 }
 
-const longestTestMs = ({ cases }: Group, { claims, durations = recordedDurations }: ListFacts): number =>
+const longestTestMs = ({ cases }: CaseGroup, { claims, durations = recordedDurations }: ListFacts): number =>
   Math.max(...cases.map((each) => durations.of(each.id) / valuesOf(each, claims.release)));
 
 /** Estimates how many bugs the cases of a group find for their time, with the start of their nodes. */
-function findsPerMs(group: Group, { durations = recordedDurations }: ListFacts): number {
+function findsPerMs(group: CaseGroup, { durations = recordedDurations }: ListFacts): number {
   const { cases, shared, sharesFaults } = group;
   const times = cases.map(({ id }) => durations.of(id));
   const ms = Math.max(...times, sum(times) / (shared || sharesFaults ? usualJobs : 1));

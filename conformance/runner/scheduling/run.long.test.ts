@@ -6,7 +6,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { type CrashBehaviour, crashingSubject } from '../testing/crashing.ts';
-import { Run, type RunOutcome } from './run.ts';
+import { runCases } from './run.ts';
+import type { RunOutcome } from './run-outcome.ts';
 
 const make = (id: string, run: CaseDefinition['run']): CaseDefinition =>
   defineCase({ id, why: 'for this test', checks: ['META-001'], minEvidence: {}, run });
@@ -55,7 +56,7 @@ async function outcomeOf(
   cases = casesWithOneCrash(),
   more = {},
 ): Promise<RunOutcome> {
-  const run = new Run({
+  return await runCases({
     subject: crashingSubject(behaviour),
     cases,
     select: [],
@@ -74,7 +75,6 @@ async function outcomeOf(
     },
     ...more,
   });
-  return await run.go();
 }
 
 const verdictsOf = ({ results }: RunOutcome): string[] =>

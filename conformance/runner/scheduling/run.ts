@@ -11,27 +11,15 @@ import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import { prefixOf } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import type { ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/report.ts';
-import type { CaseResult, Work } from '../../judging/result.ts';
-import { type FaultsByKind, faultsByKind } from '../../judging/timeline/fault-counts.ts';
-import { formFor, lackOf } from '../case-needs.ts';
+import { faultsByKind } from '../../judging/timeline/fault-counts.ts';
+import { type CaseGroup, groupCases, hasSettingsOfKind, isOrdinary, sizeOf } from '../case-groups.ts';
+import { formFor, lackOf, type Refusal, refusalOf } from '../case-needs.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { AttemptsUnderWay } from '../execution/cut-off.ts';
+import { RunResults } from '../execution/results/run-results.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { unservedLines } from '../execution/version-probe.ts';
-import {
-  type AxisValues,
-  expandAxes,
-  type Group,
-  groupCases,
-  hasSettingsOfKind,
-  isOrdinary,
-  listedValuesOf,
-  type Refusal,
-  refusalOf,
-  sizeOf,
-  valuesOnSubject,
-} from '../plan.ts';
+import { type AxisValues, expandAxes, listedValuesOf, valuesOnSubject } from '../parameters.ts';
 import type { Planned } from './case-attempts.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
 import { Jobs } from './jobs.ts';
@@ -46,25 +34,7 @@ import {
   selectedValues,
   withOwnSettings,
 } from './run-list.ts';
-import { RunRecord } from './run-record.ts';
-
-/** The outcome of a run, from which the reports are made. */
-export interface RunOutcome {
-  readonly results: readonly CaseResult[];
-  readonly leftovers: readonly string[];
-  readonly stoppedEarly?: string;
-  readonly notRun?: NotRun;
-  /** Cases that ran with only some of their axis values, because the run was stopped. */
-  readonly partly?: readonly string[];
-  /** Cases that had begun when it was stopped. */
-  readonly unfinished?: readonly string[];
-  readonly openWaits?: readonly OpenWait[];
-  readonly leftOut?: LeftOut;
-  readonly work?: Work | undefined;
-  readonly faults?: FaultsByKind;
-  readonly faultLimits?: readonly string[] | undefined;
-  readonly clients?: readonly ClientCell[] | undefined;
-}
+import type { RunOutcome } from './run-outcome.ts';
 
 /** The rest of the budget is for the last repair and the final read. */
 const shareOfRounds = 0.95;
@@ -74,14 +44,16 @@ const shareOfRounds = 0.95;
  * controllers or security. Optional settings only make a case quicker or stricter. Others may refuse the
  * requests of the probe.
  */
-const mayBeProbed = ({ cases, controllers, secured }: Group): boolean =>
+const mayBeProbed = ({ cases, controllers, secured }: CaseGroup): boolean =>
   controllers === undefined &&
   !secured &&
   cases.every(({ config, needs }) => !config && !needs?.includes('remote'));
 
-export class Run {
+export const runCases = async (options: RunOptions): Promise<RunOutcome> => await new Run(options).go();
+
+class Run {
   readonly #options: RunOptions;
-  readonly #record: RunRecord;
+  readonly #record: RunResults;
   readonly #cases: CaseRunner;
   readonly #jobs: number;
   readonly #pool: ClusterPool;
@@ -99,7 +71,7 @@ export class Run {
     const { subject, seed } = options;
     this.#options = options;
     this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
-    this.#record = new RunRecord(options);
+    this.#record = new RunResults(options);
     this.#pool = new ClusterPool(
       { ...options, work: this.#record.work, onClusterEnd: this.#record.laterExits.noteClusterEnd },
       this.#jobs,
@@ -156,7 +128,7 @@ export class Run {
       // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
       const partly = this.#options.plan ? this.#partlyRunCases() : [];
       const notRun = this.#record.close();
-      const { results, leftovers, stoppedEarly, unfinished } = this.#record;
+      const { judged: results, leftovers, stoppedEarly, unfinished } = this.#record;
       const faults = faultsByKind(this.#record.controlCalls, subject);
       return {
         results,
@@ -191,7 +163,7 @@ export class Run {
   }
 
   /** Returns how many cases of the group may run at the same time. */
-  #widthOf({ shared, secured }: Group): number {
+  #widthOf({ shared, secured }: CaseGroup): number {
     return shared && !secured ? this.#jobs : 1;
   }
 
@@ -249,7 +221,7 @@ export class Run {
   }
 
   /** Returns the group whose cluster starts first: the smallest one, unless the probe cannot run there. */
-  #groupOfFirstCluster(cases: readonly CaseDefinition[]): Group | undefined {
+  #groupOfFirstCluster(cases: readonly CaseDefinition[]): CaseGroup | undefined {
     const { probe, subject } = this.#options;
     // The run ends if this cluster does not start, so it gets no settings that only its kind has.
     const groups = groupCases(cases, subject).filter((group) => !hasSettingsOfKind(group, subject));
@@ -275,7 +247,7 @@ export class Run {
   }
 
   /** Whether the group can run on the cluster that the host already has. */
-  #needsNoStart(host: ClusterHost, { config, nodes, controllers, secured }: Group): boolean {
+  #needsNoStart(host: ClusterHost, { config, nodes, controllers, secured }: CaseGroup): boolean {
     const isUsable = host.isUnused || host.subject.reusesClusters === true;
     return isUsable && host.fits(config, Math.max(nodes, this.#leastNodes), controllers, secured);
   }
@@ -304,7 +276,7 @@ export class Run {
    * Makes a task of the pool from work for a group. It discards the cluster afterwards if a case may damage
    * it.
    */
-  #taskOf(group: Group, work: Task['run']): Task {
+  #taskOf(group: CaseGroup, work: Task['run']): Task {
     const run: Task['run'] = async (host) => {
       const isDone = await work(host);
       if (group.cases.some(({ mayDamage }) => mayDamage)) await host.discard();
@@ -315,7 +287,7 @@ export class Run {
   }
 
   /** Returns the function by which cases of the group go to another cluster, if the subject has several. */
-  #elsewhereOf(group: Group): Elsewhere {
+  #elsewhereOf(group: CaseGroup): Elsewhere {
     const handOver = (planned: readonly Planned[]): void => {
       if (planned.length > 0)
         this.#pool.runNext(this.#taskOf(group, async (host) => await this.#runPart(host, group, planned)));
@@ -350,7 +322,7 @@ export class Run {
    * as left out, and still returns `true`. It returns `false` only if the host has never started a cluster,
    * so that another host has to run them.
    */
-  async #runPart(host: ClusterHost, group: Group, planned: readonly Planned[]): Promise<boolean> {
+  async #runPart(host: ClusterHost, group: CaseGroup, planned: readonly Planned[]): Promise<boolean> {
     await host.discard();
     const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
     if (why !== undefined && !host.hasStarted) return false;

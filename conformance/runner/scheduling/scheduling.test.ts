@@ -12,9 +12,9 @@ import { preparation, promised } from '../../driver/waits.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
 import { startCluster } from '../execution/cluster-host.ts';
 import { execute } from '../execution/execute.ts';
+import { timeIsUp } from '../execution/run-stop.ts';
 import { VersionProbe } from '../execution/version-probe.ts';
 import { claims, make, noting, verdictsOf, withSkippedSleeps } from '../testing/scheduled-cases.ts';
-import { timeIsUp } from './run-record.ts';
 
 /** Ends the subject. */
 async function ends({ client }: CaseContext): Promise<void> {

@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import type { CaseDefinition, CaseFacts } from '../../case.ts';
+import { groupCases } from '../case-groups.ts';
 import { durationsIn, durationsOf, plannedMs, recordedDurations } from '../durations.ts';
-import { groupCases } from '../plan.ts';
 import { outlineSuite } from '../suite.ts';
 import { casesOfShard, parseShard } from './shards.ts';
 

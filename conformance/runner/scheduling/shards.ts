@@ -7,8 +7,8 @@
  */
 import type { CaseDefinition, CaseOutline } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
+import { clusterKeyOf } from '../case-groups.ts';
 import { type Durations, plannedMs } from '../durations.ts';
-import { clusterKeyOf } from '../plan.ts';
 
 /** `index` counts from 1. */
 export interface Shard {

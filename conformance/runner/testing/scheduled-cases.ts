@@ -5,7 +5,8 @@ import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts
 import type { Subject } from '../../driver/subject/operations.ts';
 import { type CaseResult, restartTest } from '../../judging/result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import { Run, type RunOutcome } from '../scheduling/run.ts';
+import { runCases } from '../scheduling/run.ts';
+import type { RunOutcome } from '../scheduling/run-outcome.ts';
 import { crashingSubject } from './crashing.ts';
 
 export const claims = { profiles: ['protocol'], release: newestRelease } as const;
@@ -70,7 +71,7 @@ export async function runOutcomeOf(
   };
   const flags = { select: [], allowCrash: false, jobs: 2, seed: 1, timeoutScale: 1, failFast: false };
   const options = { subject, cases, claims, ...flags, ...more, listener: { ...listener, ...more.listener } };
-  return withRestartApart(await new Run(options).go());
+  return withRestartApart(await runCases(options));
 }
 
 /**

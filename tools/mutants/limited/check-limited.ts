@@ -18,7 +18,7 @@ import { decidingCases } from '../../../conformance/judging/verdict/deciding-cas
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { entriesOf } from '../../../conformance/reports/entries.ts';
 import { ownCheckFor } from '../../../conformance/reports/same-cause.ts';
-import { missingApi } from '../../../conformance/runner/plan.ts';
+import { missingApi } from '../../../conformance/runner/parameters.ts';
 import { featureCases } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isKill } from '../kill.ts';

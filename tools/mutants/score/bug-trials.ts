@@ -6,8 +6,8 @@
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { Bug, Cluster } from '../../../conformance/mutants/source/format.ts';
+import { refusalOf } from '../../../conformance/runner/case-needs.ts';
 import { recordedDurations } from '../../../conformance/runner/durations.ts';
-import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { isrClaims, openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { sourceText } from '../../case-sources.ts';

@@ -9,7 +9,7 @@ import type { Sent } from '../../../conformance/driver/security/refusals.ts';
 import { errorsIn } from '../../../conformance/judging/diagnosis/exchanges.ts';
 import { limitationNamed } from '../../../conformance/mutants/messages/catalogue.ts';
 import { conditions, wrongValues } from '../../../conformance/mutants/messages/wrong-responses.ts';
-import { firstOfEachAxis } from '../../../conformance/runner/plan.ts';
+import { firstOfEachAxis } from '../../../conformance/runner/parameters.ts';
 import { sameValue, type Tree } from '../../../conformance/wire/tree.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { briefly, claimsOf, runLimited, runnableCases } from '../limited/limited-run.ts';

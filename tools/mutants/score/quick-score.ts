@@ -5,8 +5,10 @@
  * Shape   only the bugs that some test finds on these nodes count. Each first meets the quick tests of its
  *         recorded case, or all steps if that is a situation. If they pass, it meets all quick tests.
  */
+
+import { idOf } from '../../../conformance/judging/result.ts';
 import type { Bug } from '../../../conformance/mutants/source/format.ts';
-import { caseOfRow, quickCases } from '../../../conformance/runner/scheduling/quick-tests.ts';
+import { quickCases } from '../../../conformance/runner/scheduling/quick-tests.ts';
 import { outlineSuite } from '../../../conformance/runner/suite.ts';
 import { isrClaims } from '../../../tests/support/equal-nodes.ts';
 import { say, tryBugs } from '../try-bugs.ts';
@@ -26,7 +28,7 @@ const allSteps = 'situations/*';
 /** No operation of a quick test takes so long on a correct broker. */
 const cpuMs = 10_000;
 
-const recordedCaseOf = ({ foundBy }: Bug): string => caseOfRow(foundBy!.equalNodes!);
+const recordedCaseOf = ({ foundBy }: Bug): string => idOf(foundBy!.equalNodes!);
 
 /** Prints for each bug whether it is found, and then the score. Returns the exit code, which is always 0. */
 export async function scoreQuickTests(request: Request): Promise<number> {

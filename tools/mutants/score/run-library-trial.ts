@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { referenceLibrary } from '../../../adapters/reference-library/reference-library.ts';
 import type { LibrarySubject } from '../../../conformance/driver/library/subject.ts';
 import { libraryCases } from '../../../conformance/other-subjects/library-cases/library-cases.ts';
-import { runLibrary } from '../../../conformance/runner/scheduling/run-library.ts';
+import { runLibrary } from '../../../conformance/runner/other-subjects/run-library.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { LibraryTrial, TrialResult } from './trial.ts';
 

@@ -11,7 +11,7 @@ import { assess } from '../../../conformance/judging/verdict/assessment.ts';
 import { withChangedMessages } from '../../../conformance/mutants/messages/changed-messages.ts';
 import { withOtherValues } from '../../../conformance/mutants/messages/field-changes.ts';
 import type { Limitation } from '../../../conformance/mutants/messages/limitation.ts';
-import { refusalOf } from '../../../conformance/runner/plan.ts';
+import { refusalOf } from '../../../conformance/runner/case-needs.ts';
 import { quickCases } from '../../../conformance/runner/scheduling/quick-tests.ts';
 import { selectCases } from '../../../conformance/runner/selection.ts';
 import { loadCases, outlineSuite } from '../../../conformance/runner/suite.ts';

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { refusalOf } from '../../../conformance/runner/plan.ts';
+import { refusalOf } from '../../../conformance/runner/case-needs.ts';
 import { loadCases } from '../../../conformance/runner/suite.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { openLikeExample } from './example-cluster.ts';

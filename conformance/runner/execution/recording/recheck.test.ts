@@ -13,7 +13,7 @@ import { digest } from '../../../driver/chance.ts';
 import type { Header } from '../../../judging/report.ts';
 import type { CaseResult } from '../../../judging/result.ts';
 import { recordingEvidence } from '../../../reports/evidence-recording.ts';
-import { Run } from '../../scheduling/run.ts';
+import { runCases } from '../../scheduling/run.ts';
 import { crashingSubject } from '../../testing/crashing.ts';
 import { recheck } from './recheck.ts';
 
@@ -48,7 +48,7 @@ const noId = 'A'.repeat(22);
 let result: CaseResult;
 
 beforeAll(async () => {
-  const run = new Run({
+  const { results } = await runCases({
     subject: crashingSubject({ lifecycle: true }),
     cases: [asks(12, 'answer')],
     select: [],
@@ -66,7 +66,6 @@ beforeAll(async () => {
       keepEvidence: (judged) => recordingEvidence(judged, { store }, true),
     },
   });
-  const { results } = await run.go();
   // As a report has it: with sorted axes.
   result = { ...results[0]!, axes: { a: 'x', b: 1 } };
 });

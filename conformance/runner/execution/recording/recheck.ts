@@ -16,7 +16,7 @@ import { withVerdict } from '../../../judging/verdict/changed-verdict.ts';
 import { isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
 import { isVoid, resultOf } from '../../../judging/verdict/result-of.ts';
 import { caseResult } from '../../case-result.ts';
-import type { AxisValues } from '../../plan.ts';
+import type { AxisValues } from '../../parameters.ts';
 import { evidenceOf, type FrameStore } from '../evidence.ts';
 import { type Executed, execute } from '../execute.ts';
 import type { JudgedRun } from '../run-options.ts';

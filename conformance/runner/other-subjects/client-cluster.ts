@@ -6,7 +6,7 @@ import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import { startCluster } from './cluster-host.ts';
+import { startCluster } from '../execution/cluster-host.ts';
 
 const brokers = 3;
 const config: Readonly<Record<string, string>> = {
@@ -24,7 +24,7 @@ const config: Readonly<Record<string, string>> = {
  * Starts three brokers for the tests of a client, and waits for their coordinators. It throws for a subject
  * that is simulated or takes no settings.
  */
-export async function prepareCluster(subject: Subject, release: string): Promise<Session> {
+export async function startClusterForClients(subject: Subject, release: string): Promise<Session> {
   if (subject.clock === 'virtual' || !subject.capabilities.has('config'))
     throw new SubjectUnavailable(
       'A client needs brokers that ktck starts on real sockets, such as apache-kafka@4.3.1 or reference-process.',

@@ -18,11 +18,11 @@ import { isViolation } from '../../judging/diagnosis/checks.ts';
 import type { CaseResult, Evidence } from '../../judging/result.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
 import type { LibraryCase } from '../../other-subjects/library-cases/library-case.ts';
+import type { Refusal } from '../case-needs.ts';
 import { caseResult } from '../case-result.ts';
-import { callOf } from '../execution/calls/call-text.ts';
-import { type Exchange, performCase } from '../execution/perform-case.ts';
-import type { Refusal } from '../plan.ts';
-import type { RunOutcome } from './run.ts';
+import type { RunOutcome } from '../scheduling/run-outcome.ts';
+import { type Exchange, executeOnLibrary } from './library-attempt.ts';
+import { callOf } from './library-calls/call-text.ts';
 import { type Axis, type EachOptions, runEach } from './run-each.ts';
 
 const shownExchanges = 5;
@@ -101,7 +101,7 @@ async function resultOf(
   const directory = join(options.workDirectory, 'case');
   mkdirSync(directory, { recursive: true });
   subject.diagnostics();
-  const { trace, exchanges, checked } = await performCase({
+  const { trace, exchanges, checked } = await executeOnLibrary({
     definition,
     axis,
     subject,

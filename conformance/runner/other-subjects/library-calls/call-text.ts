@@ -2,7 +2,7 @@
 import { batchFields, type LibraryArgs } from '../../../driver/library/operations.ts';
 import type { LibraryCall } from '../../../judging/result.ts';
 import { withReadableRecords } from '../../../properties/library/record-text.ts';
-import type { CheckedExchange, Exchange } from '../perform-case.ts';
+import type { CheckedExchange, Exchange } from '../library-attempt.ts';
 import { type Decision, decisionLines } from './decision-lines.ts';
 import { eventLines } from './leader-lines.ts';
 import { around, fieldsText, type Line, markedAt, messageLines } from './lines.ts';

@@ -197,7 +197,7 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
 }
 
 /** Runs the case. Never throws. */
-export async function performCase(execution: Execution): Promise<Performed> {
+export async function executeOnLibrary(execution: Execution): Promise<Performed> {
   const { definition, subject } = execution;
   const run = new CaseRun(subject, definition.checks);
   const ended = await definition.run(contextOf(run, execution)).then(() => undefined, endingOf);

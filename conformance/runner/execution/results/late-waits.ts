@@ -6,13 +6,13 @@
  *         case counts.
  * Units   real milliseconds.
  */
-import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import type { CaseDefinition } from '../../case.ts';
-import type { WaitWatcher } from '../../driver/waits.ts';
-import { isEnforced } from '../../judging/claims.ts';
-import type { OpenWait } from '../../judging/report.ts';
-import { usualWaitMsOf } from '../background-work.ts';
-import type { RunOptions } from '../execution/run-options.ts';
+import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import type { WaitWatcher } from '../../../driver/waits.ts';
+import { isEnforced } from '../../../judging/claims.ts';
+import type { OpenWait } from '../../../judging/report.ts';
+import { usualWaitMsOf } from '../../background-work.ts';
+import type { RunOptions } from '../run-options.ts';
 
 export class LateWaits {
   readonly #options: RunOptions;

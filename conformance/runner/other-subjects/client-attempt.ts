@@ -17,9 +17,9 @@ import type { CheckedId, ClientCase } from '../../other-subjects/client-cases/cl
 import { runWithInvariants } from '../../other-subjects/client-cases/invariants/invariants.ts';
 import type { RunningClient } from '../../other-subjects/client-cases/running-client.ts';
 import { TestBed } from '../../other-subjects/client-cases/test-bed.ts';
-import type { AxisValues } from '../plan.ts';
-import { type Executed, execute } from './execute.ts';
-import type { RunOptions } from './run-options.ts';
+import { type Executed, execute } from '../execution/execute.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+import type { AxisValues } from '../parameters.ts';
 
 export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale' | 'signal'> {
   readonly subject: ClientSubject;

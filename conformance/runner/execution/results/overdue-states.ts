@@ -7,13 +7,13 @@
  * Units   real milliseconds.
  */
 
-import type { CaseDefinition } from '../../case.ts';
-import type { Waits } from '../../driver/subject/operations.ts';
-import { thresholds } from '../../driver/thresholds.ts';
-import type { EndedWait, Overdue } from '../../driver/waits.ts';
-import { isViolation } from '../../judging/diagnosis/checks.ts';
-import type { CaseResult } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import type { Waits } from '../../../driver/subject/operations.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
+import type { EndedWait, Overdue } from '../../../driver/waits.ts';
+import { isViolation } from '../../../judging/diagnosis/checks.ts';
+import type { CaseResult } from '../../../judging/result.ts';
+import { caseName } from '../../../judging/result.ts';
 
 /** The waits of one run. */
 export class OverdueStates {

@@ -1,9 +1,9 @@
 /** Tests that a wait is shortened only for a requirement that another case has awaited in full. */
 
 import { describe, expect, test } from 'vitest';
-import type { CaseContext } from '../../case.ts';
-import { promised } from '../../driver/waits.ts';
-import { make, verdictsOf, withSkippedSleeps } from '../testing/scheduled-cases.ts';
+import type { CaseContext } from '../../../case.ts';
+import { promised } from '../../../driver/waits.ts';
+import { make, verdictsOf, withSkippedSleeps } from '../../testing/scheduled-cases.ts';
 
 describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {
   const never = Number.POSITIVE_INFINITY;

@@ -5,30 +5,32 @@
  * Units   `elapsedMs` is real milliseconds since the run began.
  */
 
-import type { CaseDefinition } from '../../case.ts';
-import type { Gap } from '../../driver/gaps.ts';
-import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
-import { hasFailed, isGone } from '../../judging/attempts.ts';
-import { showsWrongData } from '../../judging/diagnosis/checks.ts';
-import type { NotRun } from '../../judging/report.ts';
-import type { CaseResult } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
-import { judge } from '../../judging/verdict/attempt.ts';
-import { type SharedEnd, type Suspected, sharedEndOf } from '../../judging/verdict/crashes.ts';
-import { joinedRestart } from '../../judging/verdict/restart-result.ts';
-import { withGaps } from '../../judging/verdict/result-gaps.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import type { Gap } from '../../../driver/gaps.ts';
+import type { ControlCall } from '../../../judging/acknowledged/state/cluster-watch.ts';
+import { hasFailed, isGone } from '../../../judging/attempts.ts';
+import { showsWrongData } from '../../../judging/diagnosis/checks.ts';
+import type { NotRun } from '../../../judging/report.ts';
+import type { CaseResult } from '../../../judging/result.ts';
+import { caseName } from '../../../judging/result.ts';
+import { judge } from '../../../judging/verdict/attempt.ts';
+import { type SharedEnd, type Suspected, sharedEndOf } from '../../../judging/verdict/crashes.ts';
+import { joinedRestart } from '../../../judging/verdict/restart-result.ts';
+import { withGaps } from '../../../judging/verdict/result-gaps.ts';
 import {
   type AttemptFacts,
   isVoid,
   needsRetry,
   resultOf,
   resultOfAttempt,
-} from '../../judging/verdict/result-of.ts';
-import { caseResult, refusedResult } from '../case-result.ts';
-import type { RunOptions } from '../execution/run-options.ts';
-import type { VersionProbe } from '../execution/version-probe.ts';
-import { noWork, type WorkCounter } from '../execution/work.ts';
-import type { AxisValues, Refusal } from '../plan.ts';
+} from '../../../judging/verdict/result-of.ts';
+import type { Refusal } from '../../case-needs.ts';
+import { caseResult, refusedResult } from '../../case-result.ts';
+import type { AxisValues } from '../../parameters.ts';
+import type { RunOptions } from '../run-options.ts';
+import { interrupted, stopReason, timeIsUp } from '../run-stop.ts';
+import type { VersionProbe } from '../version-probe.ts';
+import { noWork, type WorkCounter } from '../work.ts';
 import { LateWaits } from './late-waits.ts';
 import { LaterExits } from './later-exits.ts';
 import { OverdueStates } from './overdue-states.ts';
@@ -37,23 +39,16 @@ const failures: readonly CaseResult['verdict'][] = ['fail', 'crash', 'timeout', 
 
 const unremarkable: readonly CaseResult['verdict'][] = ['pass', 'warn', 'untestable'];
 
-/** Why a run with a time limit ends; the reason of its abort signal. */
-export const timeIsUp = 'the --budget time ran out';
-const interrupted = 'interrupted';
 const failedFast = 'the first failure (--fail-fast)';
 /** With `--fail-fast`, the cases under way get this time to end by themselves. */
 const afterFailureMs = 250;
 
-/** Why a run was stopped by its signal. */
-export const stopReason = ({ reason }: AbortSignal): string =>
-  typeof reason === 'string' ? reason : interrupted;
-
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
-export class RunRecord {
+export class RunResults {
   /** Of each cluster. A list grows for as long as its cluster runs. */
   readonly controlCalls = new Set<readonly ControlCall[]>();
-  readonly results: CaseResult[] = [];
+  readonly judged: CaseResult[] = [];
   readonly leftovers = new Set<string>();
   /** The number of tests of each case that has begun. */
   readonly testsOfCase = new Map<string, number>();
@@ -308,7 +303,7 @@ export class RunRecord {
     const result = { ...own, ...(testsOfCase && { testsOfCase }), ...(work && { work: { ...work } }) };
     this.#attempts.delete(name);
     this.#complete.delete(name);
-    this.results.push(result);
+    this.judged.push(result);
     this.#names.add(name);
     this.overdue.noteResult(own);
     this.#options.listener.judged(result);
@@ -437,7 +432,7 @@ export class RunRecord {
     if (this.#stoppedEarly !== interrupted)
       this.#stoppedEarly = this.laterExits.unreported ?? this.#stoppedEarly;
 
-    const decided = new Set(this.results.map(({ caseId }) => caseId));
+    const decided = new Set(this.judged.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;
     const reason = this.#goneReason ?? this.#stoppedEarly;
     if (cases === 0 || reason === undefined) return undefined;

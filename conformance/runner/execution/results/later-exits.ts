@@ -4,19 +4,19 @@
  * Shape   the last attempt on each cluster waits for its result until another one has ended there, or the
  *         cluster is no longer used. An exit on a cluster without an attempt goes to the next attempt.
  */
-import type { CaseDefinition } from '../../case.ts';
-import { withoutSecrets } from '../../driver/security/secrets.ts';
-import type { NodeExit } from '../../driver/subject/operations.ts';
-import type { CaseResult } from '../../judging/result.ts';
-import type { Observed } from '../../judging/timeline/timeline.ts';
-import { judge } from '../../judging/verdict/attempt.ts';
-import type { AttemptFacts } from '../../judging/verdict/result-of.ts';
-import type { ClusterHost } from '../execution/cluster-host.ts';
-import { endingOfExit } from '../execution/node-exits.ts';
-import type { RunOptions } from '../execution/run-options.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import { withoutSecrets } from '../../../driver/security/secrets.ts';
+import type { NodeExit } from '../../../driver/subject/operations.ts';
+import type { CaseResult } from '../../../judging/result.ts';
+import type { Observed } from '../../../judging/timeline/timeline.ts';
+import { judge } from '../../../judging/verdict/attempt.ts';
+import type { AttemptFacts } from '../../../judging/verdict/result-of.ts';
+import type { ClusterHost } from '../cluster-host.ts';
+import { endingOfExit } from '../node-exits.ts';
+import type { RunOptions } from '../run-options.ts';
 
-/** The part of `RunRecord` that keeps the facts of attempts. */
-interface RunRecord {
+/** The part of `RunResults` that keeps the facts of attempts. */
+interface RunResults {
   readonly isCutOff: boolean;
   readonly isTimeUp: boolean;
   mayGoOn(): boolean;
@@ -31,12 +31,12 @@ interface LastAttempt {
 
 export class LaterExits {
   readonly #options: RunOptions;
-  readonly #record: RunRecord;
+  readonly #record: RunResults;
   readonly #last = new Map<ClusterHost, LastAttempt>();
   /** The exits on clusters without an attempt. */
   readonly #waiting: NodeExit[] = [];
 
-  constructor(options: RunOptions, record: RunRecord) {
+  constructor(options: RunOptions, record: RunResults) {
     this.#options = options;
     this.#record = record;
   }

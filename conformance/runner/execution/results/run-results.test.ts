@@ -1,10 +1,11 @@
 import { expect, test, vi } from 'vitest';
-import { newestRelease } from '../../../spec/protocol/releases.ts';
-import { RunRecord, timeIsUp } from './run-record.ts';
+import { newestRelease } from '../../../../spec/protocol/releases.ts';
+import { timeIsUp } from '../run-stop.ts';
+import { RunResults } from './run-results.ts';
 
 test('a wait that becomes late after the end of the run is not reported', () => {
   const reported = [];
-  const record = new RunRecord({
+  const record = new RunResults({
     cases: [],
     subject: {},
     timeoutScale: 1,
@@ -22,7 +23,13 @@ test('a wait that becomes late after the end of the run is not reported', () => 
 test('with --fail-fast, a failure after the end of the budget also hurries the adapter', async () => {
   const onHurry = vi.fn();
   const signal = AbortSignal.abort(timeIsUp);
-  const record = new RunRecord({ subject: { clock: 'real' }, failFast: true, listener: {}, signal, onHurry });
+  const record = new RunResults({
+    subject: { clock: 'real' },
+    failFast: true,
+    listener: {},
+    signal,
+    onHurry,
+  });
   record.mayGoOn();
 
   record.announce({});

@@ -5,12 +5,12 @@
 import type { CaseFacts } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
 import type { CaseResult } from '../../judging/result.ts';
+import type { Refusal } from '../case-needs.ts';
 import { type RunFacts, refusedResult } from '../case-result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import type { Refusal } from '../plan.ts';
+import { stopReason } from '../execution/run-stop.ts';
+import type { RunOutcome } from '../scheduling/run-outcome.ts';
 import { type Pattern, parsePattern, wantsAxis, wantsFeature } from '../selection.ts';
-import type { RunOutcome } from './run.ts';
-import { stopReason } from './run-record.ts';
 
 export type Axis = Readonly<Record<string, string>>;
 

@@ -1,9 +1,26 @@
-/** A run with a time limit: what it left out. */
 import type { CaseFacts } from '../../case.ts';
-import type { LeftOut } from '../../judging/report.ts';
-import type { CaseResult, Verdict } from '../../judging/result.ts';
-import type { RunOutcome } from './run.ts';
-import { timeIsUp } from './run-record.ts';
+import type { ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/report.ts';
+import type { CaseResult, Verdict, Work } from '../../judging/result.ts';
+import type { FaultsByKind } from '../../judging/timeline/fault-counts.ts';
+import { timeIsUp } from '../execution/run-stop.ts';
+
+/** The outcome of a run, from which the reports are made. */
+export interface RunOutcome {
+  readonly results: readonly CaseResult[];
+  readonly leftovers: readonly string[];
+  readonly stoppedEarly?: string;
+  readonly notRun?: NotRun;
+  /** Cases that ran with only some of their axis values, because the run was stopped. */
+  readonly partly?: readonly string[];
+  /** Cases that had begun when it was stopped. */
+  readonly unfinished?: readonly string[];
+  readonly openWaits?: readonly OpenWait[];
+  readonly leftOut?: LeftOut;
+  readonly work?: Work | undefined;
+  readonly faults?: FaultsByKind;
+  readonly faultLimits?: readonly string[] | undefined;
+  readonly clients?: readonly ClientCell[] | undefined;
+}
 
 const without: readonly Verdict[] = ['inapplicable', 'untestable'];
 

@@ -17,18 +17,18 @@ import type { ClientCase } from '../../other-subjects/client-cases/client-case.t
 import { bugOfTheClient, sentenceIn } from '../../other-subjects/client-cases/expect-none.ts';
 import { plainUsesFor } from '../../other-subjects/client-cases/plain-use.ts';
 import { caseResult } from '../case-result.ts';
-import { aboutTheClient, clientEvidence } from '../execution/client-evidence.ts';
+import type { FrameStore } from '../execution/evidence.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+import type { AxisValues } from '../parameters.ts';
+import type { RunOutcome } from '../scheduling/run-outcome.ts';
 import {
   type ClientExecuted,
   type ClientSetting,
   disturbed,
   executeOnClient,
   wrongDataIn,
-} from '../execution/client-execution.ts';
-import type { FrameStore } from '../execution/evidence.ts';
-import type { RunOptions } from '../execution/run-options.ts';
-import type { AxisValues } from '../plan.ts';
-import type { RunOutcome } from './run.ts';
+} from './client-attempt.ts';
+import { aboutTheClient, clientEvidence } from './client-evidence.ts';
 import { type EachOptions, type Outcome, runEach } from './run-each.ts';
 
 export interface ClientRunOptions

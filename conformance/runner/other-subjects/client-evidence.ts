@@ -18,7 +18,7 @@ import {
   type TimelineLine,
   timelineOf,
 } from '../../other-subjects/client-cases/timeline.ts';
-import { type FrameStore, frameEvidence } from './evidence.ts';
+import { type FrameStore, frameEvidence } from '../execution/evidence.ts';
 
 const framedExchanges = 3;
 const fileLines = 400;

@@ -1,0 +1,105 @@
+import type { CaseDefinition, CaseOutline } from '../case.ts';
+import { type Subject, securityCapabilities } from '../driver/subject/operations.ts';
+import { acceptsSetting, configOf } from './background-work.ts';
+import { brokersFor } from './case-needs.ts';
+import { kindOf } from './cluster-kinds.ts';
+
+/** Cases that run on the same cluster. */
+export interface CaseGroup {
+  readonly config: Readonly<Record<string, string>>;
+  /** The number of brokers. */
+  readonly nodes: number;
+  readonly controllers?: number;
+  /**
+   * Its cases run one at a time, because they share accounts, and some ACLs and quotas apply to all of them.
+   */
+  readonly secured?: true;
+  readonly cases: readonly CaseDefinition[];
+  /** Whether the cases may run at the same time. */
+  readonly shared: boolean;
+  /** Its cases are destructive, and meet at each fault (shared-faults.ts). */
+  readonly sharesFaults?: true;
+}
+
+type GroupCluster = Pick<CaseGroup, 'config' | 'nodes' | 'controllers' | 'secured'>;
+
+/** Whether the case needs a cluster with a security feature. */
+export const isSecured = ({ needs = [] }: CaseOutline): boolean =>
+  needs.some((need) => securityCapabilities.includes(need));
+
+type Offers = Parameters<typeof configOf>[1] &
+  Parameters<typeof brokersFor>[1] &
+  Partial<Pick<Subject, 'clock'>>;
+
+/** Returns the settings of the case's kind of cluster, as far as a real subject accepts them. */
+function settingsOfKind(definition: CaseDefinition, subject: Offers): CaseGroup['config'] {
+  const kind = subject.clock === 'real' ? kindOf(definition) : undefined;
+  return Object.fromEntries(Object.entries(kind ?? {}).filter(([name]) => acceptsSetting(subject, name)));
+}
+
+/** Returns the settings, size and security of the cluster that the case needs. */
+function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
+  const { controllers } = definition;
+  return {
+    config: { ...settingsOfKind(definition, subject), ...configOf(definition, subject) },
+    nodes: brokersFor(definition, subject),
+    ...(controllers === undefined ? {} : { controllers }),
+    ...(isSecured(definition) && { secured: true }),
+  };
+}
+
+/** Whether the cluster of the group has a setting for which one of its cases has not asked. */
+export const hasSettingsOfKind = ({ shared, cases, config }: CaseGroup, subject: Offers): boolean =>
+  shared && cases.some((each) => Object.keys(configOf(each, subject)).length < Object.keys(config).length);
+
+/** Whether the cluster has no settings, separate controllers or security. */
+export const isOrdinary = ({ config, controllers, secured }: GroupCluster): boolean =>
+  Object.keys(config).length === 0 && controllers === undefined && !secured;
+
+/** Counts the brokers and controllers of a cluster. */
+export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => nodes + controllers;
+
+const takesAnyConfig: Offers = { capabilities: new Set(['config']) };
+
+/** Returns a key that is equal for cases that need the same kind of cluster. */
+export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfig): string {
+  const { config, nodes, controllers = 0 } = clusterOf(definition, subject);
+  const size = nodes + controllers > 1 ? `${nodes} brokers, ${controllers} controllers` : '';
+  return `${JSON.stringify(Object.entries(config).sort())}${size}${isSecured(definition) ? 'secured' : ''}`;
+}
+
+/**
+ * Divides the cases into groups that each run on one cluster. Cases with the default configuration come
+ * first, then those with other configurations, then destructive ones, each on its own cluster unless they
+ * share faults. This order holds among clusters of one size, and smaller clusters come first. Groups whose
+ * only risk is `mayDamage` come last.
+ */
+export function groupCases(
+  cases: readonly CaseDefinition[],
+  subject = takesAnyConfig,
+  mayShareFaults = false,
+): CaseGroup[] {
+  const byCluster = (some: readonly CaseDefinition[]): Omit<CaseGroup, 'shared'>[] =>
+    [...Map.groupBy(some, (definition) => clusterKeyOf(definition, subject))]
+      .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
+      .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members }));
+
+  const isHarmless = ({ destructive, mayCrash }: CaseDefinition): boolean => !destructive && !mayCrash;
+  const meets = (each: CaseDefinition): boolean =>
+    mayShareFaults && each.sharesFaults === true && !isHarmless(each) && !each.mayCrash && !isSecured(each);
+  const alone = cases
+    .filter((each) => !isHarmless(each) && !meets(each))
+    .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false));
+  const sharing = (some: readonly CaseDefinition[]): CaseGroup[] =>
+    byCluster(some.filter(isHarmless)).map((group) => ({ ...group, shared: true }));
+  const damaging = cases.filter(({ mayDamage }) => mayDamage).flatMap((each) => sharing([each]));
+
+  const groups: CaseGroup[] = [
+    ...sharing(cases.filter(({ mayDamage }) => !mayDamage)),
+    ...byCluster(cases.filter(meets)).map(
+      (group): CaseGroup => ({ ...group, shared: false, sharesFaults: true }),
+    ),
+    ...alone.map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false })),
+  ];
+  return [...groups.sort((a, b) => sizeOf(a) - sizeOf(b)), ...damaging];
+}
