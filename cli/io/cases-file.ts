@@ -29,7 +29,7 @@ import {
 } from '../../conformance/other-subjects/library-cases/library-cases.ts';
 import { libraryModels } from '../../conformance/properties/library/library-models.ts';
 import { requests } from '../../conformance/properties/models/requests.ts';
-import { faultOfStep } from '../../conformance/properties/requests/resolve.ts';
+import { errorInStep } from '../../conformance/properties/requests/resolve.ts';
 import type { RequestStep } from '../../conformance/properties/requests/templates.ts';
 import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
 import { writtenCase } from '../../conformance/properties/scenarios/model-case.ts';
@@ -115,7 +115,7 @@ export function readScenario(file: string): Scenario {
   const isOfClient = (content as Partial<Scenario> | null)?.model === scenarioModel;
   const scenario = checked<Scenario>(isOfClient ? clientScenario.schema : scenarioSchema(), content, refuse);
   const fault =
-    scenario.model === requests.name && (scenario.steps as RequestStep[]).map(faultOfStep).find(Boolean);
+    scenario.model === requests.name && (scenario.steps as RequestStep[]).map(errorInStep).find(Boolean);
   if (fault) throw refuse(fault);
   return scenario;
 }

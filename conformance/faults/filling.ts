@@ -1,8 +1,8 @@
 /** Creates the topics of the states, gives the brokers their roles, and writes the first records. */
 
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
-import { controllerAmong } from './steps/controllers.ts';
-import { advance, openTransactions } from './workload/progress.ts';
+import { controllerAmong } from './injection/controllers.ts';
+import { advance, openTransactions } from './workload/client-work.ts';
 import type { State } from './workload/state.ts';
 import type { StateTopic, TopicShape } from './workload/topics.ts';
 import type { Workload } from './workload/workload.ts';
@@ -53,7 +53,7 @@ export async function createStates(
   const isReplicated = first.replicas > 1;
   const shapeOf = ({ replicas }: State): TopicShape => ({
     partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
-    replicationFactor: isReplicated ? replicas : workload.judge.client.replicationFactor,
+    replicationFactor: isReplicated ? replicas : workload.context.client.replicationFactor,
   });
   return await workload.topics.create(wanted, shapeOf, first);
 }
@@ -69,7 +69,7 @@ export async function chooseRoles(
 ): Promise<Roles> {
   const { running } = workload.brokers;
   const leaders = partitions.map(({ leader }) => leader).filter((node) => running.includes(node));
-  const hasChoice = isController !== undefined && workload.judge.cluster.controllers.length === 0;
+  const hasChoice = isController !== undefined && workload.context.cluster.controllers.length === 0;
   const controller = hasChoice ? await controllerAmong(workload, running) : undefined;
   const wanted = leaders.filter((node) => (node === controller) === isController).slice(0, 1);
 
@@ -106,8 +106,8 @@ export async function writeFirstRecords(workload: Workload, coordinator: number 
  * Measures a write to all partitions, and keeps only the first ones if that is slow. A situation has about a
  * hundred such writes.
  */
-async function dropLogsIfSlow({ judge, plain, logs }: Workload): Promise<void> {
-  const { client } = judge;
+async function dropLogsIfSlow({ context, plain, logs }: Workload): Promise<void> {
+  const { client } = context;
   let fastestMs = Number.POSITIVE_INFINITY;
   for (let count = 0; count < 4 && fastestMs > longestWriteMs; count++) {
     const { monotonicMs } = await client.now();
@@ -118,5 +118,5 @@ async function dropLogsIfSlow({ judge, plain, logs }: Workload): Promise<void> {
   const { length } = logs;
   const dropped = logs.splice(Math.max(fewestLogs, Math.floor((length * longestWriteMs) / fastestMs)));
   if (dropped.length > 0)
-    judge.noteGap('time', `${dropped.length} of ${length} partitions, because writes are slow`, []);
+    context.noteGap('time', `${dropped.length} of ${length} partitions, because writes are slow`, []);
 }

@@ -6,10 +6,10 @@
  */
 
 import { chooseRoles, createStates, partitionsFor, type Roles, writeFirstRecords } from './filling.ts';
-import { plainState, states } from './states.ts';
-import { moveLeaders } from './steps/moves.ts';
+import { moveLeaders } from './injection/moves.ts';
+import { plainState, states } from './state-table.ts';
+import { advance, openTransactions } from './workload/client-work.ts';
 import type { KnownLog } from './workload/known-log.ts';
-import { advance, openTransactions } from './workload/progress.ts';
 import { type ByLog, describe, topicsOf } from './workload/requests.ts';
 import { afterMove } from './workload/rules.ts';
 import type { State } from './workload/state.ts';
@@ -23,7 +23,7 @@ export interface FilledTopics extends Pick<Workload, 'audits' | 'isAfterKill'> {
 }
 
 /** What a step needs of its topics. */
-interface Wishes {
+interface TopicNeeds {
   readonly isController: boolean | undefined;
   isAsked(question: string): boolean;
 }
@@ -42,13 +42,13 @@ const ofOneStep: Readonly<Record<string, string>> = {
 const isShared = ({ name }: State): boolean => !(name in ofOneStep);
 
 /** Says in the result which states the earlier steps have not passed on. */
-function noteMissingStates({ logs, judge }: Workload): void {
+function noteMissingStates({ logs, context }: Workload): void {
   const names = states
-    .filter((state) => isShared(state) && (!needsIsr(state) || judge.enforces('ELE-033')))
+    .filter((state) => isShared(state) && (!needsIsr(state) || context.enforces('ELE-033')))
     .filter((state) => !logs.some((log) => log.state === state))
     .map(({ name }) => name);
   if (names.length > 0)
-    judge.noteGap('not-occurred', `the states that an earlier step has left out: ${names.join(', ')}`, []);
+    context.noteGap('not-occurred', `the states that an earlier step has left out: ${names.join(', ')}`, []);
 }
 
 /** The shared topics during one step. */
@@ -66,7 +66,7 @@ export class SharedTopics {
    * Takes over the topics of the earlier step or creates them, chooses the roles and the partitions, and lets
    * the clients write to these.
    */
-  async prepare({ isController, isAsked }: Wishes): Promise<Roles> {
+  async prepare({ isController, isAsked }: TopicNeeds): Promise<Roles> {
     const workload = this.#workload;
     if (this.#earlier) await this.#takeOver(this.#earlier);
 

@@ -2,11 +2,11 @@
 import type { Fallback } from '../case.ts';
 import { untestable } from '../driver/endings.ts';
 import { flushesOnRequest } from '../testkit/records/flushing.ts';
-import type { Situation } from './scene.ts';
-import { situations } from './situations.ts';
-import { onOneBroker, states } from './states.ts';
-import { brokerChecks, playCells, tableFacts } from './table.ts';
-import { advance, openTransactions, writeLargeBatches } from './workload/progress.ts';
+import type { SituationDefinition } from './situation.ts';
+import { brokerChecks, runOnNewTopics, situationFacts } from './situation-cases.ts';
+import { situations } from './situation-table.ts';
+import { onOneBroker, states } from './state-table.ts';
+import { advance, openTransactions, writeLargeBatches } from './workload/client-work.ts';
 import { afterRestart, idsOf } from './workload/rules.ts';
 import { isDurable } from './workload/state.ts';
 
@@ -14,16 +14,16 @@ import { isDurable } from './workload/state.ts';
  * Wraps a situation so that an audit and further writes come before it. A broker may keep only what it has
  * written before its first restart.
  */
-const afterMoreWrites = ({ needs, make }: Situation): Situation => ({
+const afterMoreWrites = ({ needs, inject }: SituationDefinition): SituationDefinition => ({
   needs,
-  async make(scene) {
-    const { workload } = scene;
+  async inject(situation) {
+    const { workload } = situation;
     const busy = workload.intact.filter(({ state }) => !state.isIdle);
-    await scene.audit(workload.intact);
+    await situation.audit(workload.intact);
     await advance(workload, busy, true);
     await writeLargeBatches(workload, busy);
     await openTransactions(workload);
-    await make(scene);
+    await inject(situation);
   },
 });
 
@@ -35,7 +35,7 @@ export function onSingleNode(name: 'restarted' | 'restarted-cleanly'): Fallback 
     .map((state) => (isKill ? onOneBroker(state) : onOneBroker(state, {})));
 
   return {
-    ...tableFacts,
+    ...situationFacts,
     nodes: 1,
     needs: [isKill ? 'crash' : 'lifecycle'],
     checks: [...new Set([...brokerChecks, ...idsOf(afterRestart(isKill ? 'RCV-001' : 'LOG-012'))])],
@@ -46,7 +46,7 @@ export function onSingleNode(name: 'restarted' | 'restarted-cleanly'): Fallback 
           'setting',
           'the questions after a kill of the only replica need flush.messages, which the subject does not apply',
         );
-      await playCells(context, [situations[name], afterMoreWrites(situations[name])], offered);
+      await runOnNewTopics(context, [situations[name], afterMoreWrites(situations[name])], offered);
     },
   };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { coreFaults } from '../judging/verdict/core-faults.ts';
 import { loadSuite } from '../runner/suite.ts';
-import { questions } from './questions.ts';
+import { questions } from './question-table.ts';
 import { firstSteps, questionsOfEveryStep, type Step, stepSequences } from './step-table.ts';
 
 const nameOf = ({ caseId, situation }: Pick<Step, 'caseId'> & { situation?: unknown }): string =>

@@ -1,13 +1,13 @@
 import { type CaseDefinition, defineCase } from '../case.ts';
-import { missingApis, type SituationName, situationNames, situations } from '../faults/situations.ts';
-import { runCells, tableFacts } from '../faults/table.ts';
+import { runNamedSituations, situationFacts } from '../faults/situation-cases.ts';
+import { missingApis, type SituationName, situationNames, situations } from '../faults/situation-table.ts';
 
 export const situationPairs: CaseDefinition = defineCase({
-  ...tableFacts,
+  ...situationFacts,
   id: 'properties/situations',
   why: 'Any two faults can coincide. Each seed draws a pair of those that the subject offers.',
   needs: ['crash'],
-  optionalAxes: { first: situationNames, second: situationNames, ...tableFacts.optionalAxes },
+  optionalAxes: { first: situationNames, second: situationNames, ...situationFacts.optionalAxes },
 
   async run(context) {
     const { client, axis, offers, random, evidence } = context;
@@ -18,6 +18,6 @@ export const situationPairs: CaseDefinition = defineCase({
       (named) => (named ?? offered[random(offered.length)]) as SituationName,
     );
     evidence(pair.join('+'));
-    await runCells(context, pair);
+    await runNamedSituations(context, pair);
   },
 });

@@ -3,7 +3,7 @@
 import { NONE } from '../../spec/protocol/generated/error-codes.ts';
 import { preparation } from '../driver/waits.ts';
 import { RoundBrokers } from '../faults/rounds/round-brokers.ts';
-import type { Judge } from '../faults/workload/judge.ts';
+import type { WorkloadContext } from '../faults/workload/context.ts';
 import type { KnownLog } from '../faults/workload/known-log.ts';
 import type { ConcurrentClient } from '../testkit/cluster/concurrent-client.ts';
 import type { History } from './history.ts';
@@ -14,25 +14,25 @@ export const retryMs = 100;
 
 /** What all clients of a load share. */
 export interface LoadParts {
-  readonly judge: Judge;
+  readonly context: WorkloadContext;
   readonly tasks: ConcurrentClient;
   readonly history: History;
 }
 
 /** Repeats an attempt until it has a result. A timeout makes the case inconclusive. */
 export const until = <Result>(
-  { judge, tasks }: LoadParts,
+  { context, tasks }: LoadParts,
   what: string,
   attempt: () => Promise<Result | undefined>,
 ): Promise<Result> =>
-  judge.client.waitFor(preparation(what), attempt, undefined, {
+  context.client.waitFor(preparation(what), attempt, undefined, {
     timeoutMs: outageMs,
     intervalMs: retryMs,
     pause: tasks.sleep,
   });
 
 export class Target implements LoadParts {
-  readonly judge: Judge;
+  readonly context: WorkloadContext;
   readonly tasks: ConcurrentClient;
   readonly history: History;
   readonly brokers: RoundBrokers;
@@ -41,11 +41,11 @@ export class Target implements LoadParts {
   #leaderEpoch = -1;
   #lookups = 0;
 
-  constructor({ judge, tasks, history }: LoadParts, log: KnownLog) {
-    this.judge = judge;
+  constructor({ context, tasks, history }: LoadParts, log: KnownLog) {
+    this.context = context;
     this.tasks = tasks;
     this.history = history;
-    this.brokers = new RoundBrokers(judge, tasks);
+    this.brokers = new RoundBrokers(context, tasks);
     this.log = log;
   }
 
@@ -65,7 +65,7 @@ export class Target implements LoadParts {
 
   /** Asks the next broker. One that was paused names an earlier leader until it has the newest metadata. */
   async #findLeader(): Promise<number | undefined> {
-    const { nodes } = this.judge.cluster;
+    const { nodes } = this.context.cluster;
     const view = await this.log.partition.led(nodes[this.#lookups++ % nodes.length]);
     if (view === undefined || view.leaderEpoch < this.#leaderEpoch) return undefined;
 

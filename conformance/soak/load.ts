@@ -108,8 +108,8 @@ export class Load {
     this.topic = context.topicName(options.name);
 
     // The journal and the history checker judge the load, in place of the checks of its clients.
-    const judge = { ...context, check: ignore, advise: ignore, eventually: context.client.eventually };
-    this.#parts = { judge, tasks: new ConcurrentClient(context.client), history: this.history };
+    const unchecked = { ...context, check: ignore, advise: ignore, eventually: context.client.eventually };
+    this.#parts = { context: unchecked, tasks: new ConcurrentClient(context.client), history: this.history };
   }
 
   /** Creates the topics, starts the clients, and waits for their first records. */
@@ -242,15 +242,15 @@ export class Load {
 
   /** Creates a topic with as many partitions as there are brokers, so that each broker leads one. */
   async #newLogs(name: string): Promise<Logs> {
-    const { judge, tasks } = this.#parts;
-    const { nodes } = judge.cluster;
+    const { context, tasks } = this.#parts;
+    const { nodes } = context.cluster;
     const { replicationFactor = Math.min(fewestForFailover, nodes.length) } = this.#options;
     const optionalConfigs = { ...(replicationFactor > 1 && durability), 'segment.bytes': '1048576' };
     await createTopic(this.brokers, { name, partitions: nodes.length, replicationFactor, optionalConfigs });
     await untilInSync(this.brokers, name);
 
-    const brokers = new RoundBrokers(judge, tasks);
-    return nodes.map((_, index) => new KnownLog(new Partition(brokers, name, index), loadState, [], judge));
+    const brokers = new RoundBrokers(context, tasks);
+    return nodes.map((_, index) => new KnownLog(new Partition(brokers, name, index), loadState, [], context));
   }
 
   /** Gets a producer id for each partition, or none if the subject does not serve InitProducerId. */

@@ -42,7 +42,7 @@ export const loadFacts = {
 } satisfies Partial<CaseDefinition>;
 
 /** Plays the faults of a plan under load. `inject` returns what it has done. */
-async function playPlan(
+async function runPlan(
   context: CaseContext,
   plan: LoadPlan,
   inject: (load: Load, number: number) => Promise<string>,
@@ -84,7 +84,7 @@ export const killsCase = (nodes: number, plan: LoadPlan = usualPlan): CaseDefini
   destructive: true,
   optionalConfig: loadConfig,
   run: (context) =>
-    playPlan(context, plan, async (load, number) => {
+    runPlan(context, plan, async (load, number) => {
       const how = outageOf(context);
       const controller = number % 2 === 0 && how === 'kill' ? await load.activeController() : undefined;
       const node = controller ?? (await load.someLeader());
@@ -98,7 +98,7 @@ export const loadCase = (plan: LoadPlan = usualPlan): CaseDefinition => ({
   ...loadFacts,
   id: 'soak/load',
   run: (context) =>
-    playPlan(context, plan, async (load) => {
+    runPlan(context, plan, async (load) => {
       await load.rest(restMs);
       await load.untilWritten();
       return 'load without a fault by ktck';

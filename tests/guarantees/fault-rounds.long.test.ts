@@ -12,7 +12,7 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import { NOT_LEADER_OR_FOLLOWER } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
-import { onThree, playing, run, simplest } from './played-rounds.ts';
+import { onThree, playing, run, simplest } from './saved-rounds.ts';
 
 test('the first rounds have every kind of fault', () => {
   const first = drawRoundGroups(chanceOf(seed, 'rounds'))

@@ -1,6 +1,6 @@
 /** Tests which requirement the workload names when a broker stores a repeated batch again. */
 import { expect, test } from 'vitest';
-import { plainState } from '../../conformance/faults/states.ts';
+import { plainState } from '../../conformance/faults/state-table.ts';
 import { KnownLog } from '../../conformance/faults/workload/known-log.ts';
 import { afterLoss, afterRestart } from '../../conformance/faults/workload/rules.ts';
 

@@ -10,7 +10,7 @@ import { roundsCase, savedCase } from '../../conformance/properties/scenarios/mo
 import { otherAttemptLines } from '../../conformance/reports/attempts-text.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
-import { changing, onThree, playing, run } from './played-rounds.ts';
+import { changing, onThree, playing, run } from './saved-rounds.ts';
 
 test('lost records are one failure, whose scenario ends with their round and fails again', async () => {
   const request = (sent) => ({ ...sent, body: { ...sent.body, acks: 1 } });
@@ -133,9 +133,9 @@ test('the rounds go on with a new cluster if the old one does not recover, and f
 
 test('the rounds also go on after a crash before their first fault', async () => {
   let starts = 0;
-  const begin = async (stage) => {
+  const begin = async (context) => {
     if (starts++ === 0) throw new CaseEnded({ kind: 'gone', how: 'crash', message: 'x' });
-    return await onThree.begin(stage);
+    return await onThree.begin(context);
   };
   const { results } = await simRun(
     await openSimulated(isrClaims, '?brokers=3&combined', seed),

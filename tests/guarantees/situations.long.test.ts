@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { situationNames, situations } from '../../conformance/faults/situations.ts';
+import { situationNames, situations } from '../../conformance/faults/situation-table.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';

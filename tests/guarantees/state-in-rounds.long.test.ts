@@ -4,7 +4,7 @@ import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
-import { changing, onThree, playing, run, simplest } from './played-rounds.ts';
+import { changing, onThree, playing, run, simplest } from './saved-rounds.ts';
 
 test('a wrong earliest offset is shown with its ListOffsets, and not with the Fetch that disproves it', async () => {
   // The Fetch has the same number as its high watermark.

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test, vi } from 'vitest';
-import { questions } from '../../conformance/faults/questions.ts';
+import { questions } from '../../conformance/faults/question-table.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';

@@ -12,7 +12,7 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { CaseEnded, unexpected } from '../../conformance/driver/endings.ts';
 import { afterRestart } from '../../conformance/faults/rounds/requirements.ts';
-import { faultChecks, workloadChecks } from '../../conformance/faults/table.ts';
+import { faultChecks, workloadChecks } from '../../conformance/faults/situation-cases.ts';
 import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
 import { drawSteps, shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
 import { between, listOf } from '../../conformance/properties/scenarios/fields.ts';
@@ -100,7 +100,7 @@ const modelWith = (steps) => ({
   checks: ['PRD-007', 'PRD-009', 'PRD-029'],
   apis: {},
   steps,
-  begin: async (stage) => stage,
+  begin: async (context) => context,
   end: async () => undefined,
 });
 
@@ -126,7 +126,9 @@ const withoutZeros = (step) => step.numbers.filter(Boolean);
 const isSmall = (step) => step.numbers.every((number) => number < 50);
 
 test('a failure shrinks to one step with the simplest values', async () => {
-  const add = stepKind(30, numbers, async (stage, step) => stage.check('PRD-007', 'it', isSmall(step), true));
+  const add = stepKind(30, numbers, async (context, step) =>
+    context.check('PRD-007', 'it', isSmall(step), true),
+  );
   const { verdict, steps } = await played(drawnCase(modelWith({ add }), 1));
   expect([verdict, steps.map(withoutZeros)]).toEqual(['fail', [[50]]]);
 });
@@ -144,7 +146,7 @@ test('a closed connection is shrunk and saved like a wrong answer', async () => 
 test.each([
   [
     'a loss',
-    (stage) => stage.check('PRD-009', 'it', [], ['a'], 'log'),
+    (context) => context.check('PRD-009', 'it', [], ['a'], 'log'),
     { checks: ['PRD-007 fail', 'PRD-009 fail'] },
   ],
   [
@@ -154,23 +156,23 @@ test.each([
   ],
 ])('%s counts that only one attempt of shrinking meets', async (_, strike, wanted) => {
   let plays = 0;
-  const add = stepKind(1, numbers, async (stage) =>
-    ++plays === 2 ? await strike(stage) : stage.check('PRD-007', 'it', 1, 2),
+  const add = stepKind(1, numbers, async (context) =>
+    ++plays === 2 ? await strike(context) : context.check('PRD-007', 'it', 1, 2),
   );
   expect(await played(drawnCase(modelWith({ add }), 1))).toMatchObject(wanted);
 });
 
 test('a loss is not shrunk to a milder failure of its requirement', async () => {
-  const add = stepKind(1, numbers, async (stage, step) =>
-    stage.check('PRD-009', 'it', [], ['a'], step.numbers.some((each) => each > 0) ? 'log' : 'other'),
+  const add = stepKind(1, numbers, async (context, step) =>
+    context.check('PRD-009', 'it', [], ['a'], step.numbers.some((each) => each > 0) ? 'log' : 'other'),
   );
   expect((await played(drawnCase(modelWith({ add }), 1))).steps).toEqual([{ do: 'add', numbers: [1] }]);
 });
 
 test('a failure counts although its scenario becomes untestable afterwards', async () => {
-  const add = stepKind(1, {}, async (stage) => {
-    stage.advise('PRD-009', 'it', 1, 2);
-    stage.untestable('it cannot go on');
+  const add = stepKind(1, {}, async (context) => {
+    context.advise('PRD-009', 'it', 1, 2);
+    context.untestable('it cannot go on');
   });
   expect((await played(drawnCase(modelWith({ add }), 1))).verdict).toBe('fail');
 });
@@ -183,11 +185,11 @@ test('shrinking makes no more attempts than its budget', async () => {
 });
 
 const checking = modelWith({
-  holds: stepKind(1, {}, async (stage) => stage.check('PRD-007', 'it', 1, 1)),
-  fails: stepKind(1, {}, async (stage) => stage.check('PRD-009', 'it', 1, 2)),
-  refuses: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'it', 90, 47, 'error')),
-  accepts: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'it', 0, 47, 'error')),
-  warns: stepKind(1, {}, async (stage) => stage.advise('PRD-029', 'it', 1, 2)),
+  holds: stepKind(1, {}, async (context) => context.check('PRD-007', 'it', 1, 1)),
+  fails: stepKind(1, {}, async (context) => context.check('PRD-009', 'it', 1, 2)),
+  refuses: stepKind(0, {}, async (context) => context.check('PRD-009', 'it', 90, 47, 'error')),
+  accepts: stepKind(0, {}, async (context) => context.check('PRD-009', 'it', 0, 47, 'error')),
+  warns: stepKind(1, {}, async (context) => context.advise('PRD-029', 'it', 1, 2)),
 });
 
 test.each([
@@ -211,16 +213,16 @@ test.each([
 ])('the written steps "%s" give %s', async (kinds, verdict) => {
   const model = modelWith({
     ...checking.steps,
-    skips: stepKind(0, {}, async (stage) => stage.skipStep('it lacks an API')),
-    misses: stepKind(0, {}, async (stage) => stage.noteGap('not-occurred', 'the fault', 'all')),
-    stops: stepKind(0, {}, async (stage) => stage.check('PRD-029', 'it', 1, 2)),
+    skips: stepKind(0, {}, async (context) => context.skipStep('it lacks an API')),
+    misses: stepKind(0, {}, async (context) => context.noteGap('not-occurred', 'the fault', 'all')),
+    stops: stepKind(0, {}, async (context) => context.check('PRD-029', 'it', 1, 2)),
   });
   const steps = kinds.split(' ').map((kind) => ({ do: kind }));
   expect(await played(writtenCase('own/x', model, steps))).toMatchObject({ verdict });
 });
 
 test('a drawn scenario goes on past a failure, and reports and saves each failure once', async () => {
-  const failing = (requirement) => stepKind(3, {}, async (stage) => stage.check(requirement, 'it', 1, 2));
+  const failing = (requirement) => stepKind(3, {}, async (context) => context.check(requirement, 'it', 1, 2));
   const model = modelWith({ one: failing('PRD-007'), other: failing('PRD-009') });
   const { checks, saved } = await played(drawnCase(model, 1));
   expect(checks).toEqual(['PRD-007 fail', 'PRD-009 fail']);
@@ -229,7 +231,7 @@ test('a drawn scenario goes on past a failure, and reports and saves each failur
 });
 
 test('a violation outside the claimed profiles is neither shrunk nor saved', async () => {
-  const stall = stepKind(3, {}, async (stage) => stage.advise('ISR-020', 'it', 1, 2));
+  const stall = stepKind(3, {}, async (context) => context.advise('ISR-020', 'it', 1, 2));
   const definition = drawnCase({ ...modelWith({ stall }), checks: ['PRD-007', 'ISR-020'] }, 1);
   const claims = { ...allProfiles, profiles: ['protocol'] };
   expect(await played(definition, { claims })).toMatchObject({ checks: ['ISR-020 inapplicable'], saved: [] });

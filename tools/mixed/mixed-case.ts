@@ -4,7 +4,7 @@
  */
 import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
 import { preparation } from '../../conformance/driver/waits.ts';
-import { electPreferred, reassign } from '../../conformance/faults/steps/moves.ts';
+import { electPreferred, reassign } from '../../conformance/faults/injection/moves.ts';
 import { type Load, loadConfig, underLoad } from '../../conformance/soak/load.ts';
 import { loadFacts } from '../../conformance/soak/soak-cases.ts';
 import { createTopic } from '../../conformance/testkit/cluster/durable-topics.ts';

@@ -11,8 +11,8 @@ import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { askController, isListed, type View, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { batchesOf, Partition } from '../../testkit/cluster/partition-requests.ts';
 import { byName, component, ofClient, set, type Values } from '../../testkit/security/quotas.ts';
-import type { Scene } from '../scene.ts';
-import { reassign } from '../steps/moves.ts';
+import { reassign } from '../injection/moves.ts';
+import type { Situation } from '../situation.ts';
 import type { State } from '../workload/state.ts';
 import { adminTimeoutMs as timeoutMs } from '../workload/topics.ts';
 
@@ -31,7 +31,7 @@ export interface NamedTopic {
 
 /** One series of changes. The topic `passing` does not exist before it. */
 export interface Series {
-  readonly scene: Scene;
+  readonly situation: Situation;
   readonly topics: Readonly<Record<'deleted' | 'recreated' | 'grown' | 'passing', NamedTopic>>;
   /** By what they ask about. */
   readonly queries: Map<string, Query>;
@@ -76,9 +76,9 @@ const outlineOf = ({ errorCode, topicId: id, partitions }: View): unknown =>
   errorCode === UNKNOWN_TOPIC_OR_PARTITION ? 'unknown' : { id, partitions: partitions.length };
 
 /** Adds the query for a topic's Metadata, in place of an earlier one. */
-function askForTopic({ scene, queries }: Series, { name, state }: NamedTopic, expected?: unknown): void {
+function askForTopic({ situation, queries }: Series, { name, state }: NamedTopic, expected?: unknown): void {
   const read = async (node: number): Promise<unknown> => {
-    const view = await viewOf(scene.brokers, name, node);
+    const view = await viewOf(situation.brokers, name, node);
     return view && outlineOf(view);
   };
   queries.set(`the topic *-${state.name}`, { requirement: 'GUA-010', read, expected });
@@ -86,11 +86,11 @@ function askForTopic({ scene, queries }: Series, { name, state }: NamedTopic, ex
 }
 
 /** The replicas of a new partition, among which is the broker that misses its creation. */
-const replicasFor = ({ victim, brokers, away }: Scene): number[] =>
+const replicasFor = ({ victim, brokers, away }: Situation): number[] =>
   [...new Set([victim, ...brokers.running, ...away])].slice(0, 3);
 
 async function deleteTopic(series: Series, topic: NamedTopic): Promise<void> {
-  const { workload, brokers } = series.scene;
+  const { workload, brokers } = series.situation;
   if (!workload.offers('DeleteTopics') || !workload.topics.created.includes(topic.name)) return;
   for (const log of workload.logs) log.isRetired ||= log.partition.topic === topic.name;
 
@@ -108,12 +108,12 @@ async function deleteTopic(series: Series, topic: NamedTopic): Promise<void> {
  * Creates a topic, if possible with a replica on the victim. Returns whether the cluster has confirmed it.
  */
 async function createTopic(series: Series, topic: NamedTopic): Promise<boolean> {
-  const { workload, brokers } = series.scene;
+  const { workload, brokers } = series.situation;
   const settings = await workload.topics.configsOf(topic.state, topicShape);
   const configs = Object.entries(settings).map(([name, value]) => ({ name, value }));
   askForTopic(series, topic);
 
-  const placed = assigned(topic.name, [[0, replicasFor(series.scene)]]);
+  const placed = assigned(topic.name, [[0, replicasFor(series.situation)]]);
   for (const form of [placed, aTopic(topic.name, { replicationFactor: 3 })]) {
     const body = { topics: [{ ...form, configs }], timeoutMs, validateOnly: false };
     const response = await askController(brokers, 'CreateTopics', 7, body);
@@ -129,7 +129,7 @@ async function createTopic(series: Series, topic: NamedTopic): Promise<boolean> 
  * for the old one.
  */
 async function createAgain(series: Series): Promise<void> {
-  const { workload, brokers } = series.scene;
+  const { workload, brokers } = series.situation;
   const topic = series.topics.recreated;
   if (workload.topics.created.includes(topic.name)) return;
 
@@ -143,14 +143,16 @@ async function createAgain(series: Series): Promise<void> {
 }
 
 async function addPartition(series: Series): Promise<void> {
-  const { scene, topics } = series;
-  if (!scene.workload.offers('CreatePartitions')) return;
-  const grown = { name: topics.grown.name, count: 2, assignments: [{ brokerIds: replicasFor(scene) }] };
+  const { situation, topics } = series;
+  if (!situation.workload.offers('CreatePartitions')) return;
+  const grown = { name: topics.grown.name, count: 2, assignments: [{ brokerIds: replicasFor(situation) }] };
   askForTopic(series, topics.grown);
 
   await addToWorkload(series, topics.grown, 1, async () => {
     const body = { topics: [grown], timeoutMs, validateOnly: false };
-    return (await askController(scene.brokers, 'CreatePartitions', 3, body))?.results[0]?.errorCode === NONE;
+    return (
+      (await askController(situation.brokers, 'CreatePartitions', 3, body))?.results[0]?.errorCode === NONE
+    );
   });
 }
 
@@ -164,7 +166,7 @@ async function addToWorkload(
   index: number,
   create: () => Promise<boolean>,
 ): Promise<void> {
-  const { workload, brokers, judge, away } = series.scene;
+  const { workload, brokers, context, away } = series.situation;
   const before: (View | undefined)[] = [];
   for (const node of brokers.running) before.push(await viewOf(brokers, series.topics.grown.name, node));
   const unlisted = away.filter((id) => before.every((view) => view && !isListed(view, id)));
@@ -179,7 +181,7 @@ async function addToWorkload(
 
   const absent = partition.isr.filter((id) => unlisted.includes(id));
   const what = 'the absent brokers in the ISR of a new partition';
-  if (unlisted.length > 0) judge.advise('ISR-010.2', what, absent, [], 'cluster-state');
+  if (unlisted.length > 0) context.advise('ISR-010.2', what, absent, [], 'cluster-state');
   if (!brokers.running.includes(partition.leader)) return;
 
   askForTopic(series, { name, state }, outlineOf(view));
@@ -190,7 +192,7 @@ async function addToWorkload(
 }
 
 /** Reverses the replicas of a partition with a reassignment. */
-async function reorderReplicas({ scene: { workload, brokers }, topics, queries }: Series): Promise<void> {
+async function reorderReplicas({ situation: { workload, brokers }, topics, queries }: Series): Promise<void> {
   if (!workload.offers('AlterPartitionReassignments')) return;
   const { name, state } = topics.grown;
   const read = async (node?: number): Promise<readonly number[] | undefined> =>
@@ -202,7 +204,12 @@ async function reorderReplicas({ scene: { workload, brokers }, topics, queries }
 }
 
 /** Sets the settings of a resource, or removes those with `null`. Returns whether that was confirmed. */
-async function alter({ brokers }: Scene, type: number, name: string, settings: Settings): Promise<boolean> {
+async function alter(
+  { brokers }: Situation,
+  type: number,
+  name: string,
+  settings: Settings,
+): Promise<boolean> {
   const configs = Object.entries(settings).map(([key, value]) => ({
     name: key,
     configOperation: value === null ? DELETE : SET,
@@ -215,7 +222,7 @@ async function alter({ brokers }: Scene, type: number, name: string, settings: S
 
 /** Returns the value of a setting as this broker describes it: `null` if it lists none. */
 async function valueAt(
-  { brokers }: Scene,
+  { brokers }: Situation,
   node: number,
   ...[resourceType, resourceName, key]: [type: number, name: string, key: string]
 ): Promise<string | null | undefined> {
@@ -225,29 +232,29 @@ async function valueAt(
   return result.configs.find(({ name }) => name === key)?.value ?? null;
 }
 
-const hasSettings = ({ workload }: Scene): boolean =>
+const hasSettings = ({ workload }: Situation): boolean =>
   workload.offers('IncrementalAlterConfigs', 'DescribeConfigs');
 
-async function configureTopic({ scene, topics, queries }: Series, settings: Settings): Promise<void> {
+async function configureTopic({ situation, topics, queries }: Series, settings: Settings): Promise<void> {
   const { name, state } = topics.grown;
-  if (!hasSettings(scene) || !(await alter(scene, TOPIC, name, settings))) return;
+  if (!hasSettings(situation) || !(await alter(situation, TOPIC, name, settings))) return;
   for (const key of Object.keys(settings))
     queries.set(`${key} of the topic *-${state.name}`, {
       requirement: 'GUA-010',
-      read: async (node) => await valueAt(scene, node, TOPIC, name, key),
+      read: async (node) => await valueAt(situation, node, TOPIC, name, key),
     });
 }
 
 /** Sets a default of all brokers, unless the subject does not describe the former one. */
-async function setDefault({ scene, queries, undo }: Series, key: string, value: string): Promise<void> {
-  if (!hasSettings(scene)) return;
-  const read = async (node: number) => await valueAt(scene, node, BROKER, allBrokers, key);
+async function setDefault({ situation, queries, undo }: Series, key: string, value: string): Promise<void> {
+  if (!hasSettings(situation)) return;
+  const read = async (node: number) => await valueAt(situation, node, BROKER, allBrokers, key);
   if (!undo.has(key)) {
-    const before = await read(scene.brokers.running[0]!);
+    const before = await read(situation.brokers.running[0]!);
     if (before === undefined) return;
-    undo.set(key, async () => await alter(scene, BROKER, allBrokers, { [key]: before }));
+    undo.set(key, async () => await alter(situation, BROKER, allBrokers, { [key]: before }));
   }
-  if (await alter(scene, BROKER, allBrokers, { [key]: value }))
+  if (await alter(situation, BROKER, allBrokers, { [key]: value }))
     queries.set(`the default ${key} of all brokers`, { requirement: 'GUA-010', read });
 }
 
@@ -256,16 +263,17 @@ async function setDefault({ scene, queries, undo }: Series, key: string, value: 
  * partition with eligible leader replicas, and another value would change what internal topics guarantee.
  */
 async function repeatMinimumIsr(series: Series): Promise<void> {
-  const { scene } = series;
-  const [node] = scene.brokers.running as [number];
-  if (!hasSettings(scene) || scene.brokers.avoidsKnownBug('FAULT-27', `a change of ${minimumIsr}`)) return;
-  const value = await valueAt(scene, node, BROKER, String(node), minimumIsr);
+  const { situation } = series;
+  const [node] = situation.brokers.running as [number];
+  if (!hasSettings(situation) || situation.brokers.avoidsKnownBug('FAULT-27', `a change of ${minimumIsr}`))
+    return;
+  const value = await valueAt(situation, node, BROKER, String(node), minimumIsr);
   if (value) await setDefault(series, minimumIsr, value);
 }
 
 /** Sets quotas of a client id that no client has, or removes those with `null`. */
-async function setQuotas({ scene, topics, queries, undo }: Series, values: Values): Promise<void> {
-  const { workload, brokers } = scene;
+async function setQuotas({ situation, topics, queries, undo }: Series, values: Values): Promise<void> {
+  const { workload, brokers } = situation;
   if (!workload.offers('AlterClientQuotas', 'DescribeClientQuotas')) return;
   const clientId = topics.passing.name;
   const send = async (changed: Values): Promise<boolean> => {

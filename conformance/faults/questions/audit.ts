@@ -112,7 +112,7 @@ const hasCaughtUp = (log: KnownLog, found: Snapshot | string, stableFrom: bigint
  * idle.
  */
 async function awaitCaughtUpSnapshot(
-  { judge, plain, hasLostRecords }: Workload,
+  { context, plain, hasLostRecords }: Workload,
   log: KnownLog,
   stableFrom: bigint | undefined,
   view: PartitionView | undefined,
@@ -122,12 +122,12 @@ async function awaitCaughtUpSnapshot(
   const first = view && (await snapshotOf(log, view));
   if (first !== undefined && isDone(first)) return first;
 
-  const early = await judge.client.within(quietMs, read, isDone, { intervalMs: 200 });
+  const early = await context.client.within(quietMs, read, isDone, { intervalMs: 200 });
   // A long wait would only delay the report of a loss in another partition.
   log.isRetired ||= hasLostRecords && !isDone(early);
   if (isDone(early)) return early;
   if (!log.state.isIdle) await plain.write(log, 1);
-  return await judge.eventually(read, isDone);
+  return await context.eventually(read, isDone);
 }
 
 /**

@@ -1,5 +1,5 @@
-import type { Moments, Scene } from '../scene.ts';
-import { compactedSegmentMs } from '../states.ts';
+import type { Moments, Situation } from '../situation.ts';
+import { compactedSegmentMs } from '../state-table.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { snapshotOf } from '../workload/snapshot.ts';
 
@@ -17,12 +17,12 @@ async function dueIn(log: KnownLog, end: bigint): Promise<bigint[] | undefined> 
 }
 
 /** Checks at the end that compaction and retention still remove the records that are due. */
-export function cleaning({ workload, judge }: Scene): Moments {
-  const { compactionMs, retentionMs } = judge.cluster.waits;
+export function cleaning({ workload, context }: Situation): Moments {
+  const { compactionMs, retentionMs } = context.cluster.waits;
   const isFrequent = ({ state }: KnownLog): boolean =>
     ((state.cleanup === 'compaction' ? compactionMs : retentionMs) ?? Number.POSITIVE_INFINITY) <= 15_000 ||
     (state.cleanup === 'compaction' ? 'log.cleaner.backoff.ms' : 'log.retention.check.interval.ms') in
-      judge.config;
+      context.config;
 
   return {
     async atEnd() {
@@ -35,13 +35,13 @@ export function cleaning({ workload, judge }: Scene): Moments {
       logs.sort((a, b) => Number(a.hasCancelledMove) - Number(b.hasCancelledMove));
       const ends = logs.map(({ end }) => end);
       // A broker may measure the age of a segment with its own clock.
-      if (logs.length > 0) await judge.client.sleep(compactedSegmentMs);
+      if (logs.length > 0) await context.client.sleep(compactedSegmentMs);
       // More than retention keeps, and so more than the active segment.
       await workload.fill(logs, 28);
 
       for (const [at, log] of logs.entries()) {
         if (log.isStalled) continue;
-        const due = await judge.eventually(
+        const due = await context.eventually(
           async () => await dueIn(log, ends[at]!),
           (offsets) => offsets?.length === 0,
         );

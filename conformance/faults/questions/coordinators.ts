@@ -4,7 +4,7 @@ import { promised } from '../../driver/waits.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdRequest, tryProducerId } from '../../testkit/producers/producer-ids.ts';
-import type { Moments, Scene } from '../scene.ts';
+import type { Moments, Situation } from '../situation.ts';
 import { committedOffset } from '../workload/group.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { noResponse } from '../workload/writers.ts';
@@ -13,8 +13,8 @@ import { noResponse } from '../workload/writers.ts';
  * Checks that the group keeps its member and its committed offsets, also those of transactions. After a wrong
  * committed offset it removes the group from the workload.
  */
-export function groups(scene: Scene): Moments {
-  const { workload, brokers, judge } = scene;
+export function groups(situation: Situation): Moments {
+  const { workload, brokers, context } = situation;
   const expectOffset = async (
     requirement: RequirementId,
     what: string,
@@ -25,10 +25,10 @@ export function groups(scene: Scene): Moments {
     const read = async (): Promise<bigint | undefined> => await committedOffset(coordinator, partition);
     const isPatient = workload.rules !== undisturbed && !workload.violated.has(requirement);
     const found = await (isPatient
-      ? judge.eventually(read, isAllowed)
+      ? context.eventually(read, isAllowed)
       : brokers.lastWithin(brokers.failoverMs, read, isAllowed));
     const meaning = found === undefined ? ({ consequence: 'stall' } as const) : {};
-    judge.check(requirement, what, found ?? noResponse, isAllowed(found) ? found : allowed[0], meaning);
+    context.check(requirement, what, found ?? noResponse, isAllowed(found) ? found : allowed[0], meaning);
     return isAllowed(found);
   };
 
@@ -37,7 +37,7 @@ export function groups(scene: Scene): Moments {
   return {
     async settled() {
       const { group, logs, transactional } = workload;
-      if (group === undefined || !scene.hasCoordinators) return;
+      if (group === undefined || !situation.hasCoordinators) return;
       const { rules } = logs[0]!;
       const first = new Partition(brokers, logs[0]!.partition.topic);
       if (group.offsets.size > 0) await group.heartbeat(rules);
@@ -65,13 +65,13 @@ export function groups(scene: Scene): Moments {
  * Checks that each broker issues new producer ids, also after it was asked for one while the controller was
  * away.
  */
-export function producerIds(scene: Scene): Moments {
-  const { workload, brokers, judge } = scene;
+export function producerIds(situation: Situation): Moments {
+  const { workload, brokers, context } = situation;
   if (workload.idempotent.length === 0 || workload.violated.has('TOP-024')) return {};
   const issued = new Set(workload.idempotent.map(({ producerId }) => producerId));
   return {
     async anyTime() {
-      for (const node of scene.lacksController ? brokers.running : []) {
+      for (const node of situation.lacksController ? brokers.running : []) {
         const connection = await brokers.connect(node);
         await connection?.tryRequest(...producerIdRequest(brokers.client), { timeoutMs: 200 });
         await connection?.close();
@@ -81,7 +81,7 @@ export function producerIds(scene: Scene): Moments {
       for (const node of brokers.isWhole ? brokers.running : []) {
         const awaited = promised('TOP-024', `a producer id from broker ${node}`);
         const { producerId } = await brokers.waitFor(awaited, async () => await tryProducerId(brokers, node));
-        judge.advise(
+        context.advise(
           'GUA-011',
           `whether the producer id from broker ${node} is new`,
           !issued.has(producerId),

@@ -12,7 +12,7 @@ import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { Meaning } from '../../driver/checks/meaning.ts';
 import { meaningOf } from '../../driver/checks/meaning.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
-import type { Check } from '../workload/judge.ts';
+import type { Check } from '../workload/context.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import type { Snapshot } from '../workload/snapshot.ts';
 import type { Workload } from '../workload/workload.ts';
@@ -80,7 +80,7 @@ async function askOnce(
       const found = error === 'NONE' ? actual : error;
       const meaning: Meaning = isDeepStrictEqual(found, expected)
         ? {}
-        : { after: workload.judge.recentExchanges(), ...(isUnanswered && { consequence: 'stall' }) };
+        : { after: workload.context.recentExchanges(), ...(isUnanswered && { consequence: 'stall' }) };
       const ofValue = error === 'NONE' && meaningOf(stated);
       comparisons.push([requirement, `${what} in ${log.name}`, found, expected, { ...ofValue, ...meaning }]);
     },

@@ -6,8 +6,8 @@
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { controllerErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import type { Moments, Scene } from '../scene.ts';
-import { requestElections } from '../steps/moves.ts';
+import { requestElections } from '../injection/moves.ts';
+import type { Moments, Situation } from '../situation.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { describe, logsWhere } from '../workload/requests.ts';
 import { nameOf } from '../workload/writers.ts';
@@ -16,7 +16,7 @@ import { nameOf } from '../workload/writers.ts';
  * Whether Metadata soon names a preferred replica that is not away. Metadata can lag behind a reassignment
  * that has made another replica the preferred one.
  */
-async function prefersRunningBroker({ brokers, away }: Scene, log: KnownLog): Promise<boolean> {
+async function prefersRunningBroker({ brokers, away }: Situation, log: KnownLog): Promise<boolean> {
   const read = async (): Promise<boolean> => {
     const [preferred] = (await describe(brokers, [log])).get(log)?.replicas ?? [];
     return preferred !== undefined && !away.includes(preferred);
@@ -28,8 +28,8 @@ async function prefersRunningBroker({ brokers, away }: Scene, log: KnownLog): Pr
  * Requests preferred elections during and right after a fault, and checks that an absent preferred leader
  * gets PREFERRED_LEADER_NOT_AVAILABLE.
  */
-export function elections(scene: Scene): Moments {
-  const { workload, brokers } = scene;
+export function elections(situation: Situation): Moments {
+  const { workload, brokers } = situation;
   if (!workload.movesLeaders) return {};
 
   // Other questions need the first partitions with the leaders that the situation has given them.
@@ -51,13 +51,13 @@ export function elections(scene: Scene): Moments {
       );
       const lacking = logsWhere(
         views,
-        ({ replicas: [first], isr }) => scene.away.includes(first!) && !isr.includes(first!),
+        ({ replicas: [first], isr }) => situation.away.includes(first!) && !isr.includes(first!),
       );
 
       for (const [log, errorCode] of await requestElections(brokers, lacking)) {
         const what = `the error of an election of the absent preferred leader of ${log.name}`;
         if (controllerErrors.has(errorCode)) continue;
-        if (errorCode === PREFERRED_LEADER_NOT_AVAILABLE || !(await prefersRunningBroker(scene, log)))
+        if (errorCode === PREFERRED_LEADER_NOT_AVAILABLE || !(await prefersRunningBroker(situation, log)))
           log.advise('ELE-021', what, nameOf(errorCode), 'PREFERRED_LEADER_NOT_AVAILABLE');
       }
     },

@@ -2,7 +2,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
-import type { Moments, Scene } from '../scene.ts';
+import type { Moments, Situation } from '../situation.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import {
   type ByLog,
@@ -20,7 +20,7 @@ import { errorsOf } from '../workload/writers.ts';
  * or without a replica on the node.
  */
 export const ledElsewhere = async (
-  { brokers }: Scene,
+  { brokers }: Situation,
   logs: Logs,
   node: number,
   hasReplica = true,
@@ -34,8 +34,8 @@ export const ledElsewhere = async (
  * Checks the leader, replicas and ISR of each partition in each broker's Metadata. The metadata of a broker
  * may be old, but each state of a partition in it must be one that can exist.
  */
-export function metadata(scene: Scene): Moments {
-  const { workload, brokers, judge } = scene;
+export function metadata(situation: Situation): Moments {
+  const { workload, brokers, context } = situation;
   const leaders = new Map<string, number>();
   /**
    * The last leaders while all brokers ran. Only a preferred one is replaced for no other reason than its
@@ -45,7 +45,7 @@ export function metadata(scene: Scene): Moments {
 
   return {
     async anyTime() {
-      for (const node of judge.enforces('ELE-034') ? brokers.running : [])
+      for (const node of context.enforces('ELE-034') ? brokers.running : [])
         for (const [log, view] of await describe(brokers, workload.wellKnown, node)) {
           const { leader, leaderEpoch, replicas, isr } = view;
           const of = `${log.name} at broker ${node}`;
@@ -60,8 +60,8 @@ export function metadata(scene: Scene): Moments {
           leaders.set(inEpoch, leader);
 
           if (brokers.isWhole) before.set(of, leader === replicas[0] ? leader : -1);
-          const former = scene.away.find(
-            (id) => id === before.get(of) && id !== leader && scene.killed.has(id),
+          const former = situation.away.find(
+            (id) => id === before.get(of) && id !== leader && situation.killed.has(id),
           );
           if (former !== undefined)
             log.advise(
@@ -80,7 +80,7 @@ export function metadata(scene: Scene): Moments {
  * Checks that a later leader returns no lower latest offset than an earlier one did. Without leader epochs, a
  * former leader that has not yet learnt of its successor cannot be told from a new one.
  */
-export function latestOffsets({ workload, brokers }: Scene): Moments {
+export function latestOffsets({ workload, brokers }: Situation): Moments {
   const highest = new Map<KnownLog, { node: number; offset: bigint; leaderEpoch: number }>();
   return {
     async anyTime() {
@@ -102,8 +102,8 @@ export function latestOffsets({ workload, brokers }: Scene): Moments {
  * Checks that whatever a follower returns to consumers is true. Once the cluster has settled, it also checks
  * the errors and the offsets in these responses. A follower may send every consumer to the leader instead.
  */
-export function followers(scene: Scene): Moments {
-  const { workload, brokers } = scene;
+export function followers(situation: Situation): Moments {
+  const { workload, brokers } = situation;
   let turn = 0;
   return {
     async anyTime() {
@@ -114,7 +114,7 @@ export function followers(scene: Scene): Moments {
           log.observe(
             succeeded(row),
             isolationLevel,
-            node === scene.victim ? log.rules.agreesWithLeader : undefined,
+            node === situation.victim ? log.rules.agreesWithLeader : undefined,
           );
       }
     },
@@ -122,7 +122,7 @@ export function followers(scene: Scene): Moments {
       if (brokers.client.version('Fetch', 12) < 11 || brokers.hasIncompleteIsr) return;
       for (const node of brokers.running) {
         const fetchFollowed = async (): Promise<[served: Logs, rows: ByLog<FetchedRow>]> => {
-          const asked = await ledElsewhere(scene, logs, node);
+          const asked = await ledElsewhere(situation, logs, node);
           const rows = await fetchAll(node, asked, ({ end }) => end);
           const refused = logsWhere(rows, ({ errorCode }) => errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER);
           const served = asked.filter((log) => !refused.includes(log));
@@ -140,9 +140,9 @@ export function followers(scene: Scene): Moments {
               (highWatermark >= log.end && logStartOffset >= log.startAtLeast),
           );
 
-        await scene.expectSoon('FET-033', `the error of a Fetch at the follower ${node}`, errors, 'NONE');
+        await situation.expectSoon('FET-033', `the error of a Fetch at the follower ${node}`, errors, 'NONE');
         const what = `whether the follower ${node} has the high watermark and the log start offset`;
-        await scene.expectSoon('REP-012', what, knowsOffsets, true);
+        await situation.expectSoon('REP-012', what, knowsOffsets, true);
       }
     },
   };
@@ -152,28 +152,31 @@ export function followers(scene: Scene): Moments {
  * Sends Produce and ListOffsets to brokers that do not lead, as a client with outdated metadata does, and
  * expects NOT_LEADER_OR_FOLLOWER. Where every broker accepts records, they must get into the one log.
  */
-export function nonLeaders(scene: Scene): Moments {
-  const { workload, brokers, judge } = scene;
+export function nonLeaders(situation: Situation): Moments {
+  const { workload, brokers, context } = situation;
   const refusal = 'NOT_LEADER_OR_FOLLOWER';
   return {
     async settled(logs) {
       for (const node of brokers.running) {
         const produce = (hasReplica: boolean) => async (): Promise<ByLog<string>> => {
-          const batches = await workload.plain.nextAll(await ledElsewhere(scene, logs, node, hasReplica), 1);
+          const batches = await workload.plain.nextAll(
+            await ledElsewhere(situation, logs, node, hasReplica),
+            1,
+          );
           return errorsOf([...batches.keys()], await workload.plain.send(node, batches, 200, 'GUA-004'));
         };
         const list = async (): Promise<ByLog<string>> => {
-          const asked = await ledElsewhere(scene, logs, node);
+          const asked = await ledElsewhere(situation, logs, node);
           return errorsOf(asked, await listAll(node, asked));
         };
 
-        if (!judge.enforces('ISR-022')) await produce(true)();
+        if (!context.enforces('ISR-022')) await produce(true)();
         for (const [requirement, request, send] of [
           ['ISR-022', 'a Produce to the follower', produce(true)],
           ['ISR-023', 'a Produce to broker', produce(false)],
           ['ISR-026.1', 'ListOffsets at the follower', list],
         ] as const)
-          await scene.expectSoon(requirement, `the error of ${request} ${node}`, send, refusal);
+          await situation.expectSoon(requirement, `the error of ${request} ${node}`, send, refusal);
       }
     },
   };

@@ -8,8 +8,8 @@ import type { Meaning } from '../../driver/checks/meaning.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { oldestApiVersions } from '../../driver/subject/session.ts';
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
-import type { Moments, Scene } from '../scene.ts';
-import type { Judge } from '../workload/judge.ts';
+import type { Moments, Situation } from '../situation.ts';
+import type { WorkloadContext } from '../workload/context.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import {
   describe,
@@ -31,8 +31,8 @@ const endlessWaitMs = 600_000;
  * Produces on a connection from before the fault, and checks that a former leader closes it after acks=0.
  * Only then does such a producer learn of a new leader.
  */
-export async function oldConnections(scene: Scene): Promise<Moments> {
-  const { workload, brokers, victim } = scene;
+export async function oldConnections(situation: Situation): Promise<Moments> {
+  const { workload, brokers, victim } = situation;
   const logs = (await ledBy(brokers, workload.intact, victim)).slice(0, 1);
   let connection = logs.length > 0 ? await brokers.connect(victim) : undefined;
   const write = async (): Promise<number | undefined> => {
@@ -40,7 +40,7 @@ export async function oldConnections(scene: Scene): Promise<Moments> {
     await connection!.send(...produceAllRequest(batches, 1_000));
     const response = await brokers.answerOn(connection!);
     if (response === undefined) connection = undefined;
-    return noteProduced(batches, response, scene.away.length > 0 ? 'GUA-004' : undefined).get(logs[0]!);
+    return noteProduced(batches, response, situation.away.length > 0 ? 'GUA-004' : undefined).get(logs[0]!);
   };
   if (connection) await write();
 
@@ -55,7 +55,7 @@ export async function oldConnections(scene: Scene): Promise<Moments> {
       );
       await connection.close();
       connection = undefined;
-      for (const log of kind === 'timeout' ? [] : await ledElsewhere(scene, logs, victim))
+      for (const log of kind === 'timeout' ? [] : await ledElsewhere(situation, logs, victim))
         log.advise(
           'PRD-001.2',
           `whether the former leader of ${log.name} closes the connection after acks=0`,
@@ -96,20 +96,20 @@ export async function readDuring(
 }
 
 /** Points a check after `readDuring` to the Fetch that has timed out, which is not the last one. */
-export const ofWaitingFetch = (judge: Judge): Meaning => ({
-  after: judge.recentExchanges().filter((frames) => frames.at(-1)?.what === 'timeout'),
+export const ofWaitingFetch = (context: WorkloadContext): Meaning => ({
+  after: context.recentExchanges().filter((frames) => frames.at(-1)?.what === 'timeout'),
 });
 
 /**
  * Checks that a former leader answers a Fetch that has waited since before the fault, and that a new record
  * wakes a waiting Fetch.
  */
-export async function waitingRequests(scene: Scene): Promise<Moments> {
-  const { workload, brokers, judge, victim } = scene;
+export async function waitingRequests(situation: Situation): Promise<Moments> {
+  const { workload, brokers, context, victim } = situation;
   const views = await describe(brokers, workload.intact.slice(0, 1));
   const [watched, before] = [...views].find(([, { leader }]) => leader === victim) ?? [];
   let connection: Connection | undefined;
-  if (watched && judge.enforces('PURG-009')) {
+  if (watched && context.enforces('PURG-009')) {
     const options = {
       maxWaitMs: endlessWaitMs,
       minBytes: 1_000_000,
@@ -125,7 +125,7 @@ export async function waitingRequests(scene: Scene): Promise<Moments> {
       if (
         connection &&
         brokers.running.includes(victim) &&
-        (await ledElsewhere(scene, [watched!], victim)).length > 0
+        (await ledElsewhere(situation, [watched!], victim)).length > 0
       ) {
         const { kind } = await connection.receive(longWaitMs / 3);
         await connection.close();
@@ -139,14 +139,14 @@ export async function waitingRequests(scene: Scene): Promise<Moments> {
           );
       }
 
-      if (log) await expectWoken(scene, log);
+      if (log) await expectWoken(situation, log);
     },
     close: async () => await connection?.close(),
   };
 }
 
 /** Checks that a new record ends the wait of a Fetch, at the leader and at one follower. */
-async function expectWoken({ workload, brokers, judge, victim }: Scene, log: KnownLog): Promise<void> {
+async function expectWoken({ workload, brokers, context, victim }: Situation, log: KnownLog): Promise<void> {
   const { leader, isr } = await log.partition.untilLed();
   const follower = [victim, ...isr].find(
     (node) => isr.includes(node) && brokers.others(leader).includes(node),
@@ -156,7 +156,7 @@ async function expectWoken({ workload, brokers, judge, victim }: Scene, log: Kno
     ['FET-021', leader],
     ['FET-043', follower],
   ] as const) {
-    if (node === undefined || !judge.enforces(requirement) || workload.violated.has(requirement)) continue;
+    if (node === undefined || !context.enforces(requirement) || workload.violated.has(requirement)) continue;
     const isWoken = await readDuring(log, 0, async () => await workload.plain.write(log, 1), node);
     if (isWoken === undefined) continue;
     if (!isWoken) workload.violated.add(requirement);
@@ -165,7 +165,7 @@ async function expectWoken({ workload, brokers, judge, victim }: Scene, log: Kno
       `whether a record of ${log.name} ends the wait of a Fetch at broker ${node}`,
       isWoken,
       true,
-      ofWaitingFetch(judge),
+      ofWaitingFetch(context),
     );
   }
 }
@@ -182,8 +182,8 @@ interface FetchSession {
  * Opens a fetch session at each leader before the fault, and checks afterwards that it serves all growing
  * partitions.
  */
-export async function sessions(scene: Scene): Promise<Moments> {
-  const { workload, brokers } = scene;
+export async function sessions(situation: Situation): Promise<Moments> {
+  const { workload, brokers } = situation;
   if (brokers.client.version('Fetch', 12) < 7) return {};
 
   const open: FetchSession[] = [];
@@ -201,7 +201,7 @@ export async function sessions(scene: Scene): Promise<Moments> {
   return {
     async settled(logs) {
       for (const session of open.filter(({ node }) => brokers.running.includes(node)))
-        await continueSession(scene, session, logs);
+        await continueSession(situation, session, logs);
     },
   };
 }
@@ -211,7 +211,7 @@ export async function sessions(scene: Scene): Promise<Moments> {
  * response has room for one batch, so the partitions must take turns.
  */
 async function continueSession(
-  { workload, brokers }: Scene,
+  { workload, brokers }: Situation,
   session: FetchSession,
   logs: Logs,
 ): Promise<void> {

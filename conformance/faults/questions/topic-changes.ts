@@ -7,15 +7,15 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { chanceOf } from '../../driver/chance.ts';
-import type { Moments, Scene } from '../scene.ts';
+import type { Moments, Situation } from '../situation.ts';
 import { isDurable, type State } from '../workload/state.ts';
 import { changesOfCluster, changesOfTopics, type Query, type Series, topicShape } from './admin-changes.ts';
 
 /** Creates and fills three topics, which the series changes during the fault. */
-export async function topicChanges(scene: Scene): Promise<Moments> {
-  const { workload, judge } = scene;
+export async function topicChanges(situation: Situation): Promise<Moments> {
+  const { workload, context } = situation;
   const first = workload.logs[0]!.state;
-  if (!isDurable(first) || scene.options.isShort || workload.violated.has('GUA-010')) return {};
+  if (!isDurable(first) || situation.options.isShort || workload.violated.has('GUA-010')) return {};
 
   const stateOf = (name: string): State => ({
     ...first,
@@ -30,20 +30,20 @@ export async function topicChanges(scene: Scene): Promise<Moments> {
   );
 
   const [deleted, recreated, grown] = made;
-  const passing = { state: stateOf('passing'), name: judge.topicName(stateOf('passing').name) };
+  const passing = { state: stateOf('passing'), name: context.topicName(stateOf('passing').name) };
   let topics = deleted && recreated && grown && { deleted, recreated, grown, passing };
   const queries: Series['queries'] = new Map();
   const undo: Series['undo'] = new Map();
   return {
     async settled() {
-      if (!topics || !scene.hasBegun) return;
-      const series = { scene, topics, queries, undo };
+      if (!topics || !situation.hasBegun) return;
+      const series = { situation, topics, queries, undo };
       topics = undefined;
-      await playSeries(series);
+      await makeChanges(series);
     },
     async atEnd() {
       // After a wrong answer the next query would wait as long.
-      for (const [what, query] of queries) if (!(await expectEverywhere(scene, what, query))) return;
+      for (const [what, query] of queries) if (!(await expectEverywhere(situation, what, query))) return;
     },
     async close() {
       workload.logs.splice(count);
@@ -53,8 +53,8 @@ export async function topicChanges(scene: Scene): Promise<Moments> {
 }
 
 /** Makes the changes in a drawn order. Those of the whole cluster are made only while a broker is away. */
-async function playSeries(series: Series): Promise<void> {
-  const { workload, brokers, options } = series.scene;
+async function makeChanges(series: Series): Promise<void> {
+  const { workload, brokers, options } = series.situation;
   const { random = chanceOf(workload.audits, 'changes') } = options;
   for (const turn of [0, 1]) {
     const rows = [...changesOfTopics, ...(brokers.isWhole ? [] : changesOfCluster)];
@@ -66,20 +66,20 @@ async function playSeries(series: Series): Promise<void> {
  * Checks that each running broker comes to give the expected answer, or else that of a broker other than the
  * victim. Returns whether all do.
  */
-async function expectEverywhere(scene: Scene, what: string, query: Query): Promise<boolean> {
-  const { brokers, judge, other } = scene;
+async function expectEverywhere(situation: Situation, what: string, query: Query): Promise<boolean> {
+  const { brokers, context, other } = situation;
   const { requirement, read, expected } = query;
-  if (!judge.enforces(requirement === 'TOP-010.2' ? 'TOP-010' : requirement)) return true;
+  if (!context.enforces(requirement === 'TOP-010.2' ? 'TOP-010' : requirement)) return true;
 
   for (const node of expected === undefined ? brokers.others(other) : brokers.running) {
-    const [found, wanted] = await judge.eventually(
+    const [found, wanted] = await context.eventually(
       async () => [await read(node), expected ?? (await read(other))],
       (answers) => isDeepStrictEqual(answers[0], answers[1]),
     );
     const compared = expected === undefined ? `, compared with broker ${other},` : '';
     // Two brokers that do not answer show nothing.
     if ((found ?? wanted) !== undefined)
-      judge.advise(requirement, `${what} at broker ${node}${compared}`, found, wanted);
+      context.advise(requirement, `${what} at broker ${node}${compared}`, found, wanted);
     if (!isDeepStrictEqual(found, wanted)) return false;
   }
   return true;

@@ -1,8 +1,8 @@
 /** Each kind of write, also those that a leader must refuse. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import type { Moments, Scene } from '../scene.ts';
+import type { Moments, Situation } from '../situation.ts';
+import { loweredLimit } from '../workload/client-work.ts';
 import type { KnownLog } from '../workload/known-log.ts';
-import { loweredLimit } from '../workload/progress.ts';
 import { type ByLog, describe, fetchAll, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
 import { errorsOf, type Writer } from '../workload/writers.ts';
 
@@ -18,8 +18,8 @@ const flaws = [
  * producer writes only before the situation, so its state must outlast all that follows. Another one gets its
  * id before the situation, and writes only after it.
  */
-export async function writes(scene: Scene): Promise<Moments> {
-  const { workload, brokers } = scene;
+export async function writes(situation: Situation): Promise<Moments> {
+  const { workload, brokers } = situation;
   const lasting = workload.intact.filter(
     ({ state }) => state.producers !== 'plain' && ['nothing', 'compaction'].includes(state.cleanup),
   );
@@ -32,7 +32,7 @@ export async function writes(scene: Scene): Promise<Moments> {
   return {
     async settled(all) {
       // The unacknowledged batch of an idle partition is sent again to the broker that may have truncated it.
-      const atVictim = brokers.isWhole ? await ledBy(brokers, all, scene.victim) : [];
+      const atVictim = brokers.isWhole ? await ledBy(brokers, all, situation.victim) : [];
       const logs = all.filter((log) => !log.state.isIdle || atVictim.includes(log));
       // Once other records have its offset, a leader that takes it for a duplicate responds without waiting.
       const truncated = atVictim.filter(
@@ -44,7 +44,7 @@ export async function writes(scene: Scene): Promise<Moments> {
         await writer.retryAll(logs);
       if (dormant)
         await sendFlawed(
-          scene,
+          situation,
           dormant,
           logs.filter((log) => lasting.includes(log)),
         );
@@ -60,8 +60,8 @@ export async function writes(scene: Scene): Promise<Moments> {
 }
 
 /** Sends batches with a sequence gap or an old producer epoch, and checks that each leader refuses them. */
-async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<void> {
-  const { brokers } = scene;
+async function sendFlawed(situation: Situation, writer: Writer, logs: Logs): Promise<void> {
+  const { brokers } = situation;
   for (const node of brokers.running)
     for (const [flaw, requirement, which, expected] of flaws) {
       const what = `the error of a batch with ${which}`;
@@ -72,7 +72,7 @@ async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<voi
           log.check(requirement, `${what} in ${log.name}`, 'NONE', expected);
         return errors;
       };
-      await scene.expectSoon(requirement, what, write, expected, 0);
+      await situation.expectSoon(requirement, what, write, expected, 0);
     }
 }
 
@@ -80,7 +80,7 @@ async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<voi
  * Produces with a timeout of 1 ms, and then normally. A leader that has answered with a timeout may still
  * store the batch, and must not confuse it with the next request.
  */
-export function timedOutWrites({ workload, brokers }: Scene): Moments {
+export function timedOutWrites({ workload, brokers }: Situation): Moments {
   const { plain } = workload;
   const isPlain = ({ state }: KnownLog): boolean =>
     state.producers === 'plain' && state.cleanup === 'nothing';
@@ -100,8 +100,8 @@ export function timedOutWrites({ workload, brokers }: Scene): Moments {
  * Once one leader has refused a batch above the already lowered max.message.bytes, checks that every leader
  * does, also one that was away during the change.
  */
-export function sizeLimit(scene: Scene): Moments {
-  const { workload, brokers } = scene;
+export function sizeLimit(situation: Situation): Moments {
+  const { workload, brokers } = situation;
   let isApplied = false;
   return {
     async settled(logs) {
@@ -119,7 +119,7 @@ export function sizeLimit(scene: Scene): Moments {
         };
         isApplied ||= [...(await write()).values()].includes('MESSAGE_TOO_LARGE');
         const what = `the error of a batch above the changed max.message.bytes at broker ${node}`;
-        if (isApplied) await scene.expectSoon('CFG-014', what, write, 'MESSAGE_TOO_LARGE');
+        if (isApplied) await situation.expectSoon('CFG-014', what, write, 'MESSAGE_TOO_LARGE');
       }
     },
   };
@@ -129,8 +129,8 @@ export function sizeLimit(scene: Scene): Moments {
  * Checks the partitions whose ISR is below min.insync.replicas while a broker is away: acks=−1 is refused,
  * acks=1 is accepted, and consumers do not get its record.
  */
-export function belowMinimum(scene: Scene): Moments {
-  const { workload, brokers } = scene;
+export function belowMinimum(situation: Situation): Moments {
+  const { workload, brokers } = situation;
   return {
     async settled() {
       const { available, intact, plain } = workload;
@@ -154,13 +154,13 @@ export function belowMinimum(scene: Scene): Moments {
         };
 
         const below = 'below min.insync.replicas';
-        await scene.expectSoon(
+        await situation.expectSoon(
           'ISR-021.1',
           `the error of acks=−1 ${below}`,
           write(-1),
           'NOT_ENOUGH_REPLICAS',
         );
-        await scene.expectSoon('ISR-021.2', `the error of acks=1 ${below}`, write(1), 'NONE');
+        await situation.expectSoon('ISR-021.2', `the error of acks=1 ${below}`, write(1), 'NONE');
 
         for (const [log, row] of await fetchAll(node, await led(), ({ nearEnd }) => nearEnd)) {
           if (row.errorCode !== errorCodes.NONE) continue;

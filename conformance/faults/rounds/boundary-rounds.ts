@@ -1,36 +1,39 @@
 /** Plays the entries of boundary-table.ts, and replaces those whose boundary the nodes do not have. */
-import type { BoundarySteps } from './boundary-steps.ts';
-import { type BoundaryName, type Cast, entryOf, offeredEntries } from './boundary-table.ts';
+import type { BoundaryActions } from './boundary-actions.ts';
+import { type BoundaryName, type BoundaryRoles, boundaryRow, offeredBoundaryRows } from './boundary-table.ts';
 
 export class BoundaryRounds {
-  readonly #steps: BoundarySteps;
-  readonly #plays = new Map<BoundaryName, number>();
+  readonly #actions: BoundaryActions;
+  readonly #uses = new Map<BoundaryName, number>();
   #possible: readonly BoundaryName[] | undefined;
   #hasReplaced = false;
 
-  constructor(steps: BoundarySteps) {
-    this.#steps = steps;
+  constructor(actions: BoundaryActions) {
+    this.#actions = actions;
   }
 
   /**
    * Repairs the cluster and plays the wanted entry, or another one in its place. `castFor` chooses the nodes.
    * Returns false if no entry is possible now.
    */
-  async play(wanted: BoundaryName, castFor: (name: BoundaryName) => Promise<Cast>): Promise<boolean> {
-    const steps = this.#steps;
-    const { progress, faults } = steps;
+  async inject(
+    wanted: BoundaryName,
+    rolesFor: (name: BoundaryName) => Promise<BoundaryRoles>,
+  ): Promise<boolean> {
+    const actions = this.#actions;
+    const { progress, faults } = actions;
     this.#possible ??= await this.#findPossible();
     const name = this.#choose(wanted, this.#possible);
     if (name === undefined) return false;
 
-    const { losesData, play } = entryOf(name);
+    const { losesData, inject } = boundaryRow(name);
     await faults.expectRunning();
-    await steps.settle();
+    await actions.settle();
     const needsAllInSync = losesData || progress.isDegraded;
     if (needsAllInSync && !(await progress.recover(true))) return false;
 
-    this.#plays.set(name, this.#playsOf(name) + 1);
-    if (!progress.hasWrongData) await play(steps, await castFor(name));
+    this.#uses.set(name, this.#usesOf(name) + 1);
+    if (!progress.hasWrongData) await inject(actions, await rolesFor(name));
     return true;
   }
 
@@ -39,18 +42,18 @@ export class BoundaryRounds {
    * sync.
    */
   async #findPossible(): Promise<BoundaryName[]> {
-    const steps = this.#steps;
+    const actions = this.#actions;
     const possible: BoundaryName[] = [];
-    for (const name of offeredEntries(steps.session.judge, steps.progress.hasFailover)) {
-      const { kind, losesData } = entryOf(name);
-      const isUsable = kind === undefined || (await steps.usableFaults(kind)).length > 0;
-      if (isUsable && (!losesData || steps.progress.showsReplicas)) possible.push(name);
+    for (const name of offeredBoundaryRows(actions.session.context, actions.progress.hasFailover)) {
+      const { kind, losesData } = boundaryRow(name);
+      const isUsable = kind === undefined || (await actions.usableFaults(kind)).length > 0;
+      if (isUsable && (!losesData || actions.progress.showsReplicas)) possible.push(name);
     }
     return possible;
   }
 
-  #playsOf(name: BoundaryName): number {
-    return this.#plays.get(name) ?? 0;
+  #usesOf(name: BoundaryName): number {
+    return this.#uses.get(name) ?? 0;
   }
 
   /**
@@ -60,8 +63,8 @@ export class BoundaryRounds {
     this.#hasReplaced ||= !possible.includes(wanted);
     if (!this.#hasReplaced) return wanted;
 
-    const fewest = Math.min(...possible.map((name) => this.#playsOf(name)));
-    const due = possible.filter((name) => this.#playsOf(name) === fewest);
-    return due.includes(wanted) ? wanted : (due.find((name) => entryOf(name).isEarly) ?? due[0]);
+    const fewest = Math.min(...possible.map((name) => this.#usesOf(name)));
+    const due = possible.filter((name) => this.#usesOf(name) === fewest);
+    return due.includes(wanted) ? wanted : (due.find((name) => boundaryRow(name).isEarly) ?? due[0]);
   }
 }

@@ -6,11 +6,11 @@
  * Units   milliseconds.
  */
 import type { BoundaryFault, BoundaryKind } from '../../driver/subject/boundary-faults.ts';
-import type { Judge } from '../workload/judge.ts';
-import type { BoundarySteps } from './boundary-steps.ts';
+import type { WorkloadContext } from '../workload/context.ts';
+import type { BoundaryActions } from './boundary-actions.ts';
 import { killInCatchUp } from './catch-up.ts';
 
-export interface Cast {
+export interface BoundaryRoles {
   /** The node that is disturbed. */
   readonly node: number;
   /**
@@ -24,11 +24,11 @@ export interface Cast {
   afterPowerLoss(hasProgress: boolean): Promise<void>;
 }
 
-export interface BoundaryEntry {
+export interface BoundaryRow {
   /** The fault that the subject must offer. */
   readonly kind?: BoundaryKind;
   /** What else it needs. */
-  readonly suits?: (subject: Pick<Judge, 'cluster' | 'offers'>) => boolean;
+  readonly suits?: (subject: Pick<WorkloadContext, 'cluster' | 'offers'>) => boolean;
   /** The node loses data, so Metadata must show three replicas in sync. */
   readonly losesData?: true;
   /** It comes before the others, so that a short run has it. */
@@ -37,7 +37,7 @@ export interface BoundaryEntry {
   readonly isShort?: true;
   /** It ends with a restart of all nodes, so it also suits the rounds that leave no single node out. */
   readonly restartsAll?: true;
-  play(steps: BoundarySteps, cast: Cast): Promise<unknown>;
+  inject(actions: BoundaryActions, roles: BoundaryRoles): Promise<unknown>;
 }
 
 /** Enough for many requests. */
@@ -48,26 +48,26 @@ const killsInRound = 3;
 /** Enough to reach each node, if a proxy passes connections to the nodes in turn. */
 const newConsumers = 6;
 
-const hasPeers: NonNullable<BoundaryEntry['suits']> = ({ cluster }) => cluster.nodes.length > 1;
+const hasPeers: NonNullable<BoundaryRow['suits']> = ({ cluster }) => cluster.nodes.length > 1;
 
 /**
  * Disturbs the connections of the node with the others for a short time. Every other time the node restarts
  * before the fault ends, and so before held bytes are released.
  */
-const atPeers = (kind: BoundaryKind): BoundaryEntry => ({
+const atPeers = (kind: BoundaryKind): BoundaryRow => ({
   kind,
   suits: hasPeers,
-  async play(steps, { node, spares, choice }) {
-    await steps.underLoad(() =>
-      steps.withFaults([{ kind, node, choice }], async () => {
-        await steps.session.sleep(briefMs);
-        if (choice % 2 === 1) await steps.serveWithout([], [node]);
+  async inject(actions, { node, spares, choice }) {
+    await actions.underLoad(() =>
+      actions.withFaults([{ kind, node, choice }], async () => {
+        await actions.session.sleep(briefMs);
+        if (choice % 2 === 1) await actions.serveWithout([], [node]);
       }),
     );
 
-    await steps.settle();
-    await steps.compare();
-    await steps.dependOn(node, spares);
+    await actions.settle();
+    await actions.compare();
+    await actions.dependOn(node, spares);
   },
 });
 
@@ -81,24 +81,24 @@ const oneServiceForEachNode: Placement = (nodes, services) =>
   services.slice(0, nodes.length).map((service, at) => ({ node: nodes[at]!, service }));
 const oneService: Placement = ([node], [service]) => [{ node: node!, service: service! }];
 
-const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): BoundaryEntry => ({
+const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): BoundaryRow => ({
   kind,
-  async play(steps, { node, partners, spares, choice }) {
-    const usable = await steps.usableFaults(kind);
+  async inject(actions, { node, partners, spares, choice }) {
+    const usable = await actions.usableFaults(kind);
     const services = usable.map((_, at) => usable[(at + choice) % usable.length]!.service!);
     const faults = place([node, ...partners, ...spares], services).map((each) => ({ ...each, kind, choice }));
     const last = async (): Promise<void> => {
-      await steps.session.sleep(durationMs);
-      if (kind === 'silent-connections') await steps.untilGivenUp(faults);
+      await actions.session.sleep(durationMs);
+      if (kind === 'silent-connections') await actions.untilGivenUp(faults);
     };
 
-    await steps.withFailingStorage('service', async () => {
-      await steps.underLoad(() => steps.withFaults(faults, last));
-      await steps.settle();
+    await actions.withFailingStorage('service', async () => {
+      await actions.underLoad(() => actions.withFaults(faults, last));
+      await actions.settle();
     });
 
-    await steps.compare();
-    await steps.dependOn(node, spares);
+    await actions.compare();
+    await actions.dependOn(node, spares);
   },
 });
 
@@ -106,22 +106,22 @@ const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): B
  * Takes away the node that has the connections of a single broker, so that the next one must serve. A node
  * may pass requests on to the owner of a partition, so `turns` nodes are taken away one after another.
  */
-const behindAddress = (kind: BoundaryKind, turns: number): BoundaryEntry => ({
+const behindAddress = (kind: BoundaryKind, turns: number): BoundaryRow => ({
   kind,
   isShort: true,
-  async play(steps, { node, choice }) {
-    const { clients, progress } = steps;
+  async inject(actions, { node, choice }) {
+    const { clients, progress } = actions;
     for (let turn = 0; turn < turns; turn++) {
       // The nodes that serve these consumers may remember a state that the next writes make outdated.
       for (let count = 0; count < newConsumers; count++) await clients.consumers.startAnew(node);
       await clients.keepBusy(node, 5);
 
-      await steps.withFaults([{ kind, node, choice }], async () => {
-        await steps.session.disconnect(node);
+      await actions.withFaults([{ kind, node, choice }], async () => {
+        await actions.session.disconnect(node);
         clients.consumers.rewind(node);
-        if (await steps.serveWithout([])) await steps.compare();
+        if (await actions.serveWithout([])) await actions.compare();
       });
-      await steps.settle();
+      await actions.settle();
       if (progress.hasWrongData || progress.leftMs() < progress.patienceMs) return;
     }
   },
@@ -130,9 +130,12 @@ const behindAddress = (kind: BoundaryKind, turns: number): BoundaryEntry => ({
 /**
  * Lets the node acknowledge writes after its recovery, and then makes it the only running node that has them.
  */
-async function dependTwice(steps: BoundarySteps, { node, partners, spares }: Cast): Promise<void> {
-  await steps.dependOn(node, spares);
-  await steps.dependOn(node, partners);
+async function dependTwice(
+  actions: BoundaryActions,
+  { node, partners, spares }: BoundaryRoles,
+): Promise<void> {
+  await actions.dependOn(node, spares);
+  await actions.dependOn(node, partners);
 }
 
 const boundaryTable = {
@@ -150,57 +153,57 @@ const boundaryTable = {
   'lost-requests': {
     kind: 'lost-requests',
     restartsAll: true,
-    async play(steps, { choice }) {
-      const { nodes } = steps.cluster;
-      const usable = await steps.usableFaults('lost-requests');
+    async inject(actions, { choice }) {
+      const { nodes } = actions.cluster;
+      const usable = await actions.usableFaults('lost-requests');
 
-      await steps.withFailingStorage('service', async () => {
+      await actions.withFailingStorage('service', async () => {
         // Periodic work may run at any node, and gets to its next step only while the other services work.
         for (const fault of usable) {
           const faults = nodes.map((node) => ({ ...fault, node, choice }));
-          await steps.underLoad(() => steps.withFaults(faults, () => steps.session.sleep(longMs)));
+          await actions.underLoad(() => actions.withFaults(faults, () => actions.session.sleep(longMs)));
         }
 
         // The cache of any running node could hide what the services lack.
-        await steps.faults.stop(nodes);
-        await steps.settle();
+        await actions.faults.stop(nodes);
+        await actions.settle();
       });
 
-      await steps.compare();
+      await actions.compare();
     },
   },
 
   'expired-session': {
     suits: (subject) => hasPeers(subject) && subject.offers('pause') && !subject.cluster.linksCarryMetadata,
-    async play(steps, { node, partners: [partner], spares }) {
-      const { session, faults } = steps;
-      await steps.underLoad(async () => {
+    async inject(actions, { node, partners: [partner], spares }) {
+      const { session, faults } = actions;
+      await actions.underLoad(async () => {
         await faults.pause([node]);
         const isDropped = session.repeat(
-          async () => (await steps.listedAt(partner!))?.includes(node) === false,
+          async () => (await actions.listedAt(partner!))?.includes(node) === false,
         );
         await session.within(session.partition.brokers.failoverMs, isDropped);
       });
 
-      await steps.settle();
-      await steps.compare();
-      await steps.dependOn(node, spares);
+      await actions.settle();
+      await actions.compare();
+      await actions.dependOn(node, spares);
     },
   },
 
   'kill-in-burst': {
     kind: 'file-event',
     isEarly: true,
-    async play(steps, { node, partners, spares, choice }) {
-      let goesOn = await steps.serveWithout(spares);
-      if (!goesOn) await steps.settle();
+    async inject(actions, { node, partners, spares, choice }) {
+      let goesOn = await actions.serveWithout(spares);
+      if (!goesOn) await actions.settle();
 
       // The halves take turns, so the node is always the only running one that has the last burst.
       let kills = 0;
       do {
         const load = (choice + kills) % 2 === 0 ? 'burst' : 'only burst';
-        const hasStruck = await steps.killAt({ kind: 'file-event', node, choice }, { load });
-        goesOn = (await steps.dependOn(node, kills % 2 === 0 ? partners : spares)) && hasStruck;
+        const hasStruck = await actions.killAt({ kind: 'file-event', node, choice }, { load });
+        goesOn = (await actions.dependOn(node, kills % 2 === 0 ? partners : spares)) && hasStruck;
       } while (goesOn && ++kills < killsInRound);
     },
   },
@@ -208,19 +211,19 @@ const boundaryTable = {
   'kill-in-catch-up': {
     kind: 'file-event',
     suits: (subject) => hasPeers(subject) && subject.offers('pause'),
-    async play(steps, cast) {
-      await killInCatchUp(steps, cast.node, cast.choice);
-      await steps.dependOn(cast.node, cast.partners);
+    async inject(actions, roles) {
+      await killInCatchUp(actions, roles.node, roles.choice);
+      await actions.dependOn(roles.node, roles.partners);
     },
   },
 
   'torn-append': {
     kind: 'torn-append',
     isEarly: true,
-    async play(steps, cast) {
-      const fault = { kind: 'torn-append', node: cast.node, choice: cast.choice } as const;
-      await steps.withFailingStorage('disk', () => steps.killAt(fault, { load: 'requests' }));
-      await dependTwice(steps, cast);
+    async inject(actions, roles) {
+      const fault = { kind: 'torn-append', node: roles.node, choice: roles.choice } as const;
+      await actions.withFailingStorage('disk', () => actions.killAt(fault, { load: 'requests' }));
+      await dependTwice(actions, roles);
     },
   },
 
@@ -231,12 +234,12 @@ const boundaryTable = {
       subject.offers('powerLoss') &&
       !subject.cluster.avoidsKnownBug('FAULT-25', 'a power loss during a burst of writes'),
     losesData: true,
-    async play(steps, cast) {
-      const { node, choice } = cast;
+    async inject(actions, roles) {
+      const { node, choice } = roles;
       // A truncation may just have stored the size of a file, so only zeros are sure to be a possible state.
-      await steps.killAt({ kind: 'file-event', node, choice }, { load: 'only burst', powerLoss: 'zeros' });
-      await cast.afterPowerLoss(await steps.serveWithout([node]));
-      if (await steps.progress.recover(true)) await steps.dependOn(node, cast.spares);
+      await actions.killAt({ kind: 'file-event', node, choice }, { load: 'only burst', powerLoss: 'zeros' });
+      await roles.afterPowerLoss(await actions.serveWithout([node]));
+      if (await actions.progress.recover(true)) await actions.dependOn(node, roles.spares);
     },
   },
 
@@ -245,40 +248,40 @@ const boundaryTable = {
       hasPeers(subject) && subject.offers('wipe') && subject.cluster.design.survivesWipedVoter,
     losesData: true,
     isEarly: true,
-    async play(steps, { node, partners, spares }) {
-      if (!(await steps.serveWithout(spares))) return await steps.settle();
-      await steps.compare();
+    async inject(actions, { node, partners, spares }) {
+      if (!(await actions.serveWithout(spares))) return await actions.settle();
+      await actions.compare();
 
-      await steps.faults.stop([node, ...partners]);
-      steps.progress.isDegraded = true;
-      steps.clients.small.keepOnlyDurable();
-      await steps.cluster.wipe(node);
+      await actions.faults.stop([node, ...partners]);
+      actions.progress.isDegraded = true;
+      actions.clients.small.keepOnlyDurable();
+      await actions.cluster.wipe(node);
 
       // Only the partners have the last writes, so a correct cluster waits for them.
-      await steps.dependOn(node, partners);
-      if (await steps.progress.recover(true)) await steps.dependOn(node, spares);
+      await actions.dependOn(node, partners);
+      if (await actions.progress.recover(true)) await actions.dependOn(node, spares);
     },
   },
 
   'hidden-kill': { ...behindAddress('hidden-kill', 3), isEarly: true },
   'hidden-pause': behindAddress('hidden-pause', 1),
-} as const satisfies Readonly<Record<string, BoundaryEntry>>;
+} as const satisfies Readonly<Record<string, BoundaryRow>>;
 
 export type BoundaryName = keyof typeof boundaryTable;
 
 export const boundaryNames = Object.keys(boundaryTable) as BoundaryName[];
 
-export const entryOf = (name: BoundaryName): BoundaryEntry => boundaryTable[name];
+export const boundaryRow = (name: BoundaryName): BoundaryRow => boundaryTable[name];
 
 /**
  * Lists the entries that a subject offers. With `hasFailover`, single nodes of the cluster can be left out.
  */
-export const offeredEntries = (
-  subject: Pick<Judge, 'cluster' | 'offers'>,
+export const offeredBoundaryRows = (
+  subject: Pick<WorkloadContext, 'cluster' | 'offers'>,
   hasFailover: boolean,
 ): BoundaryName[] =>
   boundaryNames.filter((name) => {
-    const { kind, suits, restartsAll } = entryOf(name);
+    const { kind, suits, restartsAll } = boundaryRow(name);
     if (!hasFailover && hasPeers(subject) && !restartsAll) return false;
 
     const hasKind = !kind || subject.cluster.design.offeredFaults.some((fault) => fault.kind === kind);

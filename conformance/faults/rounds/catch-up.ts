@@ -3,7 +3,7 @@
  * moment.
  */
 import { noteMissedCatchUp } from '../workload/burst.ts';
-import type { BoundarySteps } from './boundary-steps.ts';
+import type { BoundaryActions } from './boundary-actions.ts';
 
 const attempts = 2;
 
@@ -16,39 +16,39 @@ const toleratedMisses = {
 type Miss = 'short burst' | keyof typeof toleratedMisses;
 
 /** Makes the fault, and requires that the cluster then writes with the node. Notes a miss as a gap. */
-export async function killInCatchUp(steps: BoundarySteps, node: number, choice: number): Promise<void> {
-  const { progress, session } = steps;
+export async function killInCatchUp(actions: BoundaryActions, node: number, choice: number): Promise<void> {
+  const { progress, session } = actions;
   for (let attempt = 1; ; attempt++) {
-    const miss = await tryOnce(steps, node, choice);
+    const miss = await tryOnce(actions, node, choice);
     if (miss === undefined || progress.hasWrongData) return;
 
     // A budget that ends is the user's choice, and no sign of a busy machine.
-    if (progress.isShortOfTime() || !steps.clients.producers.mayBurst)
-      return session.judge.noteGap('time', 'the repetition of a kill that has missed a catch-up', []);
+    if (progress.isShortOfTime() || !actions.clients.producers.mayBurst)
+      return session.context.noteGap('time', 'the repetition of a kill that has missed a catch-up', []);
     if (attempt === attempts)
       return miss === 'short burst'
-        ? noteMissedCatchUp(session.judge)
-        : session.judge.noteGap('not-occurred', toleratedMisses[miss], []);
+        ? noteMissedCatchUp(session.context)
+        : session.context.noteGap('not-occurred', toleratedMisses[miss], []);
 
-    await steps.settle();
+    await actions.settle();
     await progress.recover();
   }
 }
 
 /** Makes the fault once, and returns how it has missed its moment, if it has. */
-async function tryOnce(steps: BoundarySteps, node: number, choice: number): Promise<Miss | undefined> {
-  const { cluster, clients, faults, progress } = steps;
+async function tryOnce(actions: BoundaryActions, node: number, choice: number): Promise<Miss | undefined> {
+  const { cluster, clients, faults, progress } = actions;
   const others = cluster.nodes.filter((each) => each !== node);
-  const leader = async (): Promise<number> => (await steps.session.partition.untilLed()).leader;
+  const leader = async (): Promise<number> => (await actions.session.partition.untilLed()).leader;
 
   await faults.pause([node]);
-  await steps.serveWithout([node]);
+  await actions.serveWithout([node]);
   const isBehind = clients.producers.mayBurst && (await progress.writeBurst(others));
   // The burst may have outlasted the leader.
-  const sender = isBehind && (await steps.serveWithout([node])) ? await leader() : undefined;
+  const sender = isBehind && (await actions.serveWithout([node])) ? await leader() : undefined;
 
-  const hasStruck = await steps.killAt({ kind: 'file-event', node, choice }, { load: 'requests' });
-  await steps.dependOnFollower(node);
+  const hasStruck = await actions.killAt({ kind: 'file-event', node, choice }, { load: 'requests' });
+  await actions.dependOnFollower(node);
 
   if (!isBehind) return 'short burst';
   if (!hasStruck) return 'no file';

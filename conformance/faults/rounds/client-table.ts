@@ -9,17 +9,17 @@ import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Group } from '../workload/group.ts';
 import { canCommit, expectUnchanged, newGroup } from './commits.ts';
 import type { Consumers } from './consumers.ts';
-import { classicMembers } from './cycles/classic-members.ts';
-import { consumerMembers } from './cycles/consumer-members.ts';
-import type { CycleKind } from './cycles/cycle.ts';
-import { fencedProducers } from './cycles/fenced-producers.ts';
-import { batches, logStarts, sizeLimits } from './cycles/logs.ts';
-import { offsets } from './cycles/offsets.ts';
-import { sequences } from './cycles/sequences.ts';
-import { topicChanges } from './cycles/topic-changes.ts';
-import { transactionSteps } from './cycles/transaction-steps.ts';
 import type { LogStates } from './log-states.ts';
 import type { Producers } from './producers.ts';
+import { classicMembers } from './scripts/classic-members.ts';
+import { consumerMembers } from './scripts/consumer-members.ts';
+import { fencedProducers } from './scripts/fenced-producers.ts';
+import { batches, logStarts, sizeLimits } from './scripts/logs.ts';
+import { offsets } from './scripts/offsets.ts';
+import type { ScriptKind } from './scripts/script.ts';
+import { sequences } from './scripts/sequences.ts';
+import { topicChanges } from './scripts/topic-changes.ts';
+import { transactionSteps } from './scripts/transaction-steps.ts';
 import type { RoundSession } from './session.ts';
 import type { SmallPartitions } from './small-partitions.ts';
 import type { Topics } from './topics.ts';
@@ -110,7 +110,7 @@ const plainProducers: ClientKind = (session, state) => ({
       if (!(await state.producers.write(node)) || !mayServe()) return false;
 
       state.writer ??= node;
-      for (const each of session.judge.cluster.nodes) session.changes.note(each);
+      for (const each of session.context.cluster.nodes) session.changes.note(each);
       return true;
     });
   },
@@ -144,7 +144,7 @@ const commits: ClientKind = (session, state) => {
       if (hasApis && (await canCommit(session, groups.idle)) && (await canCommit(session, groups.busy)))
         state.groups = groups;
       else
-        session.judge.noteGap(
+        session.context.noteGap(
           'not-offered',
           'commits, which the subject did not serve before the first fault',
           ['GUA-030'],
@@ -155,7 +155,7 @@ const commits: ClientKind = (session, state) => {
     keepBusy(_, keep) {
       // No later commit covers those of this group.
       const group = state.groups && newGroup(session, `${session.phase}`);
-      for (const node of session.judge.cluster.nodes) keep(async () => group?.commitAt(node, partition));
+      for (const node of session.context.cluster.nodes) keep(async () => group?.commitAt(node, partition));
     },
 
     send(node, writes) {
@@ -191,7 +191,7 @@ const idempotentProducers: ClientKind = (session, state) => ({
       (await works(session, () => state.producers.addIdempotent(leader)));
     if (state.hasProducers) await state.producers.sendAgain(leader, [0]);
     else
-      session.judge.noteGap('not-offered', 'idempotent producers, which got no id before the first fault', [
+      session.context.noteGap('not-offered', 'idempotent producers, which got no id before the first fault', [
         'GUA-011',
       ]);
   },
@@ -216,12 +216,12 @@ const transactions: ClientKind = (session, state) => {
     async begin(leader) {
       const hasApis =
         session.offers({ FindCoordinator: 3, AddPartitionsToTxn: 3, EndTxn: 3, Produce: 9 }) &&
-        session.judge.client.version('FindCoordinator') > 0;
+        session.context.client.version('FindCoordinator') > 0;
 
       const hasBegun = state.hasProducers && hasApis && (await works(session, () => tried.advance(leader)));
       if (hasBegun && (await tried.advance(leader))) working = tried;
       else
-        session.judge.noteGap(
+        session.context.noteGap(
           'not-offered',
           'transactions, which the subject did not complete before the first fault',
           ['GUA-035', 'GUA-036', 'GUA-037'],
@@ -236,7 +236,7 @@ const transactions: ClientKind = (session, state) => {
       if (!tried.reachesStates) return;
       if (working && session.keepsCoordinatedState && (await works(session, () => tried.abortAll()))) return;
       state.states.retireTransactional();
-      session.judge.noteGap(
+      session.context.noteGap(
         'not-occurred',
         'the lookups in topics with transactions, because one of these may still be open',
         [],
@@ -270,7 +270,7 @@ export const clientTable: readonly ClientKind[] = [
 ];
 
 /** The kinds of state that change by one step in each round, and are compared after it. */
-export const cycleTable: readonly CycleKind[] = [
+export const scriptTable: readonly ScriptKind[] = [
   batches,
   sizeLimits,
   logStarts,

@@ -9,12 +9,12 @@ import {
   durability,
   tryCreateTopic,
 } from '../../testkit/cluster/durable-topics.ts';
-import { type ClientState, clientTable, cycleTable, type RoundClient, works } from './client-table.ts';
+import { type ClientState, clientTable, type RoundClient, scriptTable, works } from './client-table.ts';
 import { Consumers } from './consumers.ts';
-import { StaggeredClients } from './cycles/staggered-clients.ts';
-import type { Trials } from './cycles/trial.ts';
 import { LogStates } from './log-states.ts';
 import { Producers } from './producers.ts';
+import { StaggeredClients } from './scripts/staggered-clients.ts';
+import type { WarmUps } from './scripts/trial.ts';
 import { type RoundSession, secondTopicLimitBytes } from './session.ts';
 import { SmallPartitions } from './small-partitions.ts';
 import { oldSetting, Topics } from './topics.ts';
@@ -39,10 +39,10 @@ export class Clients implements ClientState {
   served: ClientState['served'] = new Set();
   readonly #session: RoundSession;
   readonly #all: readonly RoundClient[];
-  readonly #trials: Trials;
+  readonly #warmUps: WarmUps;
 
-  constructor(session: RoundSession, trials: Trials = new Map()) {
-    this.#trials = trials;
+  constructor(session: RoundSession, warmUps: WarmUps = new Map()) {
+    this.#warmUps = warmUps;
     this.#session = session;
     this.states = new LogStates(session);
     this.small = new SmallPartitions(session);
@@ -62,9 +62,9 @@ export class Clients implements ClientState {
    * creates the partitions of the states, and the small ones.
    */
   async begin(withStates?: { readonly hasFailover: boolean }): Promise<void> {
-    const { partition, judge, replicationFactor } = this.#session;
+    const { partition, context, replicationFactor } = this.#session;
     const { brokers, topic: name } = partition;
-    const { nodes } = judge.cluster;
+    const { nodes } = context.cluster;
     const optionalConfigs = { ...(replicationFactor === 3 && durability), ...oldSetting };
     await createTopic(brokers, { name, partitions: 1, replicationFactor, optionalConfigs });
     const leader = await brokers.waitFor(preparation('the first acknowledged record'), () =>
@@ -75,30 +75,30 @@ export class Clients implements ClientState {
     if (withStates) await this.states.begin(withStates.hasFailover);
     if (withStates?.hasFailover) await this.small.begin();
     for (const client of this.#all) await client.begin?.(leader);
-    if (judge.client.versions('ConsumerGroupHeartbeat'))
+    if (context.client.versions('ConsumerGroupHeartbeat'))
       this.#session.consumerSessionMs = await describedMs(
         brokers,
         leader,
         'group.consumer.session.timeout.ms',
       );
-    await this.#beginCycles();
+    await this.#beginScripts();
     await this.work(leader, nodes);
     for (const node of nodes) await works(this.#session, async () => !(await this.topics.differenceAt(node)));
   }
 
   /** Creates the second topic, and starts the stepping clients of each kind that the subject offers. */
-  async #beginCycles(): Promise<void> {
+  async #beginScripts(): Promise<void> {
     const session = this.#session;
-    const { judge, partition, replicationFactor, secondTopic: name } = session;
+    const { context, partition, replicationFactor, secondTopic: name } = session;
     const working = {
       commits: this.groups,
       producers: this.hasProducers,
       transactions: this.hasTransactions,
     };
-    this.staggered = cycleTable
+    this.staggered = scriptTable
       .filter(({ needs, apis = {} }) => (!needs || working[needs]) && session.offers(apis))
-      .filter(({ name, knownBug }) => !knownBug || !judge.cluster.avoidsKnownBug(knownBug, name))
-      .map((kind) => new StaggeredClients(session, kind, this.#trials));
+      .filter(({ name, knownBug }) => !knownBug || !context.cluster.avoidsKnownBug(knownBug, name))
+      .map((kind) => new StaggeredClients(session, kind, this.#warmUps));
 
     // Groups commit offsets for two partitions.
     const partitions = Math.max(2, session.secondTopicPartitions);
@@ -115,7 +115,7 @@ export class Clients implements ClientState {
       (await tryCreateTopic(partition.brokers, { name, partitions, replicationFactor, optionalConfigs })) !==
       NONE
     )
-      return judge.noteGap(
+      return context.noteGap(
         'not-offered',
         'the clients that take one step in each round, whose topic was not created',
         [],
@@ -171,7 +171,7 @@ export class Clients implements ClientState {
     action: () => Promise<Result>,
   ): Promise<Result> {
     const session = this.#session;
-    const { nodes } = session.judge.cluster;
+    const { nodes } = session.context.cluster;
     let node = leader;
     let isActing = true;
     const keep = (send: () => Promise<unknown>): void =>

@@ -11,9 +11,9 @@ import { Group } from '../workload/group.ts';
 import type { RoundSession } from './session.ts';
 
 /** Makes a group that commits offsets for the first partition. */
-export function newGroup({ brokers, partition, judge }: RoundSession, name: string): Group {
+export function newGroup({ brokers, partition, context }: RoundSession, name: string): Group {
   const id = groupIdFor(`${partition.topic}-${name}`);
-  return new Group(new Coordinator(brokers, 'group', id), judge.advise);
+  return new Group(new Coordinator(brokers, 'group', id), context.advise);
 }
 
 /**

@@ -9,18 +9,18 @@
 import { show } from '../../driver/checks/values.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { promised } from '../../driver/waits.ts';
-import { provesRole } from './cycles/proving-writes.ts';
-import { Routes } from './cycles/routes.ts';
-import type { StaggeredClients } from './cycles/staggered-clients.ts';
+import { correctedAnswers, lastingAnswers } from './lasting-answers.ts';
+import { answersOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
+import { provesRole } from './scripts/proving-writes.ts';
+import { Routes } from './scripts/routes.ts';
 import {
   type Answer,
   isAcceptedFencedWrite,
   isProvable,
   isRight,
-  type SteppingClient,
-} from './cycles/stepping-client.ts';
-import { correctedAnswers, lastingAnswers } from './lasting-answers.ts';
-import { answersOf, type Postponed, PostponedAnswers } from './postponed-answers.ts';
+  type ScriptedClient,
+} from './scripts/scripted-client.ts';
+import type { StaggeredClients } from './scripts/staggered-clients.ts';
 import type { RoundSession } from './session.ts';
 import type { Stalls } from './stalls.ts';
 
@@ -89,7 +89,7 @@ export class StateComparison {
   async decidePostponed(entries = this.#postponed.all): Promise<void> {
     if (entries.length === 0 || this.#recovery.hasWrongData) return;
     await this.#recovery.repair();
-    this.#nodes = this.#session.judge.cluster.nodes;
+    this.#nodes = this.#session.context.cluster.nodes;
 
     const unsettled = await this.#unsettled(answersOf(entries));
     // The repair has restarted or resumed the nodes that were silent.
@@ -189,7 +189,7 @@ export class StateComparison {
   }
 
   /** Asks the questions of all clients or of the given ones, and reports the fenced writes that succeed. */
-  async #ask(routes: Routes, clients?: readonly SteppingClient[]): Promise<Answer[]> {
+  async #ask(routes: Routes, clients?: readonly ScriptedClient[]): Promise<Answer[]> {
     const kinds = clients ? this.#active : this.#stepping;
     const answers = (await Promise.all(kinds.map((kind) => kind.ask(routes, clients)))).flat();
     this.#retire(answers.filter(isAcceptedFencedWrite));
@@ -209,7 +209,7 @@ export class StateComparison {
 
   /** The longest usual lag. */
   get #settleMs(): number {
-    return Math.max(thresholds.settleMs, this.#session.judge.cluster.scaled(thresholds.settleMs));
+    return Math.max(thresholds.settleMs, this.#session.context.cluster.scaled(thresholds.settleMs));
   }
 
   /** The active kinds without a postponed answer. */
@@ -228,7 +228,7 @@ export class StateComparison {
     if (client.unservedRounds < mostUnservedRounds || typeof question.at === 'string') return false;
 
     const part = 'the verdict on a coordinator that has not answered for several rounds';
-    return !('key' in question.at && this.#session.judge.cluster.avoidsKnownBug('FAULT-30', part));
+    return !('key' in question.at && this.#session.context.cluster.avoidsKnownBug('FAULT-30', part));
   }
 
   /** Reports the first of these answers for each kind of client, and retires that kind. */

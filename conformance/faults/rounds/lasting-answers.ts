@@ -1,5 +1,5 @@
 /** Decides which wrong answers remain after their questions were asked again. */
-import { type Answer, isRight } from './cycles/stepping-client.ts';
+import { type Answer, isRight } from './scripts/scripted-client.ts';
 
 /**
  * Returns what remains of one wrong answer. A question for each broker is cleared only by the same node, and

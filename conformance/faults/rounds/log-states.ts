@@ -8,12 +8,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause } from '../../../spec/requirements/clauses.ts';
-import { play, type Questions, throwFirstEnding } from '../play.ts';
+import { moveLeaders } from '../injection/moves.ts';
 import { singleBatches, timestampLookups } from '../questions/reads.ts';
-import { Scene, type Situation } from '../scene.ts';
-import { onOneBroker, states } from '../states.ts';
-import { moveLeaders } from '../steps/moves.ts';
-import type { Check } from '../workload/judge.ts';
+import { type Questions, runSituation, throwFirstEnding } from '../run-situation.ts';
+import { Situation, type SituationDefinition } from '../situation.ts';
+import { onOneBroker, states } from '../state-table.ts';
+import type { Check } from '../workload/context.ts';
 import type { Logs } from '../workload/requests.ts';
 import { afterLoss } from '../workload/rules.ts';
 import { isDurable, type State } from '../workload/state.ts';
@@ -35,7 +35,7 @@ export class LogStates {
 
   constructor(session: RoundSession) {
     this.#session = session;
-    this.#workload = new Workload({ ...session.judge, check: this.#check, advise: this.#check });
+    this.#workload = new Workload({ ...session.context, check: this.#check, advise: this.#check });
   }
 
   /** The partitions that take part. */
@@ -46,7 +46,7 @@ export class LogStates {
   /** Creates, fills and audits a partition for each state. If that fails, the rounds do without them. */
   async begin(hasFailover: boolean): Promise<void> {
     const workload = this.#workload;
-    const { judge, durableTopics, replicationFactor } = this.#session;
+    const { context, durableTopics, replicationFactor } = this.#session;
 
     await workload.attempt('first records', async () => {
       const shape = { partitions: 1, replicationFactor };
@@ -63,7 +63,7 @@ export class LogStates {
     for (const { ending } of workload.endings.values())
       if (ending.kind === 'unexpected') this.#session.reportEnding(ending);
     workload.logs.length = 0;
-    judge.noteGap(
+    context.noteGap(
       'not-offered',
       'topics with other settings, which the subject did not serve before the first fault',
       [],
@@ -82,15 +82,15 @@ export class LogStates {
   async audit(): Promise<void> {
     const workload = this.#workload;
     for (const log of workload.logs) log.wasAsked = false;
-    const scene = new Scene(workload, { victim: workload.brokers.running[0]! });
-    await this.#judging(() => scene.audit(workload.intact, lookups));
+    const situation = new Situation(workload, { victim: workload.brokers.running[0]! });
+    await this.#judging(() => situation.audit(workload.intact, lookups));
   }
 
   /**
    * Plays a situation on the repaired cluster, after an audit. Its victim is the leader of the first
    * partition, which first gets the others too. Returns the nodes that it has killed.
    */
-  async play(situation: Situation, onVictim: (node: number) => void): Promise<number[]> {
+  async runSituation(definition: SituationDefinition, onVictim: (node: number) => void): Promise<number[]> {
     const workload = this.#workload;
     await this.audit();
     if (this.logs.length === 0) return [];
@@ -98,15 +98,15 @@ export class LogStates {
     const { leader: victim } = await this.logs[0]!.partition.untilLed();
     onVictim(victim);
     await moveLeaders(workload, () => victim);
-    const scene = new Scene(workload, { victim });
-    await this.#judging(() => play(scene, questions, situation));
+    const situation = new Situation(workload, { victim });
+    await this.#judging(() => runSituation(situation, questions, definition));
     throwFirstEnding(workload);
-    return [...scene.killed];
+    return [...situation.killed];
   }
 
   /** Selects the states for this subject. The first one shows when the cluster has failed over. */
   #wantedStates(hasFailover: boolean): State[] {
-    const { offers, cluster } = this.#session.judge;
+    const { offers, cluster } = this.#session.context;
     const ofRounds = states.filter(({ isInRounds }) => isInRounds);
     const [durable, others] = [ofRounds.filter(isDurable), ofRounds.filter((state) => !isDurable(state))];
     if (!hasFailover) return durable.map((state) => onOneBroker(state, {}));
@@ -128,13 +128,13 @@ export class LogStates {
    * Reports a difference after a fault, unless wrong acknowledged data or an earlier difference explains it.
    */
   readonly #check: Check = (named, what, actual, expected, meaning) => {
-    const { judge, phase, hasWrongData } = this.#session;
+    const { context, phase, hasWrongData } = this.#session;
     const { requirement } = splitClause(named);
     if (isDeepStrictEqual(actual, expected) || this.#wrongWithoutFault.has(requirement)) return;
 
     if (phase === 0) {
       this.#wrongWithoutFault.add(requirement);
       this.#session.reportBeforeFaults(named, what, actual, expected, meaning);
-    } else if (this.#isJudging && !hasWrongData) judge.advise(named, what, actual, expected, meaning);
+    } else if (this.#isJudging && !hasWrongData) context.advise(named, what, actual, expected, meaning);
   };
 }

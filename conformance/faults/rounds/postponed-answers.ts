@@ -4,8 +4,9 @@
  * Shape   the clients of such a kind take no step, so their expected state stays the same.
  * Units   milliseconds.
  */
-import type { StaggeredClients } from './cycles/staggered-clients.ts';
-import type { Answer } from './cycles/stepping-client.ts';
+
+import type { Answer } from './scripts/scripted-client.ts';
+import type { StaggeredClients } from './scripts/staggered-clients.ts';
 
 /** The wrong answers of one kind of client. */
 export interface Postponed {

@@ -80,7 +80,7 @@ export class Producers {
    * Puts a node under the load of a burst, which ends early after an error or when it is no longer wanted.
    */
   async burst(node: number, isWanted: () => boolean): Promise<void> {
-    if (this.mayBurst) await this.#writeMany(node, burstOf(this.#session.judge).count, isWanted);
+    if (this.mayBurst) await this.#writeMany(node, burstOf(this.#session.context).count, isWanted);
   }
 
   /**
@@ -91,7 +91,7 @@ export class Producers {
   async wholeBurst(nodes: readonly number[], mayGoOn: () => boolean): Promise<boolean> {
     const session = this.#session;
     const endMs = (await session.nowMs()) + wholeBurstMs;
-    let left = burstOf(session.judge).count;
+    let left = burstOf(session.context).count;
 
     for (let at = 0, refusals = 0; refusals < mostRefusedBursts;) {
       const written = await this.#writeMany(nodes[at % nodes.length]!, left);
@@ -109,7 +109,7 @@ export class Producers {
   /** Sends these writes over several connections, and returns how many were acknowledged in one attempt. */
   async #writeMany(node: number, wanted: number, isWanted = (): boolean => true): Promise<number> {
     const session = this.#session;
-    const { count, paddingBytes, timeoutMs } = burstOf(session.judge);
+    const { count, paddingBytes, timeoutMs } = burstOf(session.context);
     const start = Number(session.log.end);
     let written = 0;
     let isOver = false;

@@ -15,10 +15,10 @@ import {
   survivesOneLoss,
 } from '../../testkit/cluster/durable-topics.ts';
 import type { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
-import type { Judge } from '../workload/judge.ts';
+import type { WorkloadContext } from '../workload/context.ts';
 import type { Clients } from './clients.ts';
 import { StateComparison } from './compare-state.ts';
-import { faultTable, type Roles } from './faults.ts';
+import { faultTable, type Roles } from './fault-table.ts';
 import { countedAs } from './requirements.ts';
 import type { Round } from './round.ts';
 import type { RoundSession } from './session.ts';
@@ -47,7 +47,7 @@ export class Progress {
   /** The node that has last taken writes. */
   leader = -1;
   readonly stalls: Stalls;
-  readonly #judge: Judge;
+  readonly #context: WorkloadContext;
   readonly #nodes: readonly number[];
   readonly #session: RoundSession;
   readonly #clients: Clients;
@@ -68,8 +68,8 @@ export class Progress {
   #isCatchUpOverdue = false;
 
   constructor(session: RoundSession, clients: Clients, faults: LastingFaults) {
-    this.#judge = session.judge;
-    this.#nodes = session.judge.cluster.nodes;
+    this.#context = session.context;
+    this.#nodes = session.context.cluster.nodes;
     this.#session = session;
     this.#clients = clients;
     this.#faults = faults;
@@ -114,7 +114,7 @@ export class Progress {
   report(): void {
     for (const [ofCluster, ...check] of this.#session.pending.splice(0)) {
       const requirement = countedAs(ofCluster, this.hasFailover);
-      if (requirement && !this.hasWrongData) this.#judge.advise(requirement, ...check);
+      if (requirement && !this.hasWrongData) this.#context.advise(requirement, ...check);
     }
   }
 
@@ -224,7 +224,7 @@ export class Progress {
     this.report();
 
     if (this.#isBurstDue && clients.producers.mayBurst && !(await this.writeBurst(nodes)))
-      this.#judge.noteGap('time', 'a part of a burst of writes, which was not acknowledged in time', []);
+      this.#context.noteGap('time', 'a part of a burst of writes, which was not acknowledged in time', []);
     this.#isBurstDue = false;
     // Where every node takes writes, Metadata tells the leader.
     this.leader = nodes.find((node) => node === clients.views.get(this.leader)?.leader) ?? this.leader;

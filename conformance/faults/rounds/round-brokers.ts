@@ -11,7 +11,7 @@ import type { ConcurrentClient } from '../../testkit/cluster/concurrent-client.t
 import { produceTimeoutMs } from '../../testkit/cluster/partition-requests.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Judge } from '../workload/judge.ts';
+import type { WorkloadContext } from '../workload/context.ts';
 
 /** Enough for a coordinator that is still writing the markers of the last transaction. */
 const mostAttempts = 4;
@@ -29,9 +29,9 @@ export class RoundBrokers extends Brokers {
   serving: readonly number[];
   readonly #sender: Sender;
 
-  constructor(judge: Judge, sender: Sender) {
-    super(judge);
-    this.serving = judge.cluster.nodes;
+  constructor(context: WorkloadContext, sender: Sender) {
+    super(context);
+    this.serving = context.cluster.nodes;
     this.#sender = sender;
   }
 

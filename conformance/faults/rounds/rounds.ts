@@ -9,16 +9,16 @@ import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { type DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
-import { situations } from '../situations.ts';
-import type { Judge } from '../workload/judge.ts';
+import { situations } from '../situation-table.ts';
+import type { WorkloadContext } from '../workload/context.ts';
+import { BoundaryActions } from './boundary-actions.ts';
 import { BoundaryRounds } from './boundary-rounds.ts';
-import { BoundarySteps } from './boundary-steps.ts';
-import { type Cast, entryOf } from './boundary-table.ts';
+import { type BoundaryRoles, boundaryRow } from './boundary-table.ts';
 import { Clients } from './clients.ts';
-import type { Trials } from './cycles/trial.ts';
-import { type Aftermath, faultTable, offeredRound, type Roles } from './faults.ts';
+import { type AfterFault, faultTable, offeredRound, type Roles } from './fault-table.ts';
 import { Progress } from './progress.ts';
 import { type Round, simplestRound } from './round.ts';
+import type { WarmUps } from './scripts/trial.ts';
 import type { BoundaryRound, SituationRound } from './sequence.ts';
 import { RoundSession } from './session.ts';
 
@@ -29,7 +29,7 @@ export class Rounds {
   /** Gets each round as it is played on this subject. */
   onRound: ((how: string, roles: Pick<Roles, 'out' | 'restarted'>) => void) | undefined;
   readonly progress: Progress;
-  readonly #judge: Judge;
+  readonly #context: WorkloadContext;
   readonly #nodes: readonly number[];
   readonly #session: RoundSession;
   readonly #clients: Clients;
@@ -41,17 +41,17 @@ export class Rounds {
 
   /** `findings` counts those of the checker of acknowledged data. `trials` are those of earlier rounds.
    * `followsFaults` is false only on a cluster that has had no fault. */
-  constructor(judge: Judge, findings: () => number, trials?: Trials, followsFaults = true) {
-    this.#judge = judge;
-    this.#nodes = judge.cluster.nodes;
-    this.#session = new RoundSession(judge, findings);
+  constructor(context: WorkloadContext, findings: () => number, warmUps?: WarmUps, followsFaults = true) {
+    this.#context = context;
+    this.#nodes = context.cluster.nodes;
+    this.#session = new RoundSession(context, findings);
     this.#session.followsFaults = followsFaults;
-    this.#clients = new Clients(this.#session, trials);
-    this.#faults = new LastingFaults(judge, this.#session);
+    this.#clients = new Clients(this.#session, warmUps);
+    this.#faults = new LastingFaults(context, this.#session);
     this.progress = new Progress(this.#session, this.#clients, this.#faults);
     this.#faults.mayExit = (node) => this.#session.storage.excusesExit(node);
     this.#boundaries = new BoundaryRounds(
-      new BoundarySteps(this.#session, this.#clients, this.#faults, this.progress),
+      new BoundaryActions(this.#session, this.#clients, this.#faults, this.progress),
     );
   }
 
@@ -63,8 +63,8 @@ export class Rounds {
     await this.progress.begin(leader, hasFailover);
     if (!hasFailover) return;
 
-    if (!this.progress.showsReplicas && (this.#judge.offers('wipe') || this.#judge.offers('powerLoss')))
-      this.#judge.noteGap(
+    if (!this.progress.showsReplicas && (this.#context.offers('wipe') || this.#context.offers('powerLoss')))
+      this.#context.noteGap(
         'not-offered',
         'wipes and power losses, because Metadata does not show three replicas in sync',
         [],
@@ -76,15 +76,15 @@ export class Rounds {
   async restartAll({ busy, hasBurst }: Pick<Round, 'busy' | 'hasBurst'>): Promise<void> {
     await this.#faults.expectRunning();
     await this.#clients.keepBusy(this.progress.leader, busy + 5);
-    await this.#faults.stop([...this.#nodes, ...this.#judge.cluster.controllers]);
+    await this.#faults.stop([...this.#nodes, ...this.#context.cluster.controllers]);
     await this.progress.repair();
     await this.progress.finishRound({ until: 'clients', hasBurst }, this.#nodes);
   }
 
   /** Plays one round, or the nearest one that the subject offers. */
-  async play(drawn: Round): Promise<void> {
+  async run(drawn: Round): Promise<void> {
     const { canCut, hasLinks } = this.#faults;
-    const { offers } = this.#judge;
+    const { offers } = this.#context;
     const round = offeredRound(drawn, {
       offers,
       canCut,
@@ -95,7 +95,7 @@ export class Rounds {
 
     await this.#faults.expectRunning();
     if (needsAllInSync && !(await this.progress.recover(this.progress.isShortOfTime())))
-      return await this.play({ ...drawn, how: 'kill' });
+      return await this.run({ ...drawn, how: 'kill' });
 
     const roles = await this.#rolesOf(round);
     this.onRound?.(round.how, roles);
@@ -105,7 +105,7 @@ export class Rounds {
     if (laterCut) await this.#cutLater(laterCut(roles, round), round, roles);
 
     const hasProgress = await this.progress.awaitProgress(round, roles);
-    await afterwards?.(this.#aftermath(roles, hasProgress));
+    await afterwards?.(this.#afterFault(roles, hasProgress));
     if (!hasProgress) await this.progress.repair();
     await this.progress.finishRound(round, roles.others);
   }
@@ -113,9 +113,9 @@ export class Rounds {
   /**
    * Plays one round at a boundary of a node, or a plain kill if none is possible in the time that is left.
    */
-  async playAtBoundary({ fault, at, choice }: BoundaryRound): Promise<void> {
+  async runAtBoundary({ fault, at, choice }: BoundaryRound): Promise<void> {
     const plain: Round = { ...simplestRound, out: at, until: 'clients' };
-    const castFor = async (name: string): Promise<Cast> => {
+    const rolesFor = async (name: string): Promise<BoundaryRoles> => {
       const roles = await this.#rolesOf(plain);
       this.onRound?.(name, roles);
       return {
@@ -123,29 +123,29 @@ export class Rounds {
         partners: roles.others.filter((_, position) => position % 2 === 0),
         spares: roles.others.filter((_, position) => position % 2 === 1),
         choice,
-        afterPowerLoss: (hasProgress) => faultTable.power.afterwards!(this.#aftermath(roles, hasProgress)),
+        afterPowerLoss: (hasProgress) => faultTable.power.afterwards!(this.#afterFault(roles, hasProgress)),
       };
     };
 
-    const hasTime = entryOf(fault).isShort || this.#hasTimeForLongRound;
-    if (hasTime && (await this.#boundaries.play(fault, castFor))) return;
+    const hasTime = boundaryRow(fault).isShort || this.#hasTimeForLongRound;
+    if (hasTime && (await this.#boundaries.inject(fault, rolesFor))) return;
     this.#noteKillInPlaceOf(fault);
-    await (this.progress.hasFailover ? this.play(plain) : this.restartAll(plain));
+    await (this.progress.hasFailover ? this.run(plain) : this.restartAll(plain));
   }
 
   /** Says in the result that a round did not have the fault of its step. */
   #noteKillInPlaceOf(fault: string): void {
-    this.#judge.noteGap('not-occurred', `a round with the fault ${fault}, which became a plain kill`, []);
+    this.#context.noteGap('not-occurred', `a round with the fault ${fault}, which became a plain kill`, []);
   }
 
   /**
    * Repairs the cluster and plays a situation on it, after which its victim leads again. A pause replaces a
    * cut that the subject does not offer, and a plain kill any situation that is impossible now.
    */
-  async playSituation({ situation: wanted }: SituationRound): Promise<void> {
+  async runSituation({ situation: wanted }: SituationRound): Promise<void> {
     const { progress } = this;
     const name = wanted === 'isolated' && !this.#faults.canCut ? 'truncated' : wanted;
-    const isOffered = this.#nodes.length === 3 && (name === 'isolated' || this.#judge.offers('pause'));
+    const isOffered = this.#nodes.length === 3 && (name === 'isolated' || this.#context.offers('pause'));
     const { states } = this.#clients;
 
     await this.#faults.expectRunning();
@@ -156,13 +156,13 @@ export class Rounds {
       !(await progress.recover(true))
     ) {
       this.#noteKillInPlaceOf(name);
-      return await this.play({ ...simplestRound, until: 'clients' });
+      return await this.run({ ...simplestRound, until: 'clients' });
     }
     if (progress.hasWrongData) return;
 
     await this.#clients.rest();
     const show = (victim: number): void => this.onRound?.(name, { out: [victim], restarted: [] });
-    for (const node of await states.play(situations[name], show)) {
+    for (const node of await states.runSituation(situations[name], show)) {
       this.#clients.consumers.rewind(node);
       await this.#session.disconnect(node);
     }
@@ -188,7 +188,7 @@ export class Rounds {
   async close(): Promise<void> {
     const { excusedExits } = this.#faults;
     if (excusedExits > 0)
-      this.#judge.noteGap(
+      this.#context.noteGap(
         'not-occurred',
         `the verdict on exits of nodes (${excusedExits}), because a service had failed`,
         [],
@@ -202,7 +202,7 @@ export class Rounds {
    * only a controller restarts instead of staying out.
    */
   async #rolesOf(round: Round): Promise<Roles> {
-    const { controllers } = this.#judge.cluster;
+    const { controllers } = this.#context.cluster;
     const all = [...new Set([this.progress.leader, ...this.#replicas, ...this.#nodes])].filter((id) =>
       this.#nodes.includes(id),
     );
@@ -235,7 +235,7 @@ export class Rounds {
   /** Finds the active controller. It prefers DescribeQuorum, because KRaft's Metadata names any broker. */
   async #controller(): Promise<number | undefined> {
     const session = this.#session;
-    const { client, cluster } = this.#judge;
+    const { client, cluster } = this.#context;
     if (cluster.controllers.length === 1) return cluster.controller;
     if (!session.offers({ DescribeQuorum: 1 }))
       return (await this.#clients.topics.describe(this.progress.leader))?.controllerId;
@@ -290,7 +290,7 @@ export class Rounds {
   }
 
   /** Builds the steps that a fault can take after its round has waited for progress. */
-  #aftermath(roles: Roles, hasProgress: boolean): Aftermath {
+  #afterFault(roles: Roles, hasProgress: boolean): AfterFault {
     const clients = this.#clients;
     const { others } = roles;
     const node = roles.out[0]!;
@@ -311,7 +311,7 @@ export class Rounds {
       },
       wipe: () => {
         clients.small.keepOnlyDurable();
-        return this.#judge.cluster.wipe(node);
+        return this.#context.cluster.wipe(node);
       },
       recover: () => {
         clients.releaseUnservedGroups();

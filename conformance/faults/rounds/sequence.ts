@@ -3,8 +3,8 @@
  * boundary-table.ts.
  */
 import { zookeeperService } from '../../driver/subject/boundary-faults.ts';
-import type { Judge } from '../workload/judge.ts';
-import { type BoundaryName, entryOf, offeredEntries } from './boundary-table.ts';
+import type { WorkloadContext } from '../workload/context.ts';
+import { type BoundaryName, boundaryRow, offeredBoundaryRows } from './boundary-table.ts';
 import {
   drawRoundGroups,
   formerController,
@@ -16,16 +16,16 @@ import {
 } from './round.ts';
 
 export type Random = (bound: number) => number;
-type Subject = Pick<Judge, 'cluster' | 'offers'>;
+type Subject = Pick<WorkloadContext, 'cluster' | 'offers'>;
 
-export const boundaryRoles = ['leader', 'next', 'last'] as const;
+export const boundaryTargets = ['leader', 'next', 'last'] as const;
 /** A multiple of the numbers of variants that the faults have. */
 export const boundaryChoices = 120;
 
 /** One round at a boundary of a node, as data. */
 export interface BoundaryRound {
   readonly fault: BoundaryName;
-  readonly at: (typeof boundaryRoles)[number];
+  readonly at: (typeof boundaryTargets)[number];
   readonly choice: number;
 }
 
@@ -63,10 +63,10 @@ export function* boundaryRounds(
 ): Generator<BoundaryRound, never> {
   for (let choice = random(boundaryChoices); ; choice = (choice + 1) % boundaryChoices) {
     for (const isEarly of [true, undefined]) {
-      const left = names.filter((name) => entryOf(name).isEarly === isEarly);
+      const left = names.filter((name) => boundaryRow(name).isEarly === isEarly);
       while (left.length > 0) {
         const fault = left.splice(random(left.length), 1)[0]!;
-        yield { fault, at: boundaryRoles[random(boundaryRoles.length)]!, choice };
+        yield { fault, at: boundaryTargets[random(boundaryTargets.length)]!, choice };
       }
     }
   }
@@ -74,8 +74,8 @@ export function* boundaryRounds(
 
 /** Lists the entries of boundary-table.ts that a sequence has on this subject. */
 export function boundariesOf(subject: Subject, hasFailover: boolean): BoundaryName[] {
-  const names = offeredEntries(subject, hasFailover);
-  const hasKinds = names.some((name) => entryOf(name).kind !== undefined);
+  const names = offeredBoundaryRows(subject, hasFailover);
+  const hasKinds = names.some((name) => boundaryRow(name).kind !== undefined);
   return hasKinds || subject.cluster.design.survivesWipedVoter ? names : [];
 }
 

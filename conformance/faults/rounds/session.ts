@@ -22,8 +22,8 @@ import { producerIdRequest } from '../../testkit/producers/producer-ids.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { targetState } from '../states.ts';
-import type { Check, Judge } from '../workload/judge.ts';
+import { targetState } from '../state-table.ts';
+import type { Check, WorkloadContext } from '../workload/context.ts';
 import { KnownLog } from '../workload/known-log.ts';
 import type { State } from '../workload/state.ts';
 import { NodeChanges } from './node-changes.ts';
@@ -53,7 +53,7 @@ const ignore = (): void => undefined;
 const errorsOfFailure: readonly unknown[] = [UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION];
 
 export class RoundSession extends ConcurrentClient {
-  readonly judge: Judge;
+  readonly context: WorkloadContext;
   /** The partition at whose leader the faults aim. */
   readonly partition: Partition;
   /** What the producers have sent to that partition. */
@@ -83,7 +83,7 @@ export class RoundSession extends ConcurrentClient {
   /** `group.consumer.session.timeout.ms`, if the brokers describe it. */
   consumerSessionMs: number | undefined;
   /** The comparisons of this round. They wait, because lost records would explain them. */
-  readonly pending: Parameters<Judge['advise']>[] = [];
+  readonly pending: Parameters<WorkloadContext['advise']>[] = [];
   readonly #findings: () => number;
   #findingsBeforeFaults = Infinity;
   readonly #producerIds = new Set<bigint>();
@@ -98,15 +98,15 @@ export class RoundSession extends ConcurrentClient {
   readonly #usualErrors = new Set<string>();
 
   /** `findings` counts the violations of acknowledged data in the journal. */
-  constructor(judge: Judge, findings: () => number) {
-    super(judge.client);
-    this.judge = judge;
-    this.partition = new Partition(new Brokers(judge), judge.topicName('rounds'));
+  constructor(context: WorkloadContext, findings: () => number) {
+    super(context.client);
+    this.context = context;
+    this.partition = new Partition(new Brokers(context), context.topicName('rounds'));
     this.log = this.newLog(this.partition, targetState);
-    this.brokers = new RoundBrokers(judge, this);
-    this.replicationFactor = Math.min(3, judge.cluster.nodes.length);
+    this.brokers = new RoundBrokers(context, this);
+    this.replicationFactor = Math.min(3, context.cluster.nodes.length);
     this.#findings = findings;
-    this.secondTopic = judge.topicName('rounds-2');
+    this.secondTopic = context.topicName('rounds-2');
     this.onResponse = (node, api, response) => {
       this.changes.noteResponse(node);
       this.#checkError(node, api, response);
@@ -129,7 +129,7 @@ export class RoundSession extends ConcurrentClient {
 
   /** Whether the subject has a version of each API up to this one. */
   offers(apis: Readonly<Record<string, number>>): boolean {
-    const { client } = this.judge;
+    const { client } = this.context;
     return Object.entries(apis).every(([api, most]) => (client.versions(api)?.min ?? Infinity) <= most);
   }
 
@@ -146,7 +146,7 @@ export class RoundSession extends ConcurrentClient {
   protected override async connect(node: number, timeoutMs: number): Promise<Connection | undefined> {
     if (this.#refusing.has(node)) return undefined;
     const connection = await super.connect(node, timeoutMs);
-    if (connection || this.#refusing.has(node) || this.judge.client.clock !== 'real') return connection;
+    if (connection || this.#refusing.has(node) || this.context.client.clock !== 'real') return connection;
 
     const key = `${this.phase} ${node}`;
     const refusals = (this.#refusals.get(key) ?? 0) + 1;
@@ -160,12 +160,12 @@ export class RoundSession extends ConcurrentClient {
   }
 
   async nowMs(): Promise<number> {
-    return (await this.judge.client.now()).monotonicMs;
+    return (await this.context.client.now()).monotonicMs;
   }
 
   /** Returns an unused name for a topic, a group or a transactional id. */
   newName(): string {
-    return this.judge.topicName(`cycle-${++this.#names}`);
+    return this.context.topicName(`cycle-${++this.#names}`);
   }
 
   /** Reserves a partition of the second topic, before that is created. */
@@ -175,7 +175,7 @@ export class RoundSession extends ConcurrentClient {
 
   /** Makes the log in which producers note what they send to a partition. Only the journal judges it. */
   newLog(partition: Partition, state: State): KnownLog {
-    return new KnownLog(partition, state, [], { ...this.judge, check: ignore, advise: ignore });
+    return new KnownLog(partition, state, [], { ...this.context, check: ignore, advise: ignore });
   }
 
   /** Returns a record whose value no other one has. */
@@ -186,7 +186,7 @@ export class RoundSession extends ConcurrentClient {
 
   /** Asks the node for a producer id, and returns it unless it was returned before. */
   async newProducer(node: number): Promise<ProducerId | undefined> {
-    const response = await this.succeed(node, producerIdRequest(this.judge.client));
+    const response = await this.succeed(node, producerIdRequest(this.context.client));
     if (!response) return undefined;
 
     const { producerId, producerEpoch } = response;
@@ -206,11 +206,11 @@ export class RoundSession extends ConcurrentClient {
 
   /** Builds a Metadata request for these topics, or for all. Before version 4 a name may create its topic. */
   metadataRequest(names?: readonly string[]): Request<'Metadata'> {
-    const version = this.judge.client.version('Metadata', 12);
+    const version = this.context.client.version('Metadata', 12);
     return [
       'Metadata',
       version,
-      names && version >= 4 ? withoutCreation(this.judge.client, version, names) : { topics: null },
+      names && version >= 4 ? withoutCreation(this.context.client, version, names) : { topics: null },
     ];
   }
 
@@ -238,7 +238,7 @@ export class RoundSession extends ConcurrentClient {
 
   /** Returns the last exchange of this API with the node. Other tasks may have had later ones. */
   exchangeOf(node: number, api: Api): NonNullable<Meaning['after']> {
-    const recent = this.judge.recentExchanges();
+    const recent = this.context.recentExchanges();
     return recent.filter(([sent]) => sent?.node === node && sent.api === api).slice(0, 1);
   }
 
@@ -270,7 +270,7 @@ export class RoundSession extends ConcurrentClient {
   readonly reportBeforeFaults: Check = (named, what, actual, expected, meaning) => {
     const { requirement } = splitClause<RequirementId>(named);
     if (this.followsFaults) return this.leaveUndecided(requirement, what, actual, expected);
-    this.judge.advise(named, what, actual, expected, {
+    this.context.advise(named, what, actual, expected, {
       trigger: requirements[requirement].trigger,
       ...meaningOf(meaning),
     });
@@ -292,7 +292,7 @@ export class RoundSession extends ConcurrentClient {
   /** Notes a wrong answer that the rounds cannot decide. The run does not pass with it. */
   leaveUndecided(requirement: RequirementId, what: string, actual: unknown, expected: unknown): void {
     const text = `a wrong answer about ${what} (got ${show(actual)}, expected ${show(expected)})`;
-    this.judge.noteGap('undecided', text, [requirement]);
+    this.context.noteGap('undecided', text, [requirement]);
   }
 
   /**
@@ -318,7 +318,7 @@ export class RoundSession extends ConcurrentClient {
 
     const actual = errorName(Number(code)) ?? code;
     const isLoading = api === 'SyncGroup' && actual === 'COORDINATOR_LOAD_IN_PROGRESS';
-    if (isLoading && this.judge.cluster.avoidsKnownBug('FAULT-23', `the verdict on ${actual} of ${api}`))
+    if (isLoading && this.context.cluster.avoidsKnownBug('FAULT-23', `the verdict on ${actual} of ${api}`))
       return;
 
     const isListed = [...listed, ...errorsOfLostState].includes(actual);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { chanceOf } from '../../driver/chance.ts';
 import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';
-import { boundaryNames, entryOf } from './boundary-table.ts';
+import { boundaryNames, boundaryRow } from './boundary-table.ts';
 import { roundValues } from './round.ts';
 import type { AnyRound } from './sequence.ts';
 import { drawShortSequence, shortSequences } from './short-sequences.ts';
@@ -47,7 +47,7 @@ describe.each([1, 2, 3, 4, 5])('with the seed %i the short sequences', (seed) =>
     const played = boundariesIn(
       drawAll({ hasIsr: false, linksCarryMetadata: false, kinds: ofServices }, seed),
     );
-    const early = boundaryNames.filter((name) => entryOf(name).isEarly && ofServices.includes(name));
+    const early = boundaryNames.filter((name) => boundaryRow(name).isEarly && ofServices.includes(name));
     expect(played).toEqual(expect.arrayContaining(early));
     expect(played).toHaveLength(new Set(played).size);
   });

@@ -4,8 +4,8 @@
  * Shape   no sequence depends on another, so each can have its own cluster and seed. Together they have every
  *         kind of fault of round.ts, whatever their seeds are. Each has its own share of boundary-table.ts.
  */
-import type { Judge } from '../workload/judge.ts';
-import { type BoundaryName, entryOf } from './boundary-table.ts';
+import type { WorkloadContext } from '../workload/context.ts';
+import { type BoundaryName, boundaryRow } from './boundary-table.ts';
 import {
   type DrawRound,
   formerController,
@@ -62,7 +62,7 @@ const lengthOf = (rounds: readonly AnyRound[]): number =>
 
 /** Returns the entries of boundary-table.ts that belong to the sequence with this index. */
 function shareOf(names: readonly BoundaryName[], index: number): BoundaryName[] {
-  const early = names.filter((name) => entryOf(name).isEarly);
+  const early = names.filter((name) => boundaryRow(name).isEarly);
   const late = names.filter((name) => !early.includes(name));
   return [
     ...early.filter((_, at) => at % withoutOpening === index),
@@ -75,7 +75,7 @@ function shareOf(names: readonly BoundaryName[], index: number): BoundaryName[] 
  * until it is long enough. Without an ISR it then has all its early ones.
  */
 export function drawShortSequence(
-  subject: Pick<Judge, 'cluster' | 'offers' | 'enforces'>,
+  subject: Pick<WorkloadContext, 'cluster' | 'offers' | 'enforces'>,
   sequence: string,
   random: Random,
 ): AnyRound[] {
@@ -90,7 +90,7 @@ export function drawShortSequence(
   const names = shareOf(boundariesOf(subject, true), index);
   const boundaries = boundaryRounds(names, random).take(names.length);
   const hasIsr = subject.enforces('ELE-033');
-  const due = hasIsr ? [] : names.filter((name) => entryOf(name).isEarly);
+  const due = hasIsr ? [] : names.filter((name) => boundaryRow(name).isEarly);
   const isShort = (): boolean =>
     lengthOf(rounds) < (hasIsr ? leastLength.withIsr : leastLength.withoutIsr) ||
     rounds.filter((round) => 'fault' in round).length < due.length;

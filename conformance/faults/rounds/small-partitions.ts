@@ -8,7 +8,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
-import { smallStates } from '../states.ts';
+import { smallStates } from '../state-table.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { type Logs, topicsOf } from '../workload/requests.ts';
 import { Topics } from '../workload/topics.ts';
@@ -40,10 +40,10 @@ export class SmallPartitions {
   /** Creates the topics that the subject accepts, and keeps the partitions that take a first record. */
   async begin(): Promise<void> {
     const session = this.#session;
-    const { judge, partition } = session;
+    const { context, partition } = session;
     const { brokers } = partition;
-    const topics = await new Topics(judge, brokers).create(smallStates, ({ replicas }) => ({
-      partitions: judge.cluster.nodes.length,
+    const topics = await new Topics(context, brokers).create(smallStates, ({ replicas }) => ({
+      partitions: context.cluster.nodes.length,
       replicationFactor: replicas,
     }));
     const logs = topics.flatMap(({ state, name, partitions }) =>
@@ -52,11 +52,11 @@ export class SmallPartitions {
 
     const unwritten = new Set(logs);
     await brokers.within(thresholds.settleMs, async () => {
-      await Promise.all(judge.cluster.nodes.map((node) => this.#writeAt(node, unwritten)));
+      await Promise.all(context.cluster.nodes.map((node) => this.#writeAt(node, unwritten)));
       return unwritten.size === 0 || undefined;
     });
     if (unwritten.size > 0)
-      judge.noteGap('not-offered', 'small partitions that took no record before the first fault', []);
+      context.noteGap('not-offered', 'small partitions that took no record before the first fault', []);
 
     this.#logs = logs.filter((log) => !unwritten.has(log));
     session.durableTopics.push(...topicsOf(logs.filter(({ state }) => state.replicas === 3)));
@@ -71,7 +71,7 @@ export class SmallPartitions {
   writeToEach(): Writing {
     const unwritten = new Set(this.#logs);
     const errorsAt = new Map<number, ReadonlyMap<KnownLog, number>>();
-    for (const node of this.#session.judge.cluster.nodes)
+    for (const node of this.#session.context.cluster.nodes)
       this.#session.repeat(async () => {
         errorsAt.set(node, await this.#writeAt(node, unwritten));
         return unwritten.size === 0;

@@ -35,23 +35,29 @@ export class Stalls {
     const seen = options.seen?.();
     const actual = `absent ${stall}${seen ? ` (${seen})` : ''}`;
     const meaning = { consequence: 'stall', after: [], message: `${awaited.what} was ${actual}` } as const;
-    this.#session.judge.check(awaited.promisedBy as RequirementId, awaited.what, actual, 'present', meaning);
+    this.#session.context.check(
+      awaited.promisedBy as RequirementId,
+      awaited.what,
+      actual,
+      'present',
+      meaning,
+    );
     endAfterTimeout(awaited, stall);
   }
 
   /** How long a wait must last until the stall is certain. */
   get certainMs(): number {
-    const { waits, scaled } = this.#session.judge.cluster;
+    const { waits, scaled } = this.#session.context.cluster;
     return Math.max(grantedMsOf(waits), scaled(grantedMsOf(waits)));
   }
 
   /** Waits for a promised state, and describes the stall once it is certain. Wrong data ends the wait. */
   async wait(awaited: Awaited, holds: () => boolean, options: Requiring = {}): Promise<string | undefined> {
     const session = this.#session;
-    const { client } = session.judge;
+    const { client } = session.context;
     const { certainMs } = this;
     // The wait scales its limit itself.
-    const timeoutMs = grantedMsOf(session.judge.cluster.waits) + probeIntervalMs;
+    const timeoutMs = grantedMsOf(session.context.cluster.waits) + probeIntervalMs;
 
     let spentMs = 0;
     let promptMs = 0;
@@ -73,7 +79,7 @@ export class Stalls {
   async #areNodesPrompt(): Promise<boolean> {
     const session = this.#session;
     const { stopped, paused } = this.#faults;
-    const running = session.judge.cluster.nodes.filter((node) => !stopped.has(node) && !paused.has(node));
+    const running = session.context.cluster.nodes.filter((node) => !stopped.has(node) && !paused.has(node));
     const responses = running.map((node) => session.ask(node, ['ApiVersions', 0, {}], thresholds.stallMs));
     return (await Promise.all(responses)).every(Boolean);
   }

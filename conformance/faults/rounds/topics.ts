@@ -37,7 +37,7 @@ export class Topics {
    * whether the controller has decided.
    */
   async create(nodes: readonly number[], numPartitions = 1): Promise<boolean> {
-    const { client, topicName } = this.#session.judge;
+    const { client, topicName } = this.#session.context;
     const api = 'CreateTopics';
     const name = topicName(`raced-${this.#attempts++}`);
     const body = { topics: [aTopic(name, { numPartitions })], timeoutMs };
@@ -67,7 +67,7 @@ export class Topics {
     if (this.#deletable.length < 4 || !this.#session.offers({ DeleteTopics: 5 })) return;
     const topicNames = this.#deletable.splice(1, 1);
     this.#existing.delete(topicNames[0]!);
-    const version = this.#session.judge.client.version('DeleteTopics', 5);
+    const version = this.#session.context.client.version('DeleteTopics', 5);
     const isDeleted = await this.#session.succeed(node, ['DeleteTopics', version, { topicNames, timeoutMs }]);
     if (isDeleted) this.#deleted.push({ name: topicNames[0]!, node });
   }
@@ -112,7 +112,7 @@ export class Topics {
     const response = await this.describe(node, 'all');
     if (!response) return 'lists no broker, or does not answer';
     const missing = [...this.#existing.keys()].find((name) => !topicNamed(response, name));
-    const mayMissDeletions = this.#session.judge.cluster.zookeeper !== undefined; // AMB-TOP-6
+    const mayMissDeletions = this.#session.context.cluster.zookeeper !== undefined; // AMB-TOP-6
     const deleted = this.#deleted.filter((each) => each.node === node || !mayMissDeletions);
     const returned = deleted.find(({ name }) => topicNamed(response, name))?.name;
     if (missing ?? returned) return missing ? `lacks ${missing}` : `has the deleted ${returned}`;
@@ -121,10 +121,10 @@ export class Topics {
 
   /** Asks the node for segment.bytes of the first topic; `undefined` without an answer. */
   async #settingAt(node: number): Promise<unknown> {
-    const { judge, partition } = this.#session;
+    const { context, partition } = this.#session;
     if (!this.#session.offers({ DescribeConfigs: 4 })) return undefined;
     const resources = [{ resourceType: 2, resourceName: partition.topic, configurationKeys: null }];
-    const version = judge.client.version('DescribeConfigs', 4);
+    const version = context.client.version('DescribeConfigs', 4);
     const response = await this.#session.ask(node, ['DescribeConfigs', version, { resources }]);
     return response?.results[0]?.configs.find(({ name }) => name in oldSetting)?.value;
   }

@@ -10,7 +10,7 @@ test.each([
 ])('work %s', async (_, aborts, steps) => {
   const attempt = vi.spyOn(Transactor.prototype, 'attempt').mockResolvedValue(true);
   const session = {
-    judge: { cluster: { avoidsKnownBug: () => false } },
+    context: { cluster: { avoidsKnownBug: () => false } },
     brokers: { client: {} },
     partition: { topic: 't' },
   };

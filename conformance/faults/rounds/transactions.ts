@@ -51,7 +51,7 @@ export class Transactions {
   #aborts = 0;
 
   constructor(session: RoundSession, consumers: Consumers, states: LogStates) {
-    const { avoidsKnownBug } = session.judge.cluster;
+    const { avoidsKnownBug } = session.context.cluster;
     this.#session = session;
     this.#consumers = consumers;
     this.#states = states;
@@ -69,7 +69,7 @@ export class Transactions {
 
   /** Takes that step just before a fault. A marker that FAULT-14 loses would hide a committed record. */
   async advanceIntoFault(leader: number): Promise<void> {
-    const isSafe = this.#session.judge.cluster.nodes.length === 1 && !this.#long.commitsNext;
+    const isSafe = this.#session.context.cluster.nodes.length === 1 && !this.#long.commitsNext;
     if (isSafe || !this.#mayLoseMarker) await this.advance(leader);
   }
 

@@ -1,5 +1,5 @@
 /** The transactional producer of the workload, for the rounds and the load of a soak. */
-import type { Check } from '../workload/judge.ts';
+import type { Check } from '../workload/context.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { TransactionalWriter } from '../workload/transactional-writer.ts';
 import { GaveUp, type RoundBrokers } from './round-brokers.ts';

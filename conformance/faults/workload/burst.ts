@@ -4,7 +4,7 @@
  * Units   milliseconds and bytes.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Judge } from './judge.ts';
+import type { WorkloadContext } from './context.ts';
 import type { KnownLog } from './known-log.ts';
 import { produceAllRequest } from './requests.ts';
 import type { Workload } from './workload.ts';
@@ -22,7 +22,10 @@ export const burstBackoffMs = 500;
  * Returns the number and the size of the writes, from `limits.burst` or by default, and the time for one
  * attempt.
  */
-export function burstOf({ client, cluster }: Judge): Record<'count' | 'paddingBytes' | 'timeoutMs', number> {
+export function burstOf({
+  client,
+  cluster,
+}: WorkloadContext): Record<'count' | 'paddingBytes' | 'timeoutMs', number> {
   const { writes = client.clock === 'real' ? 1_280 : 64, bytes = 1_200_000 } = cluster.burst ?? {};
   const count = Math.max(writes, Math.ceil(bytes / largestRecordBytes));
   return { count, paddingBytes: Math.ceil(bytes / count), timeoutMs: cluster.burst ? wholeBurstMs : 8_000 };
@@ -38,7 +41,7 @@ export async function addBurstLog(workload: Workload): Promise<KnownLog> {
 }
 
 /** Says in the result that a node had no snapshot to catch up with. This leaves the run undecided. */
-export function noteMissedCatchUp({ noteGap }: Judge): void {
+export function noteMissedCatchUp({ noteGap }: WorkloadContext): void {
   const text =
     'a catch-up after a burst of writes, which the cluster did not acknowledge in time; ' +
     'if the broker takes a snapshot after fewer writes, state them as limits.burst';
@@ -50,11 +53,11 @@ export function noteMissedCatchUp({ noteGap }: Judge): void {
  * current leader. It gives up after two minutes, or if several attempts in a row get nothing acknowledged.
  */
 export async function writeBurst(workload: Workload, log: KnownLog): Promise<boolean> {
-  const { client } = workload.judge;
+  const { client } = workload.context;
   const endMs = (await client.now()).monotonicMs + wholeBurstMs;
   const hasTime = async (): Promise<boolean> => (await client.now()).monotonicMs < endMs;
 
-  let left = burstOf(workload.judge).count;
+  let left = burstOf(workload.context).count;
   for (let refusals = 0; refusals < mostRefusedBursts && (await hasTime());) {
     const written = await writeUntilError(workload, log, left, hasTime);
     left -= written;
@@ -67,12 +70,12 @@ export async function writeBurst(workload: Workload, log: KnownLog): Promise<boo
 
 /** Sends `count` writes to the leader of the log, and returns how many have succeeded before an error. */
 async function writeUntilError(
-  { judge, brokers, plain }: Workload,
+  { context, brokers, plain }: Workload,
   log: KnownLog,
   count: number,
   hasTime: () => Promise<boolean>,
 ): Promise<number> {
-  const { paddingBytes } = burstOf(judge);
+  const { paddingBytes } = burstOf(context);
   const { leader } = await log.partition.untilLed();
   const connections = await brokers.acceptedConnections(leader, burstConnections);
 

@@ -3,7 +3,7 @@
  * expected one.
  */
 import type { Quantity } from '../../driver/checks/meaning.ts';
-import type { Check, Checks } from './judge.ts';
+import type { Check, Checks } from './context.ts';
 
 type Named = Parameters<Check>[0];
 type Stated = Parameters<Check>[4];

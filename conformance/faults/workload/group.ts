@@ -7,7 +7,7 @@ import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { ClassicRequests } from '../../testkit/groups/classic-requests.ts';
 import { commitRequest, offsetFetchRequest, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
-import type { Check } from './judge.ts';
+import type { Check } from './context.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Rules } from './rules.ts';
 import { nameOf } from './writers.ts';

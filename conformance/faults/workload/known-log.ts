@@ -15,7 +15,7 @@ import { type Content, contents } from '../../testkit/records/batches.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { withComparisons } from './comparisons.ts';
-import type { Check, Judge } from './judge.ts';
+import type { Check, WorkloadContext } from './context.ts';
 import { afterMove, isAfterLoss, type Rules, undisturbed } from './rules.ts';
 import { isDurable, isTombstone, type State } from './state.ts';
 
@@ -97,13 +97,13 @@ export class KnownLog {
   startAtMost = 0n;
   /** The requirements that apply after the last fault. */
   rules: Rules = undisturbed;
-  readonly #judge: Judge;
+  readonly #context: WorkloadContext;
 
-  constructor(partition: Partition, state: State, replicas: readonly number[], judge: Judge) {
+  constructor(partition: Partition, state: State, replicas: readonly number[], context: WorkloadContext) {
     this.partition = partition;
     this.state = state;
     this.replicas = replicas;
-    this.#judge = judge;
+    this.#context = context;
   }
 
   /**
@@ -115,7 +115,7 @@ export class KnownLog {
     this.isRetired = !isDeepStrictEqual(actual, expected);
     this.hasLostRecords = this.isRetired && meaningOf(meaning).compares === 'lost-records';
     const key = requirement === 'GUA-019' && isAfterLoss(this.rules) && { key: 'read-at-returned-leader' };
-    this.#judge.check(requirement, what, actual, expected, {
+    this.#context.check(requirement, what, actual, expected, {
       ...this.#meaningWithPartition(meaning),
       ...key,
     });
@@ -124,7 +124,7 @@ export class KnownLog {
   /** Reports a check after whose failure the log is still used. It does nothing for a retired log. */
   readonly advise: Check = (requirement, what, actual, expected, meaning) => {
     if (!this.isRetired)
-      this.#judge.advise(requirement, what, actual, expected, this.#meaningWithPartition(meaning));
+      this.#context.advise(requirement, what, actual, expected, this.#meaningWithPartition(meaning));
   };
 
   /**
@@ -147,7 +147,7 @@ export class KnownLog {
   }
 
   /** For `after` of a check that follows further requests. */
-  readonly recentExchanges: Judge['recentExchanges'] = () => this.#judge.recentExchanges();
+  readonly recentExchanges: WorkloadContext['recentExchanges'] = () => this.#context.recentExchanges();
 
   /** An offset from which a Fetch gets the last few records. */
   get nearEnd(): bigint {

@@ -16,7 +16,7 @@ import {
   type PartitionView,
   viewOf,
 } from '../../testkit/cluster/durable-topics.ts';
-import type { Judge } from './judge.ts';
+import type { WorkloadContext } from './context.ts';
 import { type Configs, isDurable, type State } from './state.ts';
 
 export interface StateTopic {
@@ -48,13 +48,13 @@ export const needsIsr = (state: State): boolean => state.replicas > 1 && !isDura
 export class Topics {
   /** The names of the topics that were created and have not been deleted. */
   created: string[] = [];
-  readonly #judge: Judge;
+  readonly #context: WorkloadContext;
   readonly #brokers: Brokers;
   /** Whether the subject accepts a setting, by `key=value`. */
   readonly #isAccepted = new Map<string, boolean>();
 
-  constructor(judge: Judge, brokers: Brokers) {
-    this.#judge = judge;
+  constructor(context: WorkloadContext, brokers: Brokers) {
+    this.#context = context;
     this.#brokers = brokers;
   }
 
@@ -67,7 +67,7 @@ export class Topics {
     shapeOf: (state: State) => TopicShape,
     first: State = states[0]!,
   ): Promise<StateTopic[]> {
-    const { topicName, enforces, noteGap } = this.#judge;
+    const { topicName, enforces, noteGap } = this.#context;
     const made: State[] = [];
     for (const state of states.filter((each) => !needsIsr(each) || enforces('ELE-033'))) {
       const refusal = await this.#tryCreate(state, shapeOf(state)).catch((error: unknown) => {
@@ -109,12 +109,15 @@ export class Topics {
       ...minimum,
       ...state.configs,
       ...(state.unlessBug &&
-        !this.#judge.cluster.avoidsKnownBug(state.unlessBug.id, `some settings of the state ${state.name}`) &&
+        !this.#context.cluster.avoidsKnownBug(
+          state.unlessBug.id,
+          `some settings of the state ${state.name}`,
+        ) &&
         state.unlessBug.configs),
       ...state.requiredConfigs,
     });
     for (const [key, value] of wanted.filter((entry) => !this.#isAccepted.has(entry.join('=')))) {
-      const probe = { ...shape, name: this.#judge.topicName('settings'), configs: { [key]: value } };
+      const probe = { ...shape, name: this.#context.topicName('settings'), configs: { [key]: value } };
       this.#isAccepted.set(`${key}=${value}`, key in (await acceptedConfigs(this.#brokers, probe)));
     }
     return Object.fromEntries(wanted.filter((entry) => this.#isAccepted.get(entry.join('='))));
@@ -155,7 +158,7 @@ export class Topics {
     ];
     const refused = required.find((key) => !(key in configs));
     if (refused !== undefined) return `${refused} is refused`;
-    const name = this.#judge.topicName(state.name);
+    const name = this.#context.topicName(state.name);
     await createTopic(this.#brokers, { ...shape, name, configs });
     this.created.push(name);
     return undefined;

@@ -11,7 +11,7 @@ import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
-import type { Check } from './judge.ts';
+import type { Check } from './context.ts';
 import type { Transaction } from './known-log.ts';
 import { type Logs, partitionIndexesOf } from './requests.ts';
 import type { Rules } from './rules.ts';

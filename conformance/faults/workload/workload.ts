@@ -16,8 +16,8 @@ import { type PartitionView, replicasInSync } from '../../testkit/cluster/durabl
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { vanishedAmong } from '../../testkit/cluster/vanished-partitions.ts';
 import { tryProducerId } from '../../testkit/producers/producer-ids.ts';
+import type { Check, WorkloadContext } from './context.ts';
 import { Group } from './group.ts';
-import type { Check, Judge } from './judge.ts';
 import { KnownLog } from './known-log.ts';
 import { describe, type Logs } from './requests.ts';
 import { exceptFailed, type Rules, rulesFor, undisturbed } from './rules.ts';
@@ -34,7 +34,7 @@ export const lower = (one: bigint, other: bigint): bigint => (one < other ? one 
 export const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
 
 export class Workload {
-  readonly judge: Judge;
+  readonly context: WorkloadContext;
   readonly brokers: Brokers;
   readonly topics: Topics;
   readonly logs: KnownLog[] = [];
@@ -56,10 +56,10 @@ export class Workload {
   readonly #failedWithoutFault = new Set<string>();
   #rules = undisturbed;
 
-  constructor(judge: Judge, brokers = new Brokers(judge)) {
-    this.judge = { ...judge, check: this.#noting(judge.check), advise: this.#noting(judge.advise) };
+  constructor(context: WorkloadContext, brokers = new Brokers(context)) {
+    this.context = { ...context, check: this.#noting(context.check), advise: this.#noting(context.advise) };
     this.brokers = brokers;
-    this.topics = new Topics(judge, brokers);
+    this.topics = new Topics(context, brokers);
     this.plain = new Writer(brokers);
     this.movesLeaders = this.offers('ElectLeaders');
   }
@@ -69,7 +69,7 @@ export class Workload {
     { state, name }: Omit<StateTopic, 'partitions'>,
     { partition, replicas }: Pick<PartitionView, 'partition' | 'replicas'>,
   ): KnownLog {
-    const log = new KnownLog(new Partition(this.brokers, name, partition), state, replicas, this.judge);
+    const log = new KnownLog(new Partition(this.brokers, name, partition), state, replicas, this.context);
     log.rules = exceptFailed(rulesFor(state, this.#rules), this.#failedWithoutFault);
     this.logs.push(log);
     return log;
@@ -80,7 +80,7 @@ export class Workload {
    * group and the first transactional producer get their coordinator on this broker.
    */
   async openClients(node: number): Promise<void> {
-    const { brokers, judge } = this;
+    const { brokers, context } = this;
     await this.plain.writeAll(this.logs, 1);
     for (let count = 0; count < 2 && count === this.idempotent.length; count++) {
       const writer = await this.newIdempotentWriter();
@@ -88,21 +88,21 @@ export class Workload {
     }
 
     const ofGroup = await this.#coordinatorOn(node, 'group', groupApis);
-    this.group = ofGroup && new Group(ofGroup, judge.advise);
+    this.group = ofGroup && new Group(ofGroup, context.advise);
 
     const isWanted = this.intact.some(({ state }) => state.producers === 'transactional');
     const ofTransactions =
       isWanted &&
       this.idempotent.length > 0 &&
       (await this.#coordinatorOn(node, 'transaction', transactionApis));
-    for (const id of ofTransactions ? [ofTransactions.key, `${judge.topicName()}-b`] : [])
-      this.transactional.push(new TransactionalWriter(brokers, judge.check, id, () => this.logs[0]!.rules));
+    for (const id of ofTransactions ? [ofTransactions.key, `${context.topicName()}-b`] : [])
+      this.transactional.push(new TransactionalWriter(brokers, context.check, id, () => this.logs[0]!.rules));
 
     if (this.idempotent.length === 0)
-      judge.noteGap('not-offered', 'idempotent producers, which the subject does not serve', []);
+      context.noteGap('not-offered', 'idempotent producers, which the subject does not serve', []);
     if (isWanted && !ofTransactions)
-      judge.noteGap('not-offered', 'transactions, which the subject does not serve', []);
-    if (!ofGroup) judge.noteGap('not-offered', 'groups, which the subject does not serve', []);
+      context.noteGap('not-offered', 'transactions, which the subject does not serve', []);
+    if (!ofGroup) context.noteGap('not-offered', 'groups, which the subject does not serve', []);
   }
 
   /**
@@ -196,7 +196,7 @@ export class Workload {
     for (const log of this.logs) log.isRetired ||= log.state !== this.logs[0]!.state;
     this.idempotent.length = 0;
     this.transactional.length = 0;
-    this.judge.noteGap(
+    this.context.noteGap(
       'not-occurred',
       'all states but the first, because the clients stalled before the fault',
       [],
@@ -316,7 +316,7 @@ export class Workload {
     apis: readonly string[],
   ): Promise<Coordinator | undefined> {
     const { brokers } = this;
-    const { topicName } = this.judge;
+    const { topicName } = this.context;
     if (!this.offers(...apis)) return undefined;
     const any = await brokers.firstUse(async () => await brokers.findCoordinator(kind, topicName()));
     return any === undefined ? undefined : await Coordinator.on(node, brokers, kind, topicName, kind);

@@ -18,7 +18,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Check } from './judge.ts';
+import type { Check } from './context.ts';
 import type { KnownLog, SentBatch, Transaction } from './known-log.ts';
 import {
   type ByLog,

@@ -2,7 +2,7 @@
 import type { Expect, Outcome } from '../../driver/checks/expect.ts';
 import { meaningOf } from '../../driver/checks/meaning.ts';
 import { type Comparisons, comparisonsOf } from '../../faults/workload/comparisons.ts';
-import type { Checks } from '../../faults/workload/judge.ts';
+import type { Checks } from '../../faults/workload/context.ts';
 
 /** `where` ends each label. A requirement whose situation is `false` can fail, but is not met. */
 export function fixedChecks(

@@ -10,12 +10,12 @@ import { deepStrictEqual } from 'node:assert';
 import { mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { type Comparisons, comparisonsOf } from '../../faults/workload/comparisons.ts';
-import type { Checks } from '../../faults/workload/judge.ts';
+import type { Checks } from '../../faults/workload/context.ts';
 import {
   append,
   expectOutOfRange,
   flush,
-  type LogStage,
+  type LogContext,
   newLog,
   open,
   readEveryOffset,
@@ -31,8 +31,8 @@ const smallStart = 100n;
 
 export const withoutLargeOffsets = `the library does not offer log.restartAt, and does not open a given log that begins at offset ${smallStart}`;
 
-/** The stage of a log in a new directory, outside a model. */
-export const logStage = (context: ModelContext, checks: Comparisons): LogStage => ({
+/** The context of a log in a new directory, outside a model. */
+export const logContextOf = (context: ModelContext, checks: Comparisons): LogContext => ({
   ...context,
   ...checks,
   directory: mkdtempSync(join(context.directory, 'log-')),
@@ -43,11 +43,11 @@ export const logStage = (context: ModelContext, checks: Comparisons): LogStage =
 });
 
 /** Throws at the first wrong answer. The size of a read says nothing about the log start offset. */
-function probingStage(context: ModelContext): LogStage {
+function probingStage(context: ModelContext): LogContext {
   const check: Checks['check'] = (id, _what, actual, expected) => {
     if (id !== 'FET-005') deepStrictEqual(actual, expected);
   };
-  return logStage(context, comparisonsOf({ check, advise: check }));
+  return logContextOf(context, comparisonsOf({ check, advise: check }));
 }
 
 /** The file of a new log that consists of its first batch, relative to the directory. */
@@ -55,9 +55,9 @@ async function firstFile(context: ModelContext): Promise<string | undefined> {
   const log = await newLog(probingStage(context), segmentBytes);
   await append(log);
   await flush(log);
-  const path = fileEndingWith(log.stage.directory, log.batches[0]!);
+  const path = fileEndingWith(log.context.directory, log.batches[0]!);
   if (path === undefined || statSync(path).size !== log.batches[0]!.bytes.length) return undefined;
-  return relative(log.stage.directory, path);
+  return relative(log.context.directory, path);
 }
 
 /** A file that is named as Kafka's segments are gets the offset of the batch. */
@@ -70,7 +70,7 @@ function write(context: ModelContext, file: string, { baseOffset, bytes }: Parse
 }
 
 async function useLogAt(context: ModelContext, file: string, startOffset: bigint): Promise<void> {
-  const given: LogStage['directoryWith'] = async (batch) => write(context, file, batch);
+  const given: LogContext['directoryWith'] = async (batch) => write(context, file, batch);
   const log = await newLog({ ...probingStage(context), directoryWith: given }, segmentBytes);
   await restartAt(log, startOffset);
   for (const records of [1, 2, 3, 1]) await append(log, records);

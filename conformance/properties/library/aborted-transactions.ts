@@ -26,27 +26,27 @@ const list = stepKind(
   40,
   { back: between(0, 60), length: oneOf(1, 2, 5, 100) },
   async (log: DrawnLog, { back, length }) => {
-    const { stage, endOffset } = log;
+    const { context, endOffset } = log;
     const count = endOffset - log.segments[0]!.baseOffset;
-    if (count === 0) return stage.skipStep('the log is empty');
+    if (count === 0) return context.skipStep('the log is empty');
     const from = endOffset - 1 - (back % count);
     const end = Math.min(from + length, endOffset);
     const args = { segments: log.segments.map(fileOf), fromOffset: String(from), endOffset: String(end) };
-    const { transactions } = await stage.call('transactions.aborted', args);
+    const { transactions } = await context.call('transactions.aborted', args);
     const listed = transactions.map(({ producerId, firstOffset }) => `${producerId} from ${firstOffset}`);
     const all = transactionsIn(log.batches);
     const allowed = all.filter((each) => isAborted(each) && each.marker!.baseOffset >= from);
     const needed = allowed.filter(({ batches }) =>
       batches.some((batch) => lastOffset(batch) >= from && batch.baseOffset < end),
     );
-    stage.occurred({ 'MARK-007': needed.length > 0, 'MARK-008': all.length > 0 });
+    context.occurred({ 'MARK-007': needed.length > 0, 'MARK-008': all.length > 0 });
     const range = `from offset ${from} to ${end}`;
     const missing = without(needed.map(nameOfFirst), listed);
-    stage.check('MARK-007', `the aborted transactions that are missing ${range}`, missing, [], 'records');
+    context.check('MARK-007', `the aborted transactions that are missing ${range}`, missing, [], 'records');
     // An abort without records has no transaction here, and hides nothing.
     const markers = log.batches.filter(({ control }) => control).map(nameOf);
     const extra = without(listed, [...allowed.map(nameOfFirst), ...markers]);
-    stage.check('MARK-008', `the transactions that are wrongly listed ${range}`, extra, [], 'records');
+    context.check('MARK-008', `the transactions that are wrongly listed ${range}`, extra, [], 'records');
   },
 );
 
@@ -62,6 +62,6 @@ export const abortedTransactions: LibraryModel<DrawnLog> = {
     list,
   },
   optional: optionalParts,
-  begin: async (stage) => new DrawnLog(stage),
+  begin: async (context) => new DrawnLog(context),
   end: noFinalChecks,
 };

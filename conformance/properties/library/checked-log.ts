@@ -2,13 +2,13 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { lastOffset, type ParsedBatch, parseBatches, readBatches } from '../../wire/batch.ts';
 import { type BatchSpec, buildBatch, type RecordSpec } from '../../wire/build-batch.ts';
-import type { LibraryStage } from './library-model.ts';
+import type { LibraryScenarioContext } from './library-model.ts';
 import { recordText } from './record-text.ts';
 
-export type LogStage = Omit<LibraryStage, 'renumber' | 'skipStep'>;
+export type LogContext = Omit<LibraryScenarioContext, 'renumber' | 'skipStep'>;
 
-export interface State<Stage extends LogStage = LogStage> {
-  stage: Stage;
+export interface State<Context extends LogContext = LogContext> {
+  context: Context;
   startOffset: bigint;
   readonly batches: ParsedBatch[];
   /** The number of batches that must survive. */
@@ -52,45 +52,45 @@ export async function append(state: State, count = 1, valueBytes = 0): Promise<v
 
 /** Appends a batch to the library's log and to the model, and checks its base offset. */
 export async function appendBatch(state: State, batch: BatchSpec): Promise<void> {
-  const { stage, batches } = state;
-  const { baseOffset } = await stage.call('log.append', { batch: buildBatch(batch).toBase64() });
-  stage.check('PRD-007', 'the base offset', baseOffset, String(endOf(state)), 'offset');
+  const { context, batches } = state;
+  const { baseOffset } = await context.call('log.append', { batch: buildBatch(batch).toBase64() });
+  context.check('PRD-007', 'the base offset', baseOffset, String(endOf(state)), 'offset');
   batches.push(...parseBatches(buildBatch({ ...batch, baseOffset: endOf(state) })));
   state.written += 1;
 }
 
 /** Flushes the log if the library offers that, and notes that all batches are durable. */
 export async function flush(state: State): Promise<void> {
-  if (await state.stage.ask('log.flush', {})) state.flushed = state.batches.length;
+  if (await state.context.ask('log.flush', {})) state.flushed = state.batches.length;
 }
 
 /** Returns the number of batches. */
 export async function read(
-  { stage, batches }: State,
+  { context, batches }: State,
   offset: bigint,
   maxBytes: number,
   requirement: RequirementId,
 ): Promise<number> {
-  const answer = await stage.call('log.read', { offset: String(offset), maxBytes });
+  const answer = await context.call('log.read', { offset: String(offset), maxBytes });
   const bytes = Buffer.from(answer.batches, 'base64');
   const stream = readBatches(bytes);
   const found = stream.batches.map(textOf);
   const wanted = batches.filter((batch) => lastOffset(batch) >= offset).slice(0, Math.max(found.length, 1));
   const what = `the batches from offset ${offset}`;
-  stage.check(wanted.length === 0 ? 'FET-001' : requirement, what, found, wanted.map(textOf), 'records');
-  stage.check('FET-006', 'the invalid data after the batches', stream.error ?? 'none', 'none');
-  stage.occurred({ 'FET-006': found.length > 0 });
+  context.check(wanted.length === 0 ? 'FET-001' : requirement, what, found, wanted.map(textOf), 'records');
+  context.check('FET-006', 'the invalid data after the batches', stream.error ?? 'none', 'none');
+  context.occurred({ 'FET-006': found.length > 0 });
   const mostBytes = found.length > 1 ? Math.min(bytes.length, maxBytes) : bytes.length;
-  stage.advise('FET-005', 'the bytes of several batches', bytes.length, mostBytes, {
+  context.advise('FET-005', 'the bytes of several batches', bytes.length, mostBytes, {
     isVacuous: found.length < 2,
   });
   return found.length;
 }
 
 /** Checks that a read at this offset gets OFFSET_OUT_OF_RANGE. */
-export async function expectOutOfRange({ stage }: State, offset: bigint): Promise<void> {
-  const error = await stage.errorOf('log.read', { offset: String(offset), maxBytes: 100 });
-  stage.advise('FET-001', `the error at offset ${offset}`, error ?? 'none', 'OFFSET_OUT_OF_RANGE');
+export async function expectOutOfRange({ context }: State, offset: bigint): Promise<void> {
+  const error = await context.errorOf('log.read', { offset: String(offset), maxBytes: 100 });
+  context.advise('FET-001', `the error at offset ${offset}`, error ?? 'none', 'OFFSET_OUT_OF_RANGE');
 }
 
 /**
@@ -98,8 +98,8 @@ export async function expectOutOfRange({ stage }: State, offset: bigint): Promis
  * lost, from the end.
  */
 export async function open(state: State, requirement: RequirementId = state.onOpen): Promise<void> {
-  const { stage, batches, segmentBytes } = state;
-  const { directory, call, check } = stage;
+  const { context, batches, segmentBytes } = state;
+  const { directory, call, check } = context;
   const { logStartOffset, logEndOffset } = await call('log.open', { directory, segmentBytes });
   const ends = [state.startOffset, ...batches.map((batch) => lastOffset(batch) + 1n)].map(String);
   check.oneOf(requirement, 'the log end offset', logEndOffset, ends.slice(state.flushed), 'lost-records');
@@ -107,47 +107,48 @@ export async function open(state: State, requirement: RequirementId = state.onOp
   batches.length = ends.indexOf(logEndOffset);
   for (let at = 0; at < batches.length;)
     at += await read(state, batches[at]!.baseOffset, 100_000, state.onOpen);
-  stage.occurred({ [state.onOpen]: state.flushed > 0 });
+  context.occurred({ [state.onOpen]: state.flushed > 0 });
 }
 
 /** Kills the library. The next `open` is then checked as a recovery. */
 export async function crash(state: State): Promise<void> {
-  await state.stage.kill();
+  await state.context.kill();
   state.onOpen = 'RCV-001';
 }
 
 /** Opens an empty log, and returns its model. */
-export async function newLog<Stage extends LogStage>(
-  stage: Stage,
+export async function newLog<Context extends LogContext>(
+  context: Context,
   segmentBytes: number,
-): Promise<State<Stage>> {
+): Promise<State<Context>> {
   const empty = { startOffset: 0n, batches: [], flushed: 0, written: 0 };
-  const state: State<Stage> = { ...empty, stage, segmentBytes, onOpen: 'LOG-012' };
+  const state: State<Context> = { ...empty, context, segmentBytes, onOpen: 'LOG-012' };
   await open(state);
   return state;
 }
 
 /** Continues with a log that begins at this offset, and returns whether the library can do that. */
 export async function restartAt(state: State, startOffset: bigint): Promise<boolean> {
-  const { stage } = state;
-  if (stage.offers('log.restartAt')) {
-    const answer = await stage.ask('log.restartAt', { offset: String(startOffset) });
+  const { context } = state;
+  if (context.offers('log.restartAt')) {
+    const answer = await context.ask('log.restartAt', { offset: String(startOffset) });
     if (answer) Object.assign(state, { startOffset, batches: [], flushed: 0 });
     return answer !== undefined;
   }
   await flush(state);
   const batches = parseBatches(buildBatch({ records: [recordOf('given', 0)], baseOffset: startOffset }));
-  const directory = await stage.directoryWith(batches[0]!);
-  if (directory) Object.assign(state, { startOffset, batches, flushed: 1, stage: { ...stage, directory } });
+  const directory = await context.directoryWith(batches[0]!);
+  if (directory)
+    Object.assign(state, { startOffset, batches, flushed: 1, context: { ...context, directory } });
   await open(state);
   return directory !== undefined;
 }
 
 /** Removes the last batches. Without the flush a crash could bring them back. */
 export async function truncate(state: State, count: number): Promise<void> {
-  const { stage, batches } = state;
+  const { context, batches } = state;
   const first = batches.slice(-count)[0];
-  if (!first || !(await stage.ask('log.truncate', { offset: String(first.baseOffset) }))) return;
+  if (!first || !(await context.ask('log.truncate', { offset: String(first.baseOffset) }))) return;
   batches.splice(-count);
   state.flushed = Math.min(state.flushed, batches.length);
   await flush(state);

@@ -29,9 +29,9 @@ const clean = stepKind(
   36,
   { mostKeys: oneOf(allKeys, allKeys, 2, 4), lagMs: oneOf(0, 0, 1_000) },
   async (log: CleanedLog, { mostKeys, lagMs }) => {
-    const { stage, segments, rounds, nowMs } = log;
+    const { context, segments, rounds, nowMs } = log;
     if (segments.length < 2)
-      return stage.skipStep('the log has no closed segment, which the step roll makes');
+      return context.skipStep('the log has no closed segment, which the step roll makes');
     const args = {
       segments: segments.map(fileOf),
       firstDirtyOffset: String(log.firstDirtyOffset),
@@ -40,13 +40,13 @@ const clean = stepKind(
       minCompactionLagMs: String(lagMs),
       mostKeys,
     };
-    const round = roundOf(args, await stage.call('log.compact', args));
+    const round = roundOf(args, await context.call('log.compact', args));
     const { after, reachedOffset, cleanedOffset } = round;
     rounds.push({ nowMs, reachedOffset });
-    expectRound(stage, round, ({ offset }) =>
+    expectRound(context, round, ({ offset }) =>
       rounds.some((each) => offset < each.reachedOffset && each.nowMs + deleteRetentionMs <= nowMs),
     );
-    stage.occurred(situationsIn(round));
+    context.occurred(situationsIn(round));
     log.firstDirtyOffset = Number(cleanedOffset);
     for (const segment of segments) segment.batches.length = 0;
     for (const batch of after)
@@ -74,6 +74,6 @@ export const cleaner: LibraryModel<CleanedLog> = {
     'full offset maps': (step) => [step.do === 'clean' ? { ...step, mostKeys: allKeys } : step],
     'a compaction lag': (step) => [step.do === 'clean' ? { ...step, lagMs: 0 } : step],
   },
-  begin: async (stage) => new CleanedLog(stage),
+  begin: async (context) => new CleanedLog(context),
   end: noFinalChecks,
 };

@@ -10,7 +10,12 @@ import { buildBatch, type RecordSpec } from '../../wire/build-batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { between, type Field, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import { type Step, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';
-import { int64Boundary, type LibraryStage, type OptionalParts, renumbering } from './library-model.ts';
+import {
+  int64Boundary,
+  type LibraryScenarioContext,
+  type OptionalParts,
+  renumbering,
+} from './library-model.ts';
 
 export interface Segment {
   readonly baseOffset: number;
@@ -52,7 +57,7 @@ const idempotentProducer = 3;
 export const anyProducer: Field<number> = oneOf(0, 0, 1, 2, idempotentProducer);
 
 export class DrawnLog {
-  readonly stage: LibraryStage;
+  readonly context: LibraryScenarioContext;
   /** The last one is active. */
   segments: Segment[] = [{ baseOffset: 0, batches: [] }];
   endOffset = 0;
@@ -60,8 +65,8 @@ export class DrawnLog {
   #start = 0;
   readonly #sequences = new Map<number, number>();
 
-  constructor(stage: LibraryStage) {
-    this.stage = stage;
+  constructor(context: LibraryScenarioContext) {
+    this.context = context;
   }
 
   get batches(): ParsedBatch[] {

@@ -52,29 +52,29 @@ const lookUp = stepKind(
     isNearEdge: oneOf(true, false),
     beside: oneOf(0, -1, 1, 2 ** 32),
   },
-  async ({ stage, entries: all }: IndexedLog, { entry, fromEnd, isNearEdge, beside }) => {
+  async ({ context, entries: all }: IndexedLog, { entry, fromEnd, isNearEdge, beside }) => {
     const [start, ...entries] = all;
     const baseOffset = String(start!.offset);
     const near = nth(fromEnd ? all.toReversed() : all, isNearEdge ? entry % 2 : entry)!;
     const offset = Math.max(0, near.offset + beside);
     const offsetEntry = (each: Entry) => ({ offset: String(each.offset), position: each.position });
-    const byOffset = await stage.ask('offsetIndex.lookup', {
+    const byOffset = await context.ask('offsetIndex.lookup', {
       baseOffset,
       entries: entries.map(offsetEntry),
       offset: String(offset),
     });
     const below = entries.findLast((each) => each.offset <= offset) ?? start!;
-    if (byOffset) stage.check('IDX-006', `the entry for offset ${offset}`, byOffset, offsetEntry(below));
+    if (byOffset) context.check('IDX-006', `the entry for offset ${offset}`, byOffset, offsetEntry(below));
     const timestamp = near.timestamp + beside;
     const timeEntry = (each: Entry) => ({ timestamp: String(each.timestamp), offset: String(each.offset) });
-    const byTime = await stage.ask('timeIndex.lookup', {
+    const byTime = await context.ask('timeIndex.lookup', {
       baseOffset,
       entries: entries.map(timeEntry),
       timestamp: String(timestamp),
     });
     const before = entries.findLast((each) => each.timestamp <= timestamp) ?? { ...start!, timestamp: -1 };
-    if (byTime) stage.check('IDX-006', `the entry for time ${timestamp}`, byTime, timeEntry(before));
-    if (!byOffset && !byTime) stage.skipStep('the library does not offer or support these lookups');
+    if (byTime) context.check('IDX-006', `the entry for time ${timestamp}`, byTime, timeEntry(before));
+    if (!byOffset && !byTime) context.skipStep('the library does not offer or support these lookups');
   },
 );
 
@@ -131,30 +131,33 @@ function entriesOfApache(
 const build = stepKind(
   16,
   { batchesInInterval: between(0, 3), beside: oneOf(0, -1) },
-  async ({ stage, segments }: IndexedLog, step) => {
+  async ({ context, segments }: IndexedLog, step) => {
     const segment = segments.findLast(({ batches }) => batches.length > 0);
-    if (segment === undefined) return stage.skipStep('the log is empty');
+    if (segment === undefined) return context.skipStep('the log is empty');
     const indexIntervalBytes = Math.max(
       0,
       bytesOf({ ...segment, batches: segment.batches.slice(0, step.batchesInInterval) }).length + step.beside,
     );
     const args = { ...fileOf(segment), indexIntervalBytes };
-    const built = await stage.ask('index.build', args);
-    if (built === undefined) return stage.skipStep('the library does not offer or support this index.build');
+    const built = await context.ask('index.build', args);
+    if (built === undefined)
+      return context.skipStep('the library does not offer or support this index.build');
     const { faults, positions, tooNear, times } = inspectIndexes(args, built);
-    stage.check('IDX-001', 'what is wrong with the offset index', faults('IDX-001'), []);
-    stage.check('IDX-003', 'what is wrong with the time index', faults('IDX-003'), [], {
+    context.check('IDX-001', 'what is wrong with the offset index', faults('IDX-001'), []);
+    context.check('IDX-003', 'what is wrong with the time index', faults('IDX-003'), [], {
       field: '/timeIndex',
     });
-    stage.occurred({
+    context.occurred({
       'IDX-001': positions.length > 0,
       'IDX-002': positions.length > 1,
       'IDX-003': times.length > 0,
     });
-    stage.advise('IDX-002', 'the positions that are too near to the one before', tooNear, []);
+    context.advise('IDX-002', 'the positions that are too near to the one before', tooNear, []);
     const ofApache = entriesOfApache(segment, indexIntervalBytes);
-    stage.advise('IDX-007', 'the positions in the offset index', positions, ofApache.positions);
-    stage.advise('IDX-007', 'the entries of the time index', times, ofApache.times, { field: '/timeIndex' });
+    context.advise('IDX-007', 'the positions in the offset index', positions, ofApache.positions);
+    context.advise('IDX-007', 'the entries of the time index', times, ofApache.times, {
+      field: '/timeIndex',
+    });
   },
 );
 
@@ -173,6 +176,6 @@ export const indexes: LibraryModel<IndexedLog> = {
     write: writing(48, oneOf(0)),
     build,
   },
-  begin: async (stage) => new IndexedLog(stage),
+  begin: async (context) => new IndexedLog(context),
   end: noFinalChecks,
 };

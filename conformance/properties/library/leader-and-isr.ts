@@ -12,7 +12,7 @@ import {
   int32Boundary,
   int64Boundary,
   type LibraryModel,
-  type LibraryStage,
+  type LibraryScenarioContext,
   renumbering,
 } from './library-model.ts';
 import { nth } from './lists.ts';
@@ -28,7 +28,7 @@ interface Broker {
 }
 
 interface State {
-  readonly stage: LibraryStage;
+  readonly context: LibraryScenarioContext;
   readonly network: Network;
   readonly brokers: readonly Broker[];
   readonly partitions: Assigned[];
@@ -40,15 +40,15 @@ const [topicId, otherTopicId] = ['topicAAAAAAAAAAAAAAAAA', 'otherAAAAAAAAAAAAAAA
 const first = { partition: 0, leader: 1, leaderEpoch: 1 };
 
 /** Gives a broker a LeaderAndIsr request, and checks its response and its new state. */
-async function receive({ stage }: State, broker: Broker, input: Args['input']): Promise<void> {
+async function receive({ context }: State, broker: Broker, input: Args['input']): Promise<void> {
   const before = broker.state;
   const config = { brokerId: broker.id, brokerEpoch: String(broker.epoch) };
-  const answer = await stage.ask('broker.leaderAndIsr', { config, state: before, input });
+  const answer = await context.ask('broker.leaderAndIsr', { config, state: before, input });
   if (answer === undefined) return;
   const { state, response } = answer;
   const what = `LeaderAndIsr at broker ${broker.id}`;
   const isForEarlierProcess = Number(input.brokerEpoch) < broker.epoch;
-  const refused = expectRefusal(stage, what, response.errorCode, [
+  const refused = expectRefusal(context, what, response.errorCode, [
     ['CTL-010', code.STALE_BROKER_EPOCH, isForEarlierProcess],
     [
       'CTL-011',
@@ -56,12 +56,17 @@ async function receive({ stage }: State, broker: Broker, input: Args['input']): 
       !isForEarlierProcess && input.controllerEpoch < before.controllerEpoch,
     ],
   ]);
-  stage.occurred({ 'CTL-011': refused === 'CTL-011' });
-  if (refused) return stage.check(refused, `the state after a stale ${what}`, state, before);
-  stage.check.errorCode('CTL-016', what, response.errorCode);
-  stage.check('CTL-011', `the controller epoch after ${what}`, state.controllerEpoch, input.controllerEpoch);
+  context.occurred({ 'CTL-011': refused === 'CTL-011' });
+  if (refused) return context.check(refused, `the state after a stale ${what}`, state, before);
+  context.check.errorCode('CTL-016', what, response.errorCode);
+  context.check(
+    'CTL-011',
+    `the controller epoch after ${what}`,
+    state.controllerEpoch,
+    input.controllerEpoch,
+  );
   const [answered, named] = [response, input].map(({ partitions }) => partitions.map((one) => one.partition));
-  stage.check('CTL-016', `the partitions in the response to ${what}`, answered, named);
+  context.check('CTL-016', `the partitions in the response to ${what}`, answered, named);
   for (const { partition } of [...before.partitions, ...input.partitions]) {
     const find = <Item extends { partition: number }>(of: {
       partitions: readonly Item[];
@@ -71,7 +76,7 @@ async function receive({ stage }: State, broker: Broker, input: Args['input']): 
     const isKnownTopic = input.topicId === topicId;
     const rejected =
       wanted &&
-      expectRefusal(stage, where, find(response)!.errorCode, [
+      expectRefusal(context, where, find(response)!.errorCode, [
         ['CTL-013', code.INCONSISTENT_TOPIC_ID, !isKnownTopic],
         [
           'CTL-012',
@@ -82,12 +87,12 @@ async function receive({ stage }: State, broker: Broker, input: Args['input']): 
       ]);
     if (wanted && !rejected) {
       const { leader, leaderEpoch } = wanted;
-      stage.check.errorCode('CTL-015', where, find(response)!.errorCode);
+      context.check.errorCode('CTL-015', where, find(response)!.errorCode);
       const isIgnored = leader < 0 && isDeepStrictEqual(now, known);
       if (!isIgnored)
-        stage.check('CTL-015', `the state of ${where}`, now, { partition, leader, leaderEpoch });
+        context.check('CTL-015', `the state of ${where}`, now, { partition, leader, leaderEpoch });
     } else if (rejected !== 'CTL-014')
-      stage.check(rejected ?? 'CTL-016', `the state of ${where}`, now, known ?? 'none');
+      context.check(rejected ?? 'CTL-016', `the state of ${where}`, now, known ?? 'none');
   }
   broker.state = state;
 }
@@ -176,8 +181,8 @@ export const leaderAndIsr: LibraryModel<State> = {
     'other-topic': otherTopic,
     deliver: delivering(12),
   },
-  begin: async (stage) => ({
-    stage,
+  begin: async (context) => ({
+    context,
     network: new Network(),
     brokers: ids.map((id) => ({
       id,

@@ -6,16 +6,22 @@ import type { LibraryCalls } from '../../driver/library/subject.ts';
 import type { Comparisons } from '../../faults/workload/comparisons.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { between, type Field, oneOf } from '../scenarios/fields.ts';
-import { type AnyModel, type Stage, type Step, type StepKind, stepKind } from '../scenarios/model.ts';
+import {
+  type AnyModel,
+  type ScenarioContext,
+  type Step,
+  type StepKind,
+  stepKind,
+} from '../scenarios/model.ts';
 
 /**
  * The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported`
  * the steps are played again without `optional` parts.
  */
-export interface LibraryStage
+export interface LibraryScenarioContext
   extends Comparisons,
     LibraryCalls,
-    Pick<Stage, 'enforces' | 'noteGap' | 'skipStep'> {
+    Pick<ScenarioContext, 'enforces' | 'noteGap' | 'skipStep'> {
   /**
    * Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case
    * says so.
@@ -52,7 +58,7 @@ export interface LibraryModel<State = unknown>
   /** A failure lists its steps, because the last request has the state of only one of several nodes. */
   readonly showsSteps?: boolean;
   readonly optional?: OptionalParts;
-  begin(stage: LibraryStage): Promise<State>;
+  begin(context: LibraryScenarioContext): Promise<State>;
 }
 
 /** For each part that a library may not support, what remains of a step without it. */
@@ -72,8 +78,10 @@ export type Magnitude = keyof typeof magnitudes;
 export const magnitude: Field<Magnitude> = oneOf(...(Object.keys(magnitudes) as Magnitude[]));
 
 /** Defines the step that moves the numbers of later operations near another magnitude. */
-export const renumbering = <State extends { readonly stage: LibraryStage }>(count: number): StepKind<State> =>
-  stepKind(count, { near: magnitude, place: between(0, 5) }, async ({ stage }, to) => stage.renumber(to));
+export const renumbering = <State extends { readonly context: LibraryScenarioContext }>(
+  count: number,
+): StepKind<State> =>
+  stepKind(count, { near: magnitude, place: between(0, 5) }, async ({ context }, to) => context.renumber(to));
 
 /** For the model's own numbers, which are safe integers. Small and large ones then meet in one request. */
 export const int64Boundary: Field<number> = oneOf(1_000, 2 ** 31, 2 ** 32, 10 ** 13, 2 ** 52);

@@ -21,10 +21,10 @@ import {
   truncate,
 } from './checked-log.ts';
 import { LastWrite } from './last-write.ts';
-import { type LibraryModel, type LibraryStage, magnitude, magnitudes } from './library-model.ts';
+import { type LibraryModel, type LibraryScenarioContext, magnitude, magnitudes } from './library-model.ts';
 import { damageFile, damages, fileEndingWith, isSegment } from './log-damage.ts';
 
-type State = LogState<LibraryStage>;
+type State = LogState<LibraryScenarioContext>;
 
 /** With the first nearly every batch rolls; the others exceed a usual interval of the offset index. */
 const segmentSizes = [200, 1_000, 20_000, 1_000_000] as const;
@@ -56,20 +56,20 @@ const readOutside = stepKind(2, { beyond: oneOf(1, 2, -1, 2 ** 32) }, async (sta
 });
 
 const cutBack = stepKind(2, { batches: between(1, 6) }, async (state: State, step) => {
-  const { stage, batches } = state;
+  const { context, batches } = state;
   const count = batches.length;
-  if (!stage.offers('log.truncate')) return stage.skipStep('the library does not offer log.truncate');
+  if (!context.offers('log.truncate')) return context.skipStep('the library does not offer log.truncate');
   // A log may know its start offset only from its first batch.
   if (count === 0 || (state.startOffset > 0n && step.batches >= count))
-    return stage.skipStep('the log has too few batches');
+    return context.skipStep('the log has too few batches');
 
   await truncate(state, step.batches);
-  if (batches.length === count) stage.skipStep('the library does not support this truncation');
+  if (batches.length === count) context.skipStep('the library does not support this truncation');
 });
 
 const restart = stepKind(1, { near: magnitude, below: between(1, 12) }, async (state: State, step) => {
   const startOffset = magnitudes[step.near].int64 - BigInt(step.below);
-  const { skipStep } = state.stage;
+  const { skipStep } = state.context;
   if (startOffset <= endOf(state)) skipStep('the log already ends beyond that offset', { do: 'flush' });
   else if (await restartAt(state, startOffset)) await append(state);
   else
@@ -110,21 +110,21 @@ const withoutDamage = (flushes: boolean): Step[] => [
  */
 const damaging = (name: keyof typeof damages) =>
   stepKind(name === 'cut' ? 2 : 1, { bytes: between(1, 100) }, async (state: State, { bytes }) => {
-    const { stage, batches } = state;
+    const { context, batches } = state;
     const { requirement, losesBatch } = damages[name];
     await flush(state);
     await append(state, 2);
     const last = batches.at(-1)!;
-    const isBuffered = name !== 'flip' && fileEndingWith(stage.directory, last) === undefined;
+    const isBuffered = name !== 'flip' && fileEndingWith(context.directory, last) === undefined;
     if (isBuffered) await flush(state);
     await crash(state);
 
-    const file = fileEndingWith(stage.directory, last);
+    const file = fileEndingWith(context.directory, last);
     const isDamaged = file !== undefined && (!isBuffered || isSegment(file));
     if (isDamaged) {
       damageFile(file, damages[name], last, bytes);
-      stage.noteDamage(damages[name].event);
-    } else stage.skipStep(whyUndamaged(name, file), ...withoutDamage(isBuffered));
+      context.noteDamage(damages[name].event);
+    } else context.skipStep(whyUndamaged(name, file), ...withoutDamage(isBuffered));
 
     if (isDamaged && losesBatch) batches.pop();
     state.flushed = Math.min(state.flushed, batches.length);
@@ -145,23 +145,23 @@ function whyUndamaged(name: keyof typeof damages, file: string | undefined): str
 
 /** A crash during a write, in any format. The batch is complete if only bytes behind it are lost. */
 const tearWrite = stepKind(2, { bytes: between(1, 100) }, async (state: State, { bytes }) => {
-  const { stage } = state;
+  const { context } = state;
   await flush(state);
-  const lastWrite = new LastWrite(stage.directory);
+  const lastWrite = new LastWrite(context.directory);
   await append(state, 2);
   const isBuffered = !lastWrite.hasBegun;
-  if (isBuffered) await stage.ask('log.flush', {});
+  if (isBuffered) await context.ask('log.flush', {});
 
   if (await lastWrite.tear(async () => await crash(state), bytes))
-    stage.noteDamage('the end of the last write is lost');
-  else stage.skipStep('the library did more than append to a file', ...withoutDamage(isBuffered));
+    context.noteDamage('the end of the last write is lost');
+  else context.skipStep('the library did more than append to a file', ...withoutDamage(isBuffered));
   await open(state);
   await append(state);
 });
 
 const flushStep = stepKind(3, {}, async (state: State) => {
   await flush(state);
-  if (!state.stage.offers('log.flush')) state.stage.skipStep('the library does not offer log.flush');
+  if (!state.context.offers('log.flush')) state.context.skipStep('the library does not offer log.flush');
 });
 
 export const log: LibraryModel<State> = {
@@ -190,7 +190,7 @@ export const log: LibraryModel<State> = {
       'tear-write': tearWrite,
     },
   },
-  begin: async (stage) => await newLog(stage, segmentSizes[0]),
+  begin: async (context) => await newLog(context, segmentSizes[0]),
   async end(state) {
     await readEveryOffset(state, 'PRD-009');
     await flush(state);

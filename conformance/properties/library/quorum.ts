@@ -13,7 +13,7 @@ import {
   expectCommitted,
   int32Boundary,
   type LibraryModel,
-  type LibraryStage,
+  type LibraryScenarioContext,
   renumbering,
 } from './library-model.ts';
 import { nth } from './lists.ts';
@@ -38,7 +38,7 @@ interface Voter {
 }
 
 interface State {
-  readonly stage: LibraryStage;
+  readonly context: LibraryScenarioContext;
   network: Network;
   voters: readonly Voter[];
   leadersByEpoch: Map<number, number>;
@@ -49,7 +49,7 @@ const clusterId = 'cluster';
 const observerId = 9;
 
 /** Returns the initial state of a quorum of this size, without a leader. */
-const formed = (size: number): Omit<State, 'stage'> => ({
+const formed = (size: number): Omit<State, 'context'> => ({
   network: new Network(),
   voters: Array.from({ length: size }, (_, at) => ({
     id: at + 1,
@@ -98,7 +98,11 @@ function voteByRule(args: Vote): Voted {
 }
 
 /** Checks a voter's answer to a vote and its new state. */
-function expectVote({ check, occurred }: LibraryStage, args: Vote, { state, response }: Voted): void {
+function expectVote(
+  { check, occurred }: LibraryScenarioContext,
+  args: Vote,
+  { state, response }: Voted,
+): void {
   const { candidateEpoch, candidateId, preVote } = args.input;
   const { voteGranted } = response;
   const before = inEpochOf(args);
@@ -139,14 +143,14 @@ function expectVote({ check, occurred }: LibraryStage, args: Vote, { state, resp
 
 /** Asks a voter for its vote, checks the answer, and updates its state. */
 async function vote(
-  { stage, voters }: State,
+  { context, voters }: State,
   voter: Voter,
   input: Vote['input'],
 ): Promise<Voted['response'] | undefined> {
   const config = { nodeId: voter.id, voters: voters.map(({ id }) => id), clusterId, ...endOf(voter) };
   const args = { config, state: voter.state, input };
-  const answer = await stage.ask('quorum.vote', args);
-  if (answer) expectVote(stage, args, answer);
+  const answer = await context.ask('quorum.vote', args);
+  if (answer) expectVote(context, args, answer);
   else if (input.preVote) return undefined;
   const { state, response } = answer ?? voteByRule(args);
   voter.state = state;
@@ -155,14 +159,14 @@ async function vote(
 
 /** Makes an elected voter the leader, and checks that its epoch has no other one. */
 function lead(state: State, voter: Voter): void {
-  const { stage, leadersByEpoch, committed } = state;
+  const { context, leadersByEpoch, committed } = state;
   const { epoch } = voter.state;
-  if (stage.offers('quorum.vote'))
-    stage.check('QUO-055', `the leader of epoch ${epoch}`, voter.id, leadersByEpoch.get(epoch) ?? voter.id);
+  if (context.offers('quorum.vote'))
+    context.check('QUO-055', `the leader of epoch ${epoch}`, voter.id, leadersByEpoch.get(epoch) ?? voter.id);
   leadersByEpoch.set(epoch, voter.id);
   // Late votes may elect a leader whose epoch has already passed.
   if (committed.every((each) => each < epoch))
-    expectCommitted(stage, 'QUO-062', `the new leader ${voter.id}`, voter.log, committed);
+    expectCommitted(context, 'QUO-062', `the new leader ${voter.id}`, voter.log, committed);
   voter.state = { epoch, leaderId: voter.id, votedId: -1 };
   voter.leadership = { epoch, startOffset: voter.log.length, state: { followers: [] }, fetched: new Map() };
   voter.log.push(epoch);
@@ -174,9 +178,9 @@ const campaign = stepKind(
   16,
   { node: between(0, 4), requests: fates, responses: fates, preVote: oneOf(false, false, false, true) },
   async (state: State, step) => {
-    const { network, voters, stage } = state;
+    const { network, voters, context } = state;
     const { preVote } = step;
-    if (preVote && !stage.enforces('QUO-007')) return;
+    if (preVote && !context.enforces('QUO-007')) return;
     const candidate = nth(voters, step.node)!;
     if (!preVote) candidate.state = { epoch: candidate.state.epoch + 1, leaderId: -1, votedId: candidate.id };
     const { epoch } = candidate.state;
@@ -209,7 +213,7 @@ async function commit(
   replicaId: number,
   offset: number,
 ): Promise<void> {
-  const { stage } = state;
+  const { context } = state;
   const { fetched, startOffset, epoch } = leadership;
   // A follower has one Fetch at a time, so an earlier one cannot arrive after a later one.
   if (leader.state.epoch !== epoch || offset < (fetched.get(replicaId) ?? 0)) return;
@@ -218,7 +222,7 @@ async function commit(
   const ends = voters.map((id) => (id === leader.id ? leader.log.length : (fetched.get(id) ?? 0)));
   const replicated = ends.sort((a, b) => b - a)[majorityOf(state) - 1]!;
   const expected = replicated > startOffset ? replicated : -1;
-  const answer = await stage.ask('quorum.commit', {
+  const answer = await context.ask('quorum.commit', {
     config: {
       nodeId: leader.id,
       voters,
@@ -231,9 +235,9 @@ async function commit(
   if (answer) {
     const highWatermark = Number(answer.response.highWatermark);
     const what = `the high watermark of node ${leader.id}`;
-    stage.check.atMost('QUO-005', what, highWatermark, expected);
-    stage.check('QUO-081', what, highWatermark, expected);
-    stage.occurred({ 'QUO-005': offset > Math.max(expected, 0), 'QUO-081': expected > 0 });
+    context.check.atMost('QUO-005', what, highWatermark, expected);
+    context.check('QUO-081', what, highWatermark, expected);
+    context.occurred({ 'QUO-005': offset > Math.max(expected, 0), 'QUO-081': expected > 0 });
     leadership.state = answer.state;
   }
   if (expected > state.committed.length) state.committed = leader.log.slice(0, expected);
@@ -311,6 +315,6 @@ export const quorum: LibraryModel<State> = {
     renumber: renumbering(12),
     deliver: delivering(16),
   },
-  begin: async (stage) => ({ stage, ...formed(3) }),
+  begin: async (context) => ({ context, ...formed(3) }),
   end: async ({ network }) => await network.deliverAll(),
 };

@@ -39,7 +39,7 @@ function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean]
  * Checks the number of segments that retention has deleted. The rules may be applied in any order: each
  * demands its own segments, and together they limit the number.
  */
-function expectDeleted({ stage: { check, occurred } }: DrawnLog, args: Args, deleted: number): void {
+function expectDeleted({ context: { check, occurred } }: DrawnLog, args: Args, deleted: number): void {
   const { segments } = args;
   const countWhile = (goes: (at: number) => boolean): number =>
     [...segments.keys(), segments.length].find((at) => at === segments.length || !goes(at))!;
@@ -102,14 +102,14 @@ const apply = stepKind(
       highWatermark: String(highWatermark),
       logEndOffset: String(log.endOffset),
     };
-    const answer = await log.stage.ask('retention.apply', args);
+    const answer = await log.context.ask('retention.apply', args);
     if (answer === undefined) return;
     const { deletedSegments, logStartOffset } = answer;
     expectDeleted(log, args, deletedSegments);
     log.segments.splice(0, deletedSegments);
     if (log.segments.length === 0) log.segments.push({ baseOffset: log.endOffset, batches: [] });
     const expected = Math.max(startOffset, log.segments[0]!.baseOffset);
-    log.stage.check('RET-001', 'the log start offset', logStartOffset, String(expected), 'offset');
+    log.context.check('RET-001', 'the log start offset', logStartOffset, String(expected), 'offset');
   },
 );
 
@@ -124,6 +124,6 @@ export const retention: LibraryModel<DrawnLog> = {
     write: writing(70, oneOf(0)),
     apply,
   },
-  begin: async (stage) => new DrawnLog(stage),
+  begin: async (context) => new DrawnLog(context),
   end: noFinalChecks,
 };

@@ -9,7 +9,7 @@ import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import { ClassicMember, type Flaw } from './classic-member.ts';
 import { ClassicGroup, rebalanceInProgress } from './classic-rebalance.ts';
 
@@ -20,7 +20,7 @@ const flaw = oneOf<Flaw>('none', 'none', 'generation', 'member');
 const refusals = { none: 0, generation: 22, member: 25 } as const;
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly group: ClassicGroup;
   readonly topic: string;
   committed: bigint;
@@ -44,34 +44,40 @@ async function joinAsNew(
   protocols: readonly string[],
   version: number,
 ): Promise<void> {
-  const { stage, group } = state;
-  const isStatic = at === staticMember && stage.version('JoinGroup', 5) >= 5;
-  const one = new ClassicMember(stage, group.id, {
+  const { context, group } = state;
+  const isStatic = at === staticMember && context.version('JoinGroup', 5) >= 5;
+  const one = new ClassicMember(context, group.id, {
     protocols,
     topic: `t${state.counter++}`,
     instanceId: isStatic ? 'static' : undefined,
   });
   if (group.common(protocols).length > 0) return await group.admit(at, one, version);
-  let answer = await stage.client.request(...one.joinRequest(version));
+  let answer = await context.client.request(...one.joinRequest(version));
   if (answer.errorCode === 79) {
     one.id = answer.memberId as string;
-    answer = await stage.client.request(...one.joinRequest(version));
+    answer = await context.client.request(...one.joinRequest(version));
     // A rebalance would wait for the client that has got this id.
     await one.leave(0);
   }
-  stage.check.errorCode('GRP-008.2', 'JoinGroup without a common protocol', answer.errorCode, 23);
+  context.check.errorCode('GRP-008.2', 'JoinGroup without a common protocol', answer.errorCode, 23);
 }
 
 /**
  * Checks that a follower of a stable group that changes nothing gets its generation again. So does a new
  * process of a static member.
  */
-async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
+async function joinUnchanged({ context, group }: State, one: ClassicMember, version: number): Promise<void> {
   const rule = one.id === '' ? 'GRP-013' : 'GRP-005';
-  const { errorCode, generationId, memberId } = await stage.client.call(...one.joinRequest(version));
-  stage.check.success(`${rule}.1`, 'generation', [errorCode, generationId], one.generation, 'cluster-state');
+  const { errorCode, generationId, memberId } = await context.client.call(...one.joinRequest(version));
+  context.check.success(
+    `${rule}.1`,
+    'generation',
+    [errorCode, generationId],
+    one.generation,
+    'cluster-state',
+  );
   one.id ||= memberId;
-  group.expectAssignment(rule, one, await stage.client.request(...one.syncRequest(version)));
+  group.expectAssignment(rule, one, await context.client.request(...one.syncRequest(version)));
 }
 
 const protocols = oneOf('range', 'range sticky', 'sticky range', 'range sticky', 'sticky range', 'sticky');
@@ -106,16 +112,16 @@ const sync = stepKind(
   12,
   { member, flaw, leavesOut: oneOf(null, null, 0, 1, 2), version: between(0, 5) },
   async (state: State, step) => {
-    const { stage, group } = state;
+    const { context, group } = state;
     const one = idle(state, step.member);
     if (one === undefined) return;
     const isJoining = group.phase === 'PreparingRebalance';
     if (!isJoining && step.flaw === 'none')
       return await group.sync(one, step.version, group.members.get(step.leavesOut ?? -1));
-    const { errorCode } = await stage.client.request(
+    const { errorCode } = await context.client.request(
       ...one.syncRequest(step.version, [], isJoining ? 'none' : step.flaw),
     );
-    stage.check.errorCode('GRP-014', 'SyncGroup', errorCode, errorFor(state.group, step.flaw));
+    context.check.errorCode('GRP-014', 'SyncGroup', errorCode, errorFor(state.group, step.flaw));
   },
 );
 
@@ -124,25 +130,25 @@ const heartbeat = stepKind(8, { member, flaw, version: between(0, 4) }, async (s
   if (one === undefined) return;
   const isJoining = state.group.phase === 'PreparingRebalance';
   const errorCode = await one.heartbeat(step.version, isJoining ? 'none' : step.flaw);
-  state.stage.check.errorCode('GRP-006.1', 'Heartbeat', errorCode, errorFor(state.group, step.flaw));
+  state.context.check.errorCode('GRP-006.1', 'Heartbeat', errorCode, errorFor(state.group, step.flaw));
 });
 
 /** Checks that the committed offset is that of the model. */
-async function verifyOffset({ stage, group, topic, committed }: State, rule: RequirementId): Promise<void> {
-  const { committedOffset } = await fetchStableOffset(stage.client, group.id, topic);
-  stage.check(rule, 'the committed offset', committedOffset, committed);
+async function verifyOffset({ context, group, topic, committed }: State, rule: RequirementId): Promise<void> {
+  const { committedOffset } = await fetchStableOffset(context.client, group.id, topic);
+  context.check(rule, 'the committed offset', committedOffset, committed);
 }
 
 /** While the members are joining, a broker may accept a commit or not. */
 const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (state: State, step) => {
-  const { stage, group, topic } = state;
+  const { context, group, topic } = state;
   const one = idle(state, step.member);
   if (one === undefined) return;
   const offset = BigInt(state.counter++);
   const used = group.phase === 'Stable' ? step.flaw : 'none';
   const errorCode = await one.commit(topic, offset, step.version, used);
   if (group.phase !== 'PreparingRebalance')
-    stage.check.errorCode(
+    context.check.errorCode(
       'GOF-005.1',
       'OffsetCommit',
       errorCode,
@@ -156,18 +162,23 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
  * The last member stays, because a broker may wait for seconds before the first rebalance of an empty group.
  */
 const leave = stepKind(3, { member, version: between(0, 5) }, async (state: State, step) => {
-  const { stage, group } = state;
+  const { context, group } = state;
   const one = idle(state, step.member);
   if (one === undefined || group.members.size === 1) return;
-  stage.check.errorCode('GRP-016.1', 'LeaveGroup', await one.leave(step.version));
+  context.check.errorCode('GRP-016.1', 'LeaveGroup', await one.leave(step.version));
   group.members.delete(step.member);
   await group.rebalanceBegins('GRP-016');
-  stage.check.errorCode('GRP-006.2', 'a Heartbeat after LeaveGroup', await one.heartbeat(0), refusals.member);
+  context.check.errorCode(
+    'GRP-006.2',
+    'a Heartbeat after LeaveGroup',
+    await one.heartbeat(0),
+    refusals.member,
+  );
 });
 
 /** A new process of the static member takes its place, and the others see nothing of it. */
 const replace = stepKind(2, { version: joinVersion }, async (state: State, step) => {
-  const { stage, group } = state;
+  const { context, group } = state;
   await group.settle();
   const one = group.members.get(staticMember);
   // With several favourites the coordinator may choose another protocol, which needs a rebalance.
@@ -175,20 +186,20 @@ const replace = stepKind(2, { version: joinVersion }, async (state: State, step)
   const asFormer = one.heartbeatRequest();
   one.id = '';
   await joinUnchanged(state, one, step.version);
-  for (const each of group.all) stage.check.errorCode('GRP-013.2', 'Heartbeat', await each.heartbeat());
-  stage.check.errorCode(
+  for (const each of group.all) context.check.errorCode('GRP-013.2', 'Heartbeat', await each.heartbeat());
+  context.check.errorCode(
     'GRP-012',
     'a Heartbeat of the former process',
-    (await stage.client.request(...asFormer)).errorCode,
+    (await context.client.request(...asFormer)).errorCode,
     82,
   );
 });
 
 /** Checks the state, the protocol and the members in DescribeGroups against the model. */
-async function verifyDescription({ stage, group }: State, step?: { version: number }): Promise<void> {
+async function verifyDescription({ context, group }: State, step?: { version: number }): Promise<void> {
   if (group.phase === 'Empty') return;
   const { groupState, protocolData, members } = await group.describe(step?.version);
-  stage.check(
+  context.check(
     'GRP-022.1',
     'the state and the number of members',
     [groupState, asList(members).length],
@@ -202,7 +213,7 @@ async function verifyDescription({ stage, group }: State, step?: { version: numb
   const expected = group.all.map(
     (one) => `${one.id} ${text(one.metadataFor(group.protocol))} ${one.assignment}`,
   );
-  stage.check(
+  context.check(
     'GRP-022.2',
     'the protocol and the members',
     [protocolData, found.sort()],
@@ -211,20 +222,20 @@ async function verifyDescription({ stage, group }: State, step?: { version: numb
 }
 
 const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, fault) => {
-  const { stage, group, topic } = state;
+  const { context, group, topic } = state;
   await group.settle();
-  const node = await stage.client.coordinatorOf('group', group.id);
+  const node = await context.client.coordinatorOf('group', group.id);
   await interrupt(
-    stage,
+    context,
     fault,
     node,
     group.all.map((one) => one.heartbeatRequest()),
   );
-  await stage.client.leaderOf(topic);
+  await context.client.leaderOf(topic);
   await verifyOffset(state, 'GOF-001');
   for (const one of group.all) {
-    group.expectAssignment('GRP-017', one, await stage.client.request(...one.syncRequest(5)));
-    stage.check.errorCode('GRP-017', 'Heartbeat', await one.heartbeat());
+    group.expectAssignment('GRP-017', one, await context.client.request(...one.syncRequest(5)));
+    context.check.errorCode('GRP-017', 'Heartbeat', await one.heartbeat());
   }
   if (group.leader === undefined) return;
   await verifyDescription(state);
@@ -267,12 +278,12 @@ export const classicGroups: Model<State> = {
   },
   faults: { checks: ['GRP-017', 'GOF-001'], steps: duringHeartbeat },
 
-  async begin(stage) {
-    const topic = stage.topicName();
-    await stage.client.createTopic(topic);
+  async begin(context) {
+    const topic = context.topicName();
+    await context.client.createTopic(topic);
     return {
-      stage,
-      group: new ClassicGroup(stage, (await findGroup(stage)).id),
+      context,
+      group: new ClassicGroup(context, (await findGroup(context)).id),
       topic,
       committed: -1n,
       counter: 0,

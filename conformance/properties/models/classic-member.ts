@@ -7,7 +7,7 @@ import { ClassicRequests, subscription } from '../../testkit/groups/classic-requ
 import type { Request, RequestOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Sent } from '../scenarios/concurrent-requests.ts';
-import type { Stage } from '../scenarios/model.ts';
+import type { ScenarioContext } from '../scenarios/model.ts';
 
 /** Longer than a scenario, so that no member is removed by a timer. */
 const timeoutMs = 300_000;
@@ -29,11 +29,15 @@ export class ClassicMember {
   /** The response to that request, if it has arrived before the model expected it. */
   earlyAnswer: Tree | undefined;
   readonly instanceId: string | undefined;
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #groupId: string;
 
-  constructor(stage: Stage, groupId: string, own: Pick<ClassicMember, 'protocols' | 'topic' | 'instanceId'>) {
-    this.#stage = stage;
+  constructor(
+    context: ScenarioContext,
+    groupId: string,
+    own: Pick<ClassicMember, 'protocols' | 'topic' | 'instanceId'>,
+  ) {
+    this.#context = context;
     this.#groupId = groupId;
     this.protocols = own.protocols;
     this.topic = own.topic;
@@ -46,7 +50,7 @@ export class ClassicMember {
   }
 
   joinRequest(wanted: number): Request<'JoinGroup'> {
-    const version = this.#stage.version('JoinGroup', Math.max(wanted, this.instanceId ? 5 : 0));
+    const version = this.#context.version('JoinGroup', Math.max(wanted, this.instanceId ? 5 : 0));
     const protocols = this.protocols.map((name) => ({ name, metadata: this.metadataFor(name) }));
     return this.#requests('none', version >= 5).joinRequest(version, { protocols });
   }
@@ -56,34 +60,34 @@ export class ClassicMember {
     assignments: RequestOf<'SyncGroup'>['assignments'] = [],
     flaw?: Flaw,
   ): Request<'SyncGroup'> {
-    return this.#requests(flaw).syncRequest(this.#stage.version('SyncGroup', wanted), this.protocol, {
+    return this.#requests(flaw).syncRequest(this.#context.version('SyncGroup', wanted), this.protocol, {
       assignments,
     });
   }
 
   heartbeatRequest(wanted = 4, flaw?: Flaw): Request<'Heartbeat'> {
-    return this.#requests(flaw).heartbeatRequest(this.#stage.version('Heartbeat', wanted));
+    return this.#requests(flaw).heartbeatRequest(this.#context.version('Heartbeat', wanted));
   }
 
   /** Sends Heartbeat, perhaps with a flaw, and returns the error code. */
   async heartbeat(wanted?: number, flaw?: Flaw): Promise<number> {
-    return (await this.#stage.client.call(...this.heartbeatRequest(wanted, flaw))).errorCode;
+    return (await this.#context.client.call(...this.heartbeatRequest(wanted, flaw))).errorCode;
   }
 
   /** Sends OffsetCommit, perhaps with a flaw, and returns the error code. */
   async commit(topic: string, offset: bigint, wanted: number, flaw: Flaw): Promise<number> {
     const request = this.#requests(flaw).commitRequest(
-      this.#stage.version('OffsetCommit', wanted),
+      this.#context.version('OffsetCommit', wanted),
       topic,
       offset,
     );
-    return errorCodeOf('OffsetCommit', await this.#stage.client.call(...request));
+    return errorCodeOf('OffsetCommit', await this.#context.client.call(...request));
   }
 
   /** Sends LeaveGroup, and returns the error code. */
   async leave(wanted: number): Promise<number | undefined> {
-    const version = this.#stage.version('LeaveGroup', Math.max(wanted, this.instanceId ? 3 : 0));
-    const response = await this.#stage.client.call(
+    const version = this.#context.version('LeaveGroup', Math.max(wanted, this.instanceId ? 3 : 0));
+    const response = await this.#context.client.call(
       ...this.#requests().leaveRequest(version, { byInstanceId: true }),
     );
     return version >= 3 ? response.members?.[0]?.errorCode : response.errorCode;

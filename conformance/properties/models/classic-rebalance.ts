@@ -8,7 +8,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import { bytes, text } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendInOrder } from '../scenarios/concurrent-requests.ts';
-import type { Stage } from '../scenarios/model.ts';
+import type { ScenarioContext } from '../scenarios/model.ts';
 import type { ClassicMember } from './classic-member.ts';
 
 export const rebalanceInProgress = 27;
@@ -27,10 +27,10 @@ export class ClassicGroup {
   phase: Phase = 'Empty';
   leader: ClassicMember | undefined;
   protocol = '';
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
 
-  constructor(stage: Stage, id: string) {
-    this.#stage = stage;
+  constructor(context: ScenarioContext, id: string) {
+    this.#context = context;
     this.id = id;
   }
 
@@ -72,7 +72,7 @@ export class ClassicGroup {
       if (length < this.members.size) await this.#pollFirstJoin(one, version);
       return length;
     };
-    await this.#stage.reaches('GRP-022.1', 'the number of members', count, this.members.size);
+    await this.#context.reaches('GRP-022.1', 'the number of members', count, this.members.size);
     await this.rebalanceBegins('GRP-006');
   }
 
@@ -84,7 +84,7 @@ export class ClassicGroup {
 
   /** Checks that the members learn of a rebalance, and completes it if all of them have joined. */
   async rebalanceBegins(requirement: RequirementId): Promise<void> {
-    const { check, reaches } = this.#stage;
+    const { check, reaches } = this.#context;
     const isNew = this.phase !== 'PreparingRebalance';
     this.phase = this.members.size === 0 ? 'Empty' : 'PreparingRebalance';
     for (const one of this.all.filter(({ waiting }) => waiting?.[0]?.request[0] === 'SyncGroup'))
@@ -132,7 +132,7 @@ export class ClassicGroup {
 
   /** Checks that a SyncGroup response has the member's assignment. */
   expectAssignment(requirement: RequirementId, one: ClassicMember, { errorCode, assignment }: Tree): void {
-    this.#stage.check.success(
+    this.#context.check.success(
       requirement,
       'assignment of SyncGroup',
       [errorCode, text(assignment ?? bytes(''))],
@@ -149,7 +149,7 @@ export class ClassicGroup {
 
   /** Returns the group's row of DescribeGroups. */
   async describe(wanted = 5): Promise<Tree> {
-    const { client, version } = this.#stage;
+    const { client, version } = this.#context;
     return (
       asList(
         (await client.call('DescribeGroups', version('DescribeGroups', wanted), { groups: [this.id] }))
@@ -162,8 +162,8 @@ export class ClassicGroup {
   async #takeId(one: ClassicMember, wanted: number): Promise<void> {
     const request = one.joinRequest(wanted);
     if (request[1] < 4 || one.instanceId !== undefined) return;
-    const { errorCode, memberId } = await this.#stage.client.request(...request);
-    this.#stage.check.errorCode('GRP-003.1', 'JoinGroup without member id', errorCode, memberIdRequired);
+    const { errorCode, memberId } = await this.#context.client.request(...request);
+    this.#context.check.errorCode('GRP-003.1', 'JoinGroup without member id', errorCode, memberIdRequired);
     one.id = memberId as string;
   }
 
@@ -190,9 +190,11 @@ export class ClassicGroup {
 
   /** Sends a request of a member to the coordinator, without waiting for the response. */
   async #send(one: ClassicMember, request: Request): Promise<void> {
-    one.waiting = await sendInOrder(this.#stage, await this.#stage.client.coordinatorOf('group', this.id), [
-      request,
-    ]);
+    one.waiting = await sendInOrder(
+      this.#context,
+      await this.#context.client.coordinatorOf('group', this.id),
+      [request],
+    );
   }
 
   /** Awaits the response to a member's waiting request. */
@@ -207,7 +209,7 @@ export class ClassicGroup {
    * Checks the answers to JoinGroup, which are in the order of the members, and adopts the new generation.
    */
   #joined(answers: readonly Tree[]): void {
-    const { check } = this.#stage;
+    const { check } = this.#context;
     const { all } = this;
     const { generationId, protocolName, leader } = answers[0]!;
     for (const [at, answer] of answers.entries()) {

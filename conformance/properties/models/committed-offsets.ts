@@ -13,7 +13,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { askAtOnce, askInOrder, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 
 const partitions = [0, 1];
 const group = between(0, 1);
@@ -41,7 +41,7 @@ const allPlaces: readonly Place[] = [0, 1].flatMap((topic) =>
 );
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly topics: { readonly name: string; readonly topicId: string }[];
   readonly groups: readonly { readonly id: string; readonly offsets: Map<string, Stored> }[];
   /** The commits that OffsetFetch has returned with all their fields. */
@@ -93,10 +93,14 @@ function commitRequest(state: State, at: number, offsets: readonly Offset[], ver
 }
 
 /** Returns what OffsetFetch must show after this commit. No OffsetFetch below version 5 shows the epoch. */
-const storedBy = ({ stage }: State, { offset, metadata, leaderEpoch }: Offset, version: number): Stored => ({
+const storedBy = (
+  { context }: State,
+  { offset, metadata, leaderEpoch }: Offset,
+  version: number,
+): Stored => ({
   offset,
   metadata: metadata ?? '',
-  leaderEpoch: version >= 6 && stage.version('OffsetFetch', newest) >= 5 ? leaderEpoch : -1,
+  leaderEpoch: version >= 6 && context.version('OffsetFetch', newest) >= 5 ? leaderEpoch : -1,
 });
 
 /**
@@ -109,15 +113,15 @@ async function fetchOffsets(
   wanted = newest,
   all = false,
 ): Promise<Map<string, Stored>> {
-  const { stage, groups } = state;
-  const version = stage.version('OffsetFetch', wanted);
+  const { context, groups } = state;
+  const version = context.version('OffsetFetch', wanted);
   const topics = all
     ? null
     : state.topics.map((topic) => ({ ...named(topic, version), partitionIndexes: partitions }));
   const { id } = groups[at]!;
   const asked =
     version >= 8 ? { groups: groups.map((each) => ({ groupId: each.id, topics })) } : { groupId: id, topics };
-  const body = await stage.client.call('OffsetFetch', version, asked);
+  const body = await context.client.call('OffsetFetch', version, asked);
   const answer = version >= 8 ? asList(body.groups).find(({ groupId }) => groupId === id) : body;
   const stored = (row: Tree): Stored => ({
     offset: Number(row.committedOffset),
@@ -134,13 +138,13 @@ async function verify(
   requirement?: RequirementId,
   { version = newest, all = false } = {},
 ): Promise<void> {
-  const { stage, groups } = state;
-  const common = stage.version('OffsetFetch', version);
+  const { context, groups } = state;
+  const common = context.version('OffsetFetch', version);
   const isAll = all && common >= 2;
   const found = await fetchOffsets(state, at, common, isAll);
   const { offsets } = groups[at]!;
   if (isAll)
-    stage.check(
+    context.check(
       'GOF-002.2',
       'the partitions with offsets',
       [...found.keys()].sort(),
@@ -152,12 +156,12 @@ async function verify(
     const [actual, of] = [found.get(key), `of group ${at} for ${key}`];
     // A step that removes an offset has done so if the response has no row for it.
     const rule = actual === undefined && !offsets.has(key) ? ordinary : (requirement ?? ordinary);
-    stage.check(rule, `the offset ${of}`, actual?.offset, expected.offset, 'offset');
+    context.check(rule, `the offset ${of}`, actual?.offset, expected.offset, 'offset');
     // A step is to blame only for a value that was right before it.
     const stored = offsets.get(key);
     const blamed = stored && state.returned.has(stored) ? (requirement ?? ordinary) : ordinary;
-    stage.advise(blamed, `the metadata ${of}`, actual?.metadata, expected.metadata);
-    stage.advise(blamed, `the leader epoch ${of}`, actual?.leaderEpoch, expected.leaderEpoch);
+    context.advise(blamed, `the metadata ${of}`, actual?.metadata, expected.metadata);
+    context.advise(blamed, `the leader epoch ${of}`, actual?.leaderEpoch, expected.leaderEpoch);
     if (stored && version === newest && isDeepStrictEqual(actual, stored)) state.returned.add(stored);
   }
 }
@@ -169,8 +173,8 @@ async function commitOffsets(
   offsets: readonly Offset[],
   wanted: number,
 ): Promise<void> {
-  const { client, check } = state.stage;
-  const version = state.stage.version('OffsetCommit', wanted);
+  const { client, check } = state.context;
+  const version = state.context.version('OffsetCommit', wanted);
   const known = offsets.filter(({ partition }) => partitions.includes(partition));
   let rows = new Map<string, Tree>();
   await untilCommitted(client, async () => {
@@ -196,7 +200,7 @@ async function acceptOneOf(
   key: string,
   possible: readonly Stored[],
 ): Promise<void> {
-  const now = await state.stage.eventually(
+  const now = await state.context.eventually(
     async () => (await fetchOffsets(state, at)).get(key),
     (found) => found !== undefined,
   );
@@ -219,13 +223,13 @@ const commitTogether = stepKind(
     version: commitVersion,
   },
   async (state: State, step) => {
-    const { stage, groups } = state;
+    const { context, groups } = state;
     const { id, offsets } = groups[step.group]!;
-    const version = stage.version('OffsetCommit', step.version);
+    const version = context.version('OffsetCommit', step.version);
     const sent = step.contents.map((each) => ({ ...each, topic: step.topic, partition: step.partition }));
     const ask = step.connections === 'one' ? askInOrder : askAtOnce;
     const requests = sent.map((each) => commitRequest(state, step.group, [each], version));
-    const answers = await ask(stage, await stage.client.coordinatorOf('group', id), requests);
+    const answers = await ask(context, await context.client.coordinatorOf('group', id), requests);
     if (answers.some((answer) => partitionsIn(state, answer).get(keyOf(step))?.errorCode !== 0))
       await commitOffsets(state, step.group, sent.slice(-1), version);
     const stored = sent.map((each) => storedBy(state, each, version));
@@ -245,7 +249,7 @@ const deleteOffsets = stepKind(
   3,
   { group, places: listOf(recordOf(place), 1, 2) },
   async (state: State, step) => {
-    const { client } = state.stage;
+    const { client } = state.context;
     const { id, offsets } = state.groups[step.group]!;
     // A broker may forget a group that has neither members nor offsets.
     if (offsets.size === 0 || client.versions('OffsetDelete') === undefined) return;
@@ -259,7 +263,7 @@ const deleteOffsets = stepKind(
 );
 
 const deleteGroup = stepKind(2, { group, version: between(0, 2) }, async (state: State, step) => {
-  const { client, version } = state.stage;
+  const { client, version } = state.context;
   const { id, offsets } = state.groups[step.group]!;
   if (offsets.size === 0 || client.versions('DeleteGroups') === undefined) return;
   await client.call('DeleteGroups', version('DeleteGroups', step.version), { groupsNames: [id] });
@@ -268,7 +272,7 @@ const deleteGroup = stepKind(2, { group, version: between(0, 2) }, async (state:
 });
 
 /** Creates a topic, and returns its name and id. */
-async function newTopic({ client }: Stage, name: string): Promise<State['topics'][number]> {
+async function newTopic({ client }: ScenarioContext, name: string): Promise<State['topics'][number]> {
   return { name, ...(await client.createTopic(name, { partitions: partitions.length })) };
 }
 
@@ -277,34 +281,34 @@ async function newTopic({ client }: Stage, name: string): Promise<State['topics'
  * seen.
  */
 const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { topic }) => {
-  const { stage, topics, groups } = state;
+  const { context, topics, groups } = state;
   const { name } = topics[topic]!;
-  if (stage.client.versions('DeleteTopics') === undefined) return;
+  if (context.client.versions('DeleteTopics') === undefined) return;
   const witness: Offset = { topic, partition: 0, offset: 1, metadata: '', leaderEpoch: -1 };
   for (const at of groups.keys()) await commitOffsets(state, at, [witness], newest);
-  await stage.client.deleteTopic(name);
-  await existing(stage.client, [name], 0);
-  topics[topic] = await newTopic(stage, name);
+  await context.client.deleteTopic(name);
+  await existing(context.client, [name], 0);
+  topics[topic] = await newTopic(context, name);
   for (const [at, { offsets }] of groups.entries()) {
     for (const partition of partitions) offsets.delete(keyOf({ topic, partition }));
     const look = async (): Promise<unknown> => (await fetchOffsets(state, at, 7)).get(keyOf(witness))?.offset;
-    await stage.reaches('GOF-009.1', `the offset of group ${at} for ${keyOf(witness)}`, look, none.offset);
+    await context.reaches('GOF-009.1', `the offset of group ${at} for ${keyOf(witness)}`, look, none.offset);
     await verify(state, at, 'GOF-009');
   }
 });
 
 /** The offset of a commit without success is the new one or the one before; all others are as they were. */
 const duringCommit = interruptions('commit', { group, ...offset }, async (state: State, step, fault) => {
-  const { stage, groups, topics } = state;
+  const { context, groups, topics } = state;
   const { id, offsets } = groups[step.group]!;
   for (const at of groups.keys()) await verify(state, at);
-  const version = stage.version('OffsetCommit', newest);
-  const node = await stage.client.coordinatorOf('group', id);
-  const [answer] = await interrupt(stage, fault, node, [commitRequest(state, step.group, [step], version)]);
+  const version = context.version('OffsetCommit', newest);
+  const node = await context.client.coordinatorOf('group', id);
+  const [answer] = await interrupt(context, fault, node, [commitRequest(state, step.group, [step], version)]);
   // A coordinator refuses the offsets of topics that it has not heard of yet.
-  for (const { name } of topics) await stage.client.leaderOf(name);
+  for (const { name } of topics) await context.client.leaderOf(name);
   // Once a new coordinator has answered with RequireStable, its high watermark has caught up (AMB-GOF-2).
-  for (const each of groups) await fetchStableOffset(stage.client, each.id, topics[0]!.name);
+  for (const each of groups) await fetchStableOffset(context.client, each.id, topics[0]!.name);
   if (partitionsIn(state, answer).get(keyOf(step))?.errorCode === 0)
     offsets.set(keyOf(step), storedBy(state, step, version));
   await acceptOneOf(state, step.group, keyOf(step), [storedBy(state, step, version)]);
@@ -326,12 +330,15 @@ export const committedOffsets: Model<State> = {
   },
   faults: { checks: ['GOF-001'], steps: duringCommit },
 
-  async begin(stage) {
-    const topics = [await newTopic(stage, stage.topicName('a')), await newTopic(stage, stage.topicName('b'))];
+  async begin(context) {
+    const topics = [
+      await newTopic(context, context.topicName('a')),
+      await newTopic(context, context.topicName('b')),
+    ];
     const groups = [];
     for (const suffix of ['g', 'h'])
-      groups.push({ id: (await findGroup(stage, suffix)).id, offsets: new Map() });
-    return { stage, topics, groups, returned: new WeakSet() };
+      groups.push({ id: (await findGroup(context, suffix)).id, offsets: new Map() });
+    return { context, topics, groups, returned: new WeakSet() };
   },
 
   async end(state) {

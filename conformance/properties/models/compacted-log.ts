@@ -13,7 +13,7 @@ import {
 } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
-import type { Stage } from '../scenarios/model.ts';
+import type { ScenarioContext } from '../scenarios/model.ts';
 
 /** Returns the field that draws keyed records. A row without a size is a tombstone. */
 export const rowsField = (keys: number, mostRows: number) =>
@@ -30,7 +30,11 @@ export const offsetsOf = (records: readonly Pick<Content, 'offset'>[]): bigint[]
   records.map(({ offset }) => offset);
 
 /** Checks that each record that was found is one that was sent, unchanged and in order. */
-export function expectUnchanged({ check }: Stage, { sent }: Table, found: readonly Content[]): void {
+export function expectUnchanged(
+  { check }: ScenarioContext,
+  { sent }: Table,
+  found: readonly Content[],
+): void {
   const offsets = new Set(offsetsOf(found));
   check(
     'CMP-002',
@@ -42,7 +46,7 @@ export function expectUnchanged({ check }: Stage, { sent }: Table, found: readon
 
 /** Comes before the check of last values, which would report the same as a loss. */
 export function expectTombstones(
-  { check }: Stage,
+  { check }: ScenarioContext,
   records: readonly Content[],
   found: readonly Content[],
 ): void {
@@ -60,7 +64,7 @@ export function lastOfKeysLacking(records: readonly Content[], found: readonly C
 
 /** Closes the active segment, and restarts the broker while its cleaner may be at work. */
 export async function restartDuringCleaning(
-  { stage: { client, cluster }, table }: { stage: Stage; table: Table },
+  { context: { client, cluster }, table }: { context: ScenarioContext; table: Table },
   { how, waitMs }: { how: 'kill' | 'clean'; waitMs: number },
 ): Promise<void> {
   await table.close();

@@ -9,7 +9,7 @@ import type { Content } from '../../testkit/records/batches.ts';
 import { dataOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import {
   expectTombstones,
   expectUnchanged,
@@ -33,7 +33,7 @@ const rows = rowsField(8, 3);
 const waitMs = oneOf(0, 120, 400);
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly table: Table;
   readonly writers: readonly TransactionalWriter[];
   /** By offset; a record outside transactions has none. */
@@ -44,7 +44,7 @@ interface State {
  * Checks that a READ_COMMITTED consumer finds the last committed record of each key below the first open
  * transaction, and no other kind.
  */
-async function verify({ stage, table, transactions }: State): Promise<void> {
+async function verify({ context, table, transactions }: State): Promise<void> {
   const resultOf = ({ offset }: Content): Transaction['result'] =>
     transactions.get(offset)?.result ?? 'committed';
   const firstOpen = table.sent.findIndex((record) => resultOf(record) === 'open');
@@ -55,11 +55,11 @@ async function verify({ stage, table, transactions }: State): Promise<void> {
   const forbiddenIn = (found: readonly Content[]): bigint[] =>
     offsetsOf(found).filter((offset) => !allowed.has(offset));
   // Markers are written after EndTxn is answered: records may come late, but never too early.
-  const found = await stage.eventually(
-    async () => await committedIn(stage.client, table.topic),
+  const found = await context.eventually(
+    async () => await committedIn(context.client, table.topic),
     (now) => lastOfKeysLacking(visible, now).length === 0 || forbiddenIn(now).length > 0,
   );
-  stage.check(
+  context.check(
     'CMP-006',
     'the offsets of uncommitted records that a consumer gets',
     forbiddenIn(found),
@@ -68,21 +68,21 @@ async function verify({ stage, table, transactions }: State): Promise<void> {
   );
   const lacking = lastOfKeysLacking(visible, found);
   // A tombstone that the log has, and that this consumer does not get, was not removed.
-  if (lacking.length > 0) expectTombstones(stage, visible, dataOf(await table.read()));
-  stage.check(
+  if (lacking.length > 0) expectTombstones(context, visible, dataOf(await table.read()));
+  context.check(
     'CMP-006',
     'the offsets of last committed values that are missing',
     lacking,
     [],
     'lost-records',
   );
-  expectUnchanged(stage, table, found);
+  expectUnchanged(context, table, found);
 }
 
 const write = stepKind(16, { producer, rows, version: produceVersion }, async (state: State, step) => {
-  const { stage, table, writers, transactions } = state;
+  const { context, table, writers, transactions } = state;
   const writer = writers[step.producer]!;
-  const timestamp = await wallClock(stage.client);
+  const timestamp = await wallClock(context.client);
   const records = rowsFor(table, step.rows).map(([key, value]) => ({ key, value, timestamp }));
   const baseOffset = await writer.write(0, records, step.version);
   table.noteSent(records, baseOffset);
@@ -104,7 +104,7 @@ const end = stepKind(
 /** The cleaner may begin while transactions are open. */
 const roll = stepKind(4, { waitMs }, async (state: State, step) => {
   await state.table.close();
-  await state.stage.client.sleep(step.waitMs);
+  await state.context.client.sleep(step.waitMs);
   await verify(state);
 });
 
@@ -113,7 +113,7 @@ const roll = stepKind(4, { waitMs }, async (state: State, step) => {
  * remains.
  */
 async function cleanAll(state: State): Promise<void> {
-  const { stage, table, writers, transactions } = state;
+  const { context, table, writers, transactions } = state;
   for (const writer of writers) {
     await writer.end(true);
     await writer.untilCompleted();
@@ -121,8 +121,8 @@ async function cleanAll(state: State): Promise<void> {
   for (const [offset, { result }] of transactions) if (result === 'aborted') table.aborted.add(offset);
   const left = await leftAfterCleaning(table);
   const aborted = left.filter((offset) => table.aborted.has(offset));
-  stage.check('CMP-006', 'the offsets of aborted records that remain', aborted, [], 'cleaned-log');
-  stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
+  context.check('CMP-006', 'the offsets of aborted records that remain', aborted, [], 'cleaned-log');
+  context.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
   await verify(state);
 }
 
@@ -142,11 +142,11 @@ export const compactedTransactions: Model<State> = {
   steps: { write, 'write-without-transaction': writeWithout, end, roll, clean: stepKind(1, {}, cleanAll) },
   faults: { needsFlush: true, checks: ['TXN-011'], steps: { 'stop-during-cleaning': stop } },
 
-  async begin(stage) {
-    const table = await Table.create(stage, stage.topicName(), stage.durable);
+  async begin(context) {
+    const table = await Table.create(context, context.topicName(), context.durable);
     const writers = [];
-    for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(stage, table.topic, name));
-    return { stage, table, writers, transactions: new Map() };
+    for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(context, table.topic, name));
+    return { context, table, writers, transactions: new Map() };
   },
 
   end: cleanAll,

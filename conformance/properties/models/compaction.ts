@@ -7,7 +7,7 @@ import { codecs } from '../../testkit/records/batches.ts';
 import { dataOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { oneOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import {
   expectTombstones,
   expectUnchanged,
@@ -19,7 +19,7 @@ import {
 } from './compacted-log.ts';
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly table: Table;
 }
 
@@ -27,19 +27,19 @@ interface State {
 const waitMs = oneOf(0, 0, 50, 120, 400);
 
 /** Reads the log, and checks its records, the last value of each key and its end against the model. */
-async function verify({ stage, table }: State, lacking: RequirementId): Promise<void> {
+async function verify({ context, table }: State, lacking: RequirementId): Promise<void> {
   const found = dataOf(await table.read());
-  expectUnchanged(stage, table, found);
-  expectTombstones(stage, table.sent, found);
-  stage.check(
+  expectUnchanged(context, table, found);
+  expectTombstones(context, table.sent, found);
+  context.check(
     lacking,
     'the offsets of last values that are missing',
     lastOfKeysLacking(table.sent, found),
     [],
     'lost-records',
   );
-  const { offset } = await stage.client.listOffset(table.topic, 0, special.latest);
-  stage.check(
+  const { offset } = await context.client.listOffset(table.topic, 0, special.latest);
+  context.check(
     lacking === 'CMP-010' ? lacking : 'CMP-002',
     'the log end offset',
     offset,
@@ -53,9 +53,9 @@ const write = stepKind(
   async ({ table }: State, step) => await table.send(rowsFor(table, step.rows), { codec: step.codec }),
 );
 
-const roll = stepKind(3, { waitMs }, async ({ stage, table }: State, step) => {
+const roll = stepKind(3, { waitMs }, async ({ context, table }: State, step) => {
   await table.close();
-  await stage.client.sleep(step.waitMs);
+  await context.client.sleep(step.waitMs);
 });
 
 const stop = stepKind(2, { how: oneOf('kill', 'clean'), waitMs }, async (state: State, step) => {
@@ -71,11 +71,14 @@ export const compaction: Model<State> = {
   waitsFor: ['compaction'],
   steps: { write, roll, read: stepKind(4, {}, async (state: State) => await verify(state, 'CMP-001')) },
   faults: { needsFlush: true, checks: ['CMP-010'], steps: { 'stop-during-cleaning': stop } },
-  begin: async (stage) => ({ stage, table: await Table.create(stage, stage.topicName(), stage.durable) }),
+  begin: async (context) => ({
+    context,
+    table: await Table.create(context, context.topicName(), context.durable),
+  }),
 
   async end(state) {
     const left = await leftAfterCleaning(state.table);
-    state.stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
+    state.context.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
     await verify(state, 'CMP-001');
   },
 };

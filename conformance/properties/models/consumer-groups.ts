@@ -17,7 +17,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 
 const member = between(0, 2);
 const subscriptions = { both: [0, 1], first: [0], second: [1] } as const;
@@ -36,7 +36,7 @@ interface Member {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly groupId: string;
   readonly topics: readonly { readonly name: string; readonly id: string; partitions: number }[];
   readonly members: Map<number, Member>;
@@ -80,7 +80,7 @@ const requestOf = ({ groupId }: State, one: Member, fields: Tree): Request => [
 
 /** Checks the response to a heartbeat, and applies its epoch and assignment to the member. */
 function take(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
-  const { check } = state.stage;
+  const { check } = state.context;
   check.errorCode(requirement, 'a heartbeat', answer.errorCode);
   one.epoch = answer.memberEpoch as number;
   if (!answer.assignment) return;
@@ -99,7 +99,7 @@ async function heartbeat(
   fields: Tree,
   requirement: RequirementId = 'CGP-003',
 ): Promise<void> {
-  take(state, one, await state.stage.client.request(...requestOf(state, one, fields)), requirement);
+  take(state, one, await state.context.client.request(...requestOf(state, one, fields)), requirement);
 }
 
 /**
@@ -130,7 +130,7 @@ const subscribe = stepKind(
       await heartbeat(state, known, subscribed(state, known));
       return;
     }
-    const version = state.stage.version('ConsumerGroupHeartbeat', step.version);
+    const version = state.context.version('ConsumerGroupHeartbeat', step.version);
     const one: Member = {
       id: `member-${state.joined++}`,
       version,
@@ -163,16 +163,16 @@ const beat = stepKind(20, { beats: listOf(recordOf({ member, says }), 1, 4) }, a
 });
 
 /** Apache Kafka computes one assignment in a second at most. */
-const wait = stepKind(8, {}, async ({ stage }: State) => await stage.client.sleep(1_100));
+const wait = stepKind(8, {}, async ({ context }: State) => await context.client.sleep(1_100));
 
 /** Each member says what stands at its place in the list. */
 const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State, step) => {
-  const { stage, members, groupId } = state;
+  const { context, members, groupId } = state;
   const all = [...members.values()];
   const requests = [...members].map(([at, one]) =>
     requestOf(state, one, fieldsFor(state, one, step.says[at]!)),
   );
-  const answers = await askAtOnce(stage, await stage.client.coordinatorOf('group', groupId), requests);
+  const answers = await askAtOnce(context, await context.client.coordinatorOf('group', groupId), requests);
   for (const [at, answer] of answers.entries())
     if (!coordinatorErrors.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
 });
@@ -183,7 +183,7 @@ const commit = stepKind(
   { member, flaw: oneOf('none', 'later-epoch', 'unknown-member') },
   async (state: State, step) => {
     const {
-      stage: { client, check },
+      context: { client, check },
       groupId,
       topics,
     } = state;
@@ -202,7 +202,7 @@ const commit = stepKind(
 );
 
 const grow = stepKind(1, { topic: between(0, 1) }, async (state: State, step) => {
-  const { client } = state.stage;
+  const { client } = state.context;
   const topic = state.topics[step.topic]!;
   if (client.versions('CreatePartitions') === undefined) return;
   await settleGroup(state);
@@ -214,7 +214,7 @@ const grow = stepKind(1, { topic: between(0, 1) }, async (state: State, step) =>
 /** Checks that ConsumerGroupDescribe comes to list the members as the model has them. */
 async function verifyDescription(state: State, requirement: RequirementId): Promise<void> {
   const {
-    stage: { client, reaches },
+    context: { client, reaches },
     groupId,
     topics,
     members,
@@ -243,7 +243,7 @@ async function verifyDescription(state: State, requirement: RequirementId): Prom
  * compute assignments with a delay.
  */
 async function settleGroup(state: State): Promise<void> {
-  const { stage, topics, members } = state;
+  const { context, topics, members } = state;
   const all = [...members.values()];
   const expected = [...new Set(all.flatMap((one) => one.topics))].flatMap((at) =>
     Array.from({ length: topics[at]!.partitions }, (_, number) => `${at}-${number}`),
@@ -256,7 +256,7 @@ async function settleGroup(state: State): Promise<void> {
         : `${each} at a member that must give it up`;
     return all.flatMap((one) => one.owned.map((each) => shown(one, each))).sort();
   };
-  await stage.reaches(state.unassigned, 'the partitions of all members', round, expected.sort());
+  await context.reaches(state.unassigned, 'the partitions of all members', round, expected.sort());
   state.unassigned = 'CGP-003';
   await verifyDescription(state, 'CGP-013');
 }
@@ -266,16 +266,16 @@ async function settleGroup(state: State): Promise<void> {
  * leaves.
  */
 const duringHeartbeat = interruptions('heartbeat', { member, says }, async (state: State, step, fault) => {
-  const { stage, groupId, members, topics } = state;
+  const { context, groupId, members, topics } = state;
   const one = members.get(step.member);
   const requests = one ? [requestOf(state, one, fieldsFor(state, one, step.says))] : [];
   const [answer] = await interrupt(
-    stage,
+    context,
     fault,
-    await stage.client.coordinatorOf('group', groupId),
+    await context.client.coordinatorOf('group', groupId),
     requests,
   );
-  for (const { name } of topics) await stage.client.leaderOf(name);
+  for (const { name } of topics) await context.client.leaderOf(name);
   if (one && answer?.errorCode === 0) take(state, one, answer, 'CGP-003');
   else await leaveGroup(state, step.member);
   for (const each of members.values()) await heartbeat(state, each, {}, 'CGP-014');
@@ -299,15 +299,15 @@ export const consumerGroups: Model<State> = {
   },
   faults: { checks: ['CGP-014'], steps: duringHeartbeat },
 
-  async begin(stage) {
+  async begin(context) {
     const topics = [];
-    for (const name of [stage.topicName('a'), stage.topicName('b')]) {
-      await stage.client.createTopic(name, { partitions: 3 });
-      topics.push({ name, id: await stage.client.topicId(name), partitions: 3 });
+    for (const name of [context.topicName('a'), context.topicName('b')]) {
+      await context.client.createTopic(name, { partitions: 3 });
+      topics.push({ name, id: await context.client.topicId(name), partitions: 3 });
     }
     return {
-      stage,
-      groupId: (await findGroup(stage)).id,
+      context,
+      groupId: (await findGroup(context)).id,
       topics,
       members: new Map(),
       joined: 0,

@@ -4,12 +4,12 @@
  *
  * Shape   one broker at most is lost at a time, and all replicas are in sync before.
  */
-import { electPreferred, moveMs, reassign } from '../../faults/steps/moves.ts';
+import { electPreferred, moveMs, reassign } from '../../faults/injection/moves.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { isInSync, untilInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { oneOf } from '../scenarios/fields.ts';
-import type { Stage } from '../scenarios/model.ts';
+import type { ScenarioContext } from '../scenarios/model.ts';
 import { notePausesAsKills } from '../scenarios/served-steps.ts';
 
 export const lossField = oneOf('kill', 'pause');
@@ -19,23 +19,23 @@ export class Failover {
   /** Whether a broker has been lost in this scenario. */
   hasLost = false;
   lost: { readonly node: number; readonly how: 'kill' | 'pause' } | undefined;
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #topics: readonly string[];
   #movesLeaders: boolean;
 
-  constructor(stage: Stage, topics: readonly string[]) {
-    this.#stage = stage;
+  constructor(context: ScenarioContext, topics: readonly string[]) {
+    this.#context = context;
     this.#topics = topics;
-    this.brokers = new Brokers(stage);
+    this.brokers = new Brokers(context);
     this.#movesLeaders = ['AlterPartitionReassignments', 'ElectLeaders'].every((api) =>
-      stage.client.versions(api),
+      context.client.versions(api),
     );
   }
 
   /** Kills or pauses a broker. A subject that cannot be paused is killed. */
   async lose(node: number, wanted: 'kill' | 'pause'): Promise<void> {
-    const how = this.#stage.offers('pause') ? wanted : 'kill';
-    if (how !== wanted) notePausesAsKills(this.#stage);
+    const how = this.#context.offers('pause') ? wanted : 'kill';
+    if (how !== wanted) notePausesAsKills(this.#context);
     this.lost = { node, how };
     this.hasLost = true;
     await this.brokers[how](node);
@@ -51,7 +51,7 @@ export class Failover {
       if (brokers.hasIncompleteIsr) return;
       const view = await brokers.eventually(async () => await viewOf(brokers, topic), isInSync);
       if (lost.how === 'kill')
-        this.#stage.check(
+        this.#context.check(
           'GUA-009',
           'whether all replicas come to be in sync',
           view !== undefined && isInSync(view),

@@ -8,8 +8,8 @@ import { boundaryNames } from '../../faults/rounds/boundary-table.ts';
 import { afterFailover, afterRestart, beforeFaults } from '../../faults/rounds/requirements.ts';
 import { possibleValues, type Round, simplestRound } from '../../faults/rounds/round.ts';
 import type { Rounds } from '../../faults/rounds/rounds.ts';
-import { boundaryChoices, boundaryRoles, roundSituations } from '../../faults/rounds/sequence.ts';
-import { brokerChecks, faultChecks, workloadChecks } from '../../faults/table.ts';
+import { boundaryChoices, boundaryTargets, roundSituations } from '../../faults/rounds/sequence.ts';
+import { brokerChecks, faultChecks, workloadChecks } from '../../faults/situation-cases.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { between, type Field, type Fields, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Model, type StepKind, type StepKinds, stepKind } from '../scenarios/model.ts';
@@ -40,8 +40,8 @@ function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Mo
     mayViolate: compared.filter((id) => !checks.includes(id)),
     steps: {},
     faults: { checks, steps },
-    async begin(stage) {
-      const series = new RoundSeries(stage, nodes > 1);
+    async begin(context) {
+      const series = new RoundSeries(context, nodes > 1);
       await series.begin();
       return series;
     },
@@ -54,22 +54,22 @@ function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Mo
 /** Makes a kind of step that plays one round of the series. */
 const roundKind = <Of extends Fields>(
   stepFields: Of,
-  play: (rounds: Rounds, step: ValuesOf<Of>) => Promise<void>,
+  run: (rounds: Rounds, step: ValuesOf<Of>) => Promise<void>,
 ): StepKind<RoundSeries> =>
-  stepKind(1, stepFields, (series: RoundSeries, step) => series.play((rounds) => play(rounds, step)));
+  stepKind(1, stepFields, (series: RoundSeries, step) => series.run((rounds) => run(rounds, step)));
 
-const round = { ...roundKind(fields, (rounds, step) => rounds.play(step)), showsRequests: true };
+const round = { ...roundKind(fields, (rounds, step) => rounds.run(step)), showsRequests: true };
 const boundaryFields = {
   fault: oneOf(...boundaryNames),
-  at: oneOf(...boundaryRoles),
+  at: oneOf(...boundaryTargets),
   choice: between(0, boundaryChoices - 1),
 };
 const boundary = {
-  ...roundKind(boundaryFields, (rounds, step) => rounds.playAtBoundary(step)),
+  ...roundKind(boundaryFields, (rounds, step) => rounds.runAtBoundary(step)),
   showsRequests: true,
 };
 const situation = {
-  ...roundKind({ situation: oneOf(...roundSituations) }, (rounds, step) => rounds.playSituation(step)),
+  ...roundKind({ situation: oneOf(...roundSituations) }, (rounds, step) => rounds.runSituation(step)),
   showsRequests: true,
 };
 const { busy, hasBurst } = fields;
@@ -88,7 +88,7 @@ const how = oneOf('kill', 'pause');
 /** @deprecated It only replays the scenarios that `properties/majorities` has saved. */
 export const majorities: Model<RoundSeries> = modelOf('majorities', 3, {
   'leave-controller': roundKind({ how }, (rounds, step) =>
-    rounds.play({
+    rounds.run({
       ...simplestRound,
       ...step,
       out: 'controller',
@@ -98,6 +98,6 @@ export const majorities: Model<RoundSeries> = modelOf('majorities', 3, {
     }),
   ),
   'leave-two': roundKind({ how, without: oneOf('controller', 'next', 'last') }, (rounds, step) =>
-    rounds.play({ ...simplestRound, ...step, out: step.without, until: 'clients' }),
+    rounds.run({ ...simplestRound, ...step, out: step.without, until: 'clients' }),
   ),
 });

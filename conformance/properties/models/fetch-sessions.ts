@@ -17,7 +17,7 @@ import {
   sessionBody,
 } from '../../testkit/records/fetch-session.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 
 const partition = between(0, 2);
 const place = oneOf(0, 500, 1000, 1000);
@@ -41,24 +41,24 @@ interface Session {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly topic: string;
   readonly connection: Connection;
   readonly logs: readonly { start: number; end: number }[];
   session: Session;
 }
 
-const newSession = (stage: Stage, version: number): Session => ({
+const newSession = (context: ScenarioContext, version: number): Session => ({
   id: 0,
   epoch: 0,
-  version: stage.version('Fetch', version),
+  version: context.version('Fetch', version),
   partitions: new Map(),
 });
 
 /** Sends a Fetch of the session with this epoch. */
 async function fetchIn(state: State, epoch: number, request: SessionRequest = {}): Promise<SessionResponse> {
   const {
-    stage: { client },
+    context: { client },
     topic,
     connection,
     session: { id, version },
@@ -73,7 +73,7 @@ async function closeSession(state: State): Promise<void> {
 }
 
 /** Returns the size of the batch. */
-async function append({ stage: { client }, topic, logs }: State, at: number): Promise<number> {
+async function append({ context: { client }, topic, logs }: State, at: number): Promise<number> {
   const bytes = batch(records(1, await wallClock(client)));
   await client.store(topic, at, bytes);
   logs[at]!.end += 1;
@@ -88,7 +88,7 @@ const write = stepKind(
 
 /** Deletes the records before a drawn offset with DeleteRecords, and notes the new log start offset. */
 async function trim(
-  { stage: { client }, topic, logs }: State,
+  { context: { client }, topic, logs }: State,
   step: { partition: number; place: number },
 ): Promise<void> {
   if (client.versions('DeleteRecords') === undefined) return;
@@ -100,7 +100,7 @@ async function trim(
 
 /** Checks whether an incremental Fetch has a partition, and with which offsets and records. */
 function expectPartition(
-  { stage: { check }, topic, logs, session }: State,
+  { context: { check }, topic, logs, session }: State,
   at: number,
   answer: SessionResponse,
 ): void {
@@ -145,7 +145,7 @@ const changes = {
 
 /** Sends the next incremental Fetch with drawn changes, and checks every partition. */
 async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<void> {
-  const { stage, topic, logs, session } = state;
+  const { context, topic, logs, session } = state;
   const { partitions } = session;
   const read = distinct(step.list, (each) => each.partition).map(
     ({ partition: at, place: where, partitionMaxBytes }) => {
@@ -164,10 +164,10 @@ async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<
     forget: forgets ? [{ topic, partition: step.forget! }] : [],
   });
   if (answer.errorCode === evicted || (session.id === 0 && answer.sessionId === 0))
-    stage.untestable('the broker did not keep the fetch session');
+    context.untestable('the broker did not keep the fetch session');
   session.id ||= answer.sessionId;
   session.epoch += 1;
-  stage.check.success('FSN-001.1', 'session id', [answer.errorCode, answer.sessionId], session.id);
+  context.check.success('FSN-001.1', 'session id', [answer.errorCode, answer.sessionId], session.id);
   for (const at of logs.keys()) expectPartition(state, at, answer);
 }
 
@@ -184,7 +184,7 @@ const reopen = stepKind(
   2,
   { version: fetchVersion, epochOff: oneOf(0, -1, 1) },
   async (state: State, step) => {
-    const { stage, session } = state;
+    const { context, session } = state;
     if (step.epochOff !== 0 && session.id !== 0 && session.epoch + step.epochOff > 0) {
       const { errorCode } = await invalidRequest(
         'FSN-002',
@@ -192,10 +192,10 @@ const reopen = stepKind(
         fetchIn(state, session.epoch + step.epochOff),
       );
       if (errorCode !== evicted)
-        stage.check.errorCode('FSN-002', 'Fetch with a wrong session epoch', errorCode, 71);
+        context.check.errorCode('FSN-002', 'Fetch with a wrong session epoch', errorCode, 71);
     }
     await closeSession(state);
-    state.session = newSession(stage, step.version);
+    state.session = newSession(context, step.version);
   },
 );
 
@@ -208,7 +208,7 @@ const wait = stepKind(
   { writes: listOf(partition, 1, 3), version: fetchVersion },
   async (state: State, step) => {
     const {
-      stage: { client, check, version: nearest },
+      context: { client, check, version: nearest },
       topic,
       logs,
     } = state;
@@ -243,9 +243,9 @@ export const fetchSessions: Model<State> = {
     wait,
   },
 
-  async begin(stage) {
-    const { client } = stage;
-    const topic = stage.topicName();
+  async begin(context) {
+    const { client } = context;
+    const topic = context.topicName();
     await client.createTopic(topic, { partitions: 3 });
     const leaders = new Set([
       await client.leaderOf(topic, 0),
@@ -253,10 +253,10 @@ export const fetchSessions: Model<State> = {
       await client.leaderOf(topic, 2),
     ]);
     if (leaders.size > 1)
-      stage.untestable('the subject has put the partitions of the topic on several brokers');
+      context.untestable('the subject has put the partitions of the topic on several brokers');
     const connection = await client.connect([...leaders][0]);
     const logs = [0, 1, 2].map(() => ({ start: 0, end: 0 }));
-    return { stage, topic, connection, logs, session: newSession(stage, 12) };
+    return { context, topic, connection, logs, session: newSession(context, 12) };
   },
 
   end: closeSession,

@@ -14,7 +14,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { askAtOnce, askInOrder, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 
 /** So many batches of a producer a partition recognises, and a producer has in flight. */
 const remembered = 5;
@@ -48,7 +48,7 @@ interface Partition {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly topic: string;
   readonly producers: readonly { readonly producerId: bigint; readonly producerEpoch: number }[];
   readonly partitions: readonly Partition[];
@@ -79,7 +79,7 @@ async function build(
   first = nextOf(state, by),
 ): Promise<Batch[]> {
   const { producerId } = state.producers[by.producer]!;
-  const now = await wallClock(state.stage.client);
+  const now = await wallClock(state.context.client);
   const built: Batch[] = [];
   for (const count of counts) {
     const { epoch, sequence } = built.length === 0 ? first : after(built.at(-1)!);
@@ -92,14 +92,14 @@ async function build(
 
 /** Builds one Produce request for each batch. */
 async function requestsFor(
-  { stage, topic }: State,
+  { context, topic }: State,
   by: Writer,
   batches: readonly Batch[],
 ): Promise<Request[]> {
-  const version = stage.version('Produce', by.version);
+  const version = context.version('Produce', by.version);
   const place = {
     topic,
-    id: version >= 13 ? await stage.client.topicId(topic) : '',
+    id: version >= 13 ? await context.client.topicId(topic) : '',
     partition: by.partition,
   };
   return batches.map(({ bytes }) => ['Produce', version, produceBody(version, { ...place, records: bytes })]);
@@ -113,7 +113,7 @@ function resultOf(answer: Tree): readonly number[] {
 
 /** Sends the batch again after errors that clients retry. */
 async function send(state: State, by: Writer, one: Batch): Promise<readonly number[]> {
-  const { client, eventually } = state.stage;
+  const { client, eventually } = state.context;
   const [request] = await requestsFor(state, by, [one]);
   const ask = async (): Promise<readonly number[]> => resultOf(await client.request(...request!));
   return await eventually(ask, ([errorCode]) => !isRetriable(errorCode!));
@@ -129,7 +129,7 @@ function expectAppended(
 ): void {
   const { values, batches } = state.partitions[by.partition]!;
   const baseOffset = values.length;
-  state.stage.check.success(requirement, 'base offset', result, baseOffset, 'offset');
+  state.context.check.success(requirement, 'base offset', result, baseOffset, 'offset');
   values.push(...next.values);
   const earlier = batchesOf(state, by).filter(({ epoch }) => epoch === next.epoch);
   batches[by.producer] = [...earlier, { ...next, baseOffset }];
@@ -137,12 +137,12 @@ function expectAppended(
 
 /** Checks that the partition has exactly the records of the model. */
 async function verify(
-  { stage, topic, partitions }: State,
+  { context, topic, partitions }: State,
   partition: number,
   requirement: RequirementId,
 ): Promise<void> {
-  const found = valuesOf(await stage.client.fetchAll(topic, partition));
-  stage.check(
+  const found = valuesOf(await context.client.fetchAll(topic, partition));
+  context.check(
     requirement,
     `the records of partition ${partition}`,
     found,
@@ -151,8 +151,8 @@ async function verify(
   );
 }
 
-const leaderFor = async ({ stage, topic }: State, by: Writer): Promise<number> =>
-  await stage.client.leaderOf(topic, by.partition);
+const leaderFor = async ({ context, topic }: State, by: Writer): Promise<number> =>
+  await context.client.leaderOf(topic, by.partition);
 
 /**
  * All batches are in flight together. After an error that clients retry, the rest is sent again one by one.
@@ -160,7 +160,7 @@ const leaderFor = async ({ stage, topic }: State, by: Writer): Promise<number> =
 const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
   const batches = await build(state, step, step.sizes);
   const requests = await requestsFor(state, step, batches);
-  const results = (await askInOrder(state.stage, await leaderFor(state, step), requests)).map(resultOf);
+  const results = (await askInOrder(state.context, await leaderFor(state, step), requests)).map(resultOf);
   let isRetrying = false;
   for (const [at, next] of batches.entries()) {
     isRetrying ||= isRetriable(results[at]![0]!);
@@ -172,11 +172,11 @@ const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
 const writeTwice = stepKind(3, { ...writer, size }, async (state: State, step) => {
   const [next] = (await build(state, step, [step.size])) as [Batch];
   const requests = await requestsFor(state, step, [next, next]);
-  const results = (await askAtOnce(state.stage, await leaderFor(state, step), requests)).map(resultOf);
+  const results = (await askAtOnce(state.context, await leaderFor(state, step), requests)).map(resultOf);
   const again = await send(state, step, next);
   expectAppended(state, step, next, again, 'IDM-001');
   for (const result of results.filter(([errorCode]) => !isRetriable(errorCode!)))
-    state.stage.check(
+    state.context.check(
       'IDM-001',
       'error code and base offset of a batch that was sent twice at once',
       result,
@@ -193,12 +193,12 @@ async function expectRecognised(
   id: RequirementId,
 ): Promise<void> {
   const result = await send(state, by, earlier);
-  state.stage.check.success(id, 'base offset of a retry', result, earlier.baseOffset, 'offset');
+  state.context.check.success(id, 'base offset of a retry', result, earlier.baseOffset, 'offset');
 }
 
 /** Sends all remembered batches again, and the one before them. */
 const retry = stepKind(5, writer, async (state: State, step) => {
-  const { check } = state.stage;
+  const { check } = state.context;
   const batches = batchesOf(state, step);
   for (const earlier of batches.slice(-remembered).filter(({ mayBeForgotten }) => !mayBeForgotten))
     await expectRecognised(state, step, earlier, 'IDM-001');
@@ -237,7 +237,7 @@ async function expectRefused(state: State, by: Writer, flaw: Flaw, blamed?: Requ
     epoch: epoch + added.epoch,
     sequence: sequence + added.sequence,
   });
-  state.stage.check(
+  state.context.check(
     blamed ?? requirement,
     `the error code for ${flaw}`,
     await send(state, by, wrong!),
@@ -268,10 +268,10 @@ async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> 
 
 /** The producer sends the batch again, answered or not, and it is stored once. */
 const duringWrite = interruptions('write', { ...writer, size }, async (state: State, step, fault) => {
-  const { stage, topic, partitions, producers } = state;
+  const { context, topic, partitions, producers } = state;
   const [next] = (await build(state, step, [step.size])) as [Batch];
-  await interrupt(stage, fault, await leaderFor(state, step), await requestsFor(state, step, [next]));
-  for (const partition of partitions.keys()) await untilServed(stage.client, topic, partition);
+  await interrupt(context, fault, await leaderFor(state, step), await requestsFor(state, step, [next]));
+  for (const partition of partitions.keys()) await untilServed(context.client, topic, partition);
   expectAppended(state, step, next, await send(state, step, next), 'IDM-007');
   for (const partition of partitions.keys())
     for (const producer of producers.keys())
@@ -287,12 +287,12 @@ export const idempotence: Model<State> = {
   steps: { write, 'write-twice': writeTwice, retry, refused, 'new-epoch': newEpoch },
   faults: { needsFlush: true, checks: ['IDM-007'], steps: duringWrite },
 
-  async begin(stage) {
-    const topic = stage.topicName();
-    await stage.client.createTopic(topic, { partitions: 2, configs: stage.durable });
-    const producers = [await stage.client.initProducerId(), await stage.client.initProducerId()];
+  async begin(context) {
+    const topic = context.topicName();
+    await context.client.createTopic(topic, { partitions: 2, configs: context.durable });
+    const producers = [await context.client.initProducerId(), await context.client.initProducerId()];
     const partitions = [0, 1].map(() => ({ values: [], batches: [[], []] }));
-    return { stage, topic, producers, partitions, built: 0 };
+    return { context, topic, producers, partitions, built: 0 };
   },
 
   async end(state) {

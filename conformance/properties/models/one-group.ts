@@ -21,7 +21,7 @@ import {
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 
 const size = 4;
 const consumerField = between(0, size - 1);
@@ -49,25 +49,25 @@ interface Generation {
 }
 
 class GroupHistory {
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #group: Group;
   readonly #topic: string;
   readonly #consumers: Consumer[] = [];
   readonly #generations = new Map<number, Generation>();
   #committed = 0n;
 
-  private constructor(stage: Stage, group: Group, topic: string) {
-    this.#stage = stage;
+  private constructor(context: ScenarioContext, group: Group, topic: string) {
+    this.#context = context;
     this.#group = group;
     this.#topic = topic;
   }
 
   /** Creates a topic and a group of consumers that have not joined yet. */
-  static async begin(stage: Stage): Promise<GroupHistory> {
-    const topic = stage.topicName();
-    await stage.client.createTopic(topic);
-    const group = await findGroup(stage);
-    const history = new GroupHistory(stage, group, topic);
+  static async begin(context: ScenarioContext): Promise<GroupHistory> {
+    const topic = context.topicName();
+    await context.client.createTopic(topic);
+    const group = await findGroup(context);
+    const history = new GroupHistory(context, group, topic);
     for (let i = 0; i < size; i++)
       history.#consumers.push({ member: await group.member(times), phase: 'new', hangsUntil: 0 });
     await history.#requireQuickRounds();
@@ -79,7 +79,7 @@ class GroupHistory {
    * timeout, the consumers remove each other without end.
    */
   async #requireQuickRounds(): Promise<void> {
-    const { client, untestable } = this.#stage;
+    const { client, untestable } = this.#context;
     const mostMs = times.rebalanceTimeoutMs / 2;
     let roundMs = Number.POSITIVE_INFINITY;
     // A single slow round may be a pause of the machine.
@@ -102,7 +102,7 @@ class GroupHistory {
     };
     for (let round = 0; round < mostRounds && !isSettled(); round++)
       for (const at of this.#consumers.keys()) await this.move(at);
-    this.#stage.check(
+    this.#context.check(
       'GRP-004.1',
       'whether all consumers come to be in one generation',
       isSettled(),
@@ -113,7 +113,7 @@ class GroupHistory {
 
   /** Lets one consumer take its next step: send a request, wait for its response, or work. */
   async move(at: number): Promise<void> {
-    const { client } = this.#stage;
+    const { client } = this.#context;
     const consumer = this.#consumers[at]!;
     const { member, phase } = consumer;
     if (consumer.hangsUntil > (await client.now()).monotonicMs) await client.sleep(patienceMs);
@@ -133,7 +133,7 @@ class GroupHistory {
     const consumer = this.#consumers[at]!;
     if (consumer.phase !== 'stable') return;
     if (how === 'hang') {
-      consumer.hangsUntil = (await this.#stage.client.now()).monotonicMs + hangsMs;
+      consumer.hangsUntil = (await this.#context.client.now()).monotonicMs + hangsMs;
       return;
     }
     if (how === 'leave') await consumer.member.leave();
@@ -172,7 +172,7 @@ class GroupHistory {
       consumer.phase = 'joined';
     } else {
       const wanted = `${member.generation} ${member.id}`;
-      this.#stage.check('GRP-015', 'the assignment of a member', text(answer.assignment), wanted);
+      this.#context.check('GRP-015', 'the assignment of a member', text(answer.assignment), wanted);
       consumer.phase = 'stable';
     }
   }
@@ -183,7 +183,7 @@ class GroupHistory {
     const known = this.#generations.get(generation) ?? { common, members: new Set<string>() };
     this.#generations.set(generation, known);
     known.members.add(id);
-    this.#stage.check(
+    this.#context.check(
       'GRP-004.1',
       `protocol and leader of generation ${generation}`,
       common,
@@ -196,7 +196,7 @@ class GroupHistory {
       known.assigned === undefined
         ? []
         : [...known.members].filter((each) => !known.assigned!.includes(each));
-    this.#stage.check(
+    this.#context.check(
       'GRP-004.2',
       `the members that the leader of generation ${generation} does not know`,
       missing,
@@ -207,7 +207,7 @@ class GroupHistory {
 
   /** Lets a stable consumer send a heartbeat and a commit, and checks the results. */
   async #work(consumer: Consumer): Promise<void> {
-    const { client, check } = this.#stage;
+    const { client, check } = this.#context;
     const { member } = consumer;
     const newest = Math.max(...this.#generations.keys());
     const code = await member.heartbeat();
@@ -277,8 +277,8 @@ export const oneGroup: Model<GroupHistory> = {
   apis: { ...groupApis, OffsetCommit: 2 },
   steps: { move, end, settle: stepKind(3, {}, settle) },
 
-  async begin(stage) {
-    const history = await GroupHistory.begin(stage);
+  async begin(context) {
+    const history = await GroupHistory.begin(context);
     await history.settle();
     return history;
   },

@@ -14,7 +14,7 @@ import { batch, codecs, contents, flipBit } from '../../testkit/records/batches.
 import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
 import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import { needing, serves } from '../scenarios/served-steps.ts';
 
 const oldestMs = 2_000;
@@ -41,7 +41,7 @@ interface Producer {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly topic: string;
   readonly newest: bigint;
   readonly log: Stored[];
@@ -63,32 +63,32 @@ function newRecords(state: State, size: number, ageMs: number): Stored[] {
 
 /** Sends a batch with Produce, and returns the error code and the base offset. */
 async function produce(
-  { stage, topic }: State,
+  { context, topic }: State,
   bytes: Uint8Array,
   wanted: number,
 ): Promise<[number, bigint]> {
-  const version = stage.version('Produce', wanted);
-  const { errorCode, baseOffset } = await stage.client.produce(topic, 0, bytes, { version });
+  const version = context.version('Produce', wanted);
+  const { errorCode, baseOffset } = await context.client.produce(topic, 0, bytes, { version });
   return [errorCode, baseOffset];
 }
 
 /** Checks that a batch was refused. `errorCode` is absent where any error will do. */
 function expectRefused(
-  { stage }: State,
+  { context }: State,
   [found, baseOffset]: [number, bigint],
   requirement: RequirementId,
   errorCode?: number,
 ): void {
-  if (errorCode === undefined) stage.check(requirement, 'whether the batch is refused', found !== 0, true);
-  else stage.check(requirement, 'the error code', found, errorCode, 'error');
-  stage.advise('PRD-029', 'the base offset of a refused batch', baseOffset, -1n);
+  if (errorCode === undefined) context.check(requirement, 'whether the batch is refused', found !== 0, true);
+  else context.check(requirement, 'the error code', found, errorCode, 'error');
+  context.advise('PRD-029', 'the base offset of a refused batch', baseOffset, -1n);
 }
 
 type Codec = (typeof codecs)[number];
 
 /** Returns the codec, or `none` if it is zstd and the subject's versions cannot carry that. */
-const servedCodec = ({ stage }: State, codec: Codec): Codec =>
-  codec !== 'zstd' || (serves(stage, 'Produce', 7) && serves(stage, 'Fetch', 10)) ? codec : 'none';
+const servedCodec = ({ context }: State, codec: Codec): Codec =>
+  codec !== 'zstd' || (serves(context, 'Produce', 7) && serves(context, 'Fetch', 10)) ? codec : 'none';
 
 const producerField = oneOf(null, 0, 1, 2);
 
@@ -98,7 +98,7 @@ const write = stepKind(16, { ...content, producer: producerField }, async (state
   const numbered = producer && { ...producer.identity, baseSequence: producer.sequence };
   const bytes = batch(records, { codec: servedCodec(state, step.codec), ...numbered });
   const baseOffset = endOf(state);
-  state.stage.check.success(
+  state.context.check.success(
     'PRD-007.1',
     'base offset',
     await produce(state, bytes, step.version),
@@ -111,8 +111,8 @@ const write = stepKind(16, { ...content, producer: producerField }, async (state
 });
 
 const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (state: State, step) => {
-  const { stage, topic, log } = state;
-  const version = stage.version('Produce', 12);
+  const { context, topic, log } = state;
+  const version = context.version('Produce', 12);
   const all = step.sizes.map((size) => newRecords(state, size, 0));
   const requests = all.map(
     (records): Request => [
@@ -121,12 +121,12 @@ const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (s
       produceBody(version, { topic, id: '', partition: 0, records: batch(records) }),
     ],
   );
-  const answers = await askAtOnce(stage, await stage.client.leaderOf(topic), requests);
+  const answers = await askAtOnce(context, await context.client.leaderOf(topic), requests);
   const results = answers.map((answer, at) => ({ ...readProduce(answer), records: all[at]! }));
   for (const { errorCode, baseOffset, records } of results.sort((a, b) =>
     Number(a.baseOffset - b.baseOffset),
   )) {
-    stage.check.success(
+    context.check.success(
       'PRD-007.2',
       'base offset of a concurrent write',
       [errorCode, baseOffset],
@@ -169,7 +169,7 @@ const retry = stepKind(
     const { bytes, baseOffset } = batches.at(-back)!;
     const result = await produce(state, bytes, step.version);
     if (back > 5) expectRefused(state, result, 'IDM-014');
-    else state.stage.check.success('IDM-001', 'base offset of a retry', result, baseOffset);
+    else state.context.check.success('IDM-001', 'base offset of a retry', result, baseOffset);
   },
 );
 
@@ -177,20 +177,20 @@ const fetch = stepKind(
   8,
   { place: between(0, 1_000), maxBytes: oneOf(1, 1, 100, 700, 4_000), version: fetchVersion },
   async (state: State, { place, maxBytes, version }) => {
-    const { stage, topic, log } = state;
+    const { context, topic, log } = state;
     const from = Math.floor((log.length * place) / 1_000);
     const options = {
       maxWaitMs: 0,
       partitionMaxBytes: maxBytes,
       maxBytes,
-      version: stage.version('Fetch', version),
+      version: context.version('Fetch', version),
     };
-    const { errorCode, highWatermark, batches } = await stage.client.fetch(topic, 0, BigInt(from), options);
-    stage.check.success('FET-001.2', 'high watermark', [errorCode, highWatermark], endOf(state));
+    const { errorCode, highWatermark, batches } = await context.client.fetch(topic, 0, BigInt(from), options);
+    context.check.success('FET-001.2', 'high watermark', [errorCode, highWatermark], endOf(state));
     const found = contents(batches)
       .filter(({ offset }) => offset >= from)
       .map(({ offset, value, timestamp }) => ({ offset: Number(offset), value, timestamp }));
-    stage.check(
+    context.check(
       'FET-004',
       `whether offset ${from} is returned`,
       found.length > 0,
@@ -200,12 +200,12 @@ const fetch = stepKind(
     const expected = log
       .slice(from, from + found.length)
       .map((record, at) => ({ offset: from + at, ...record }));
-    stage.check('PRD-009', `the records from offset ${from}`, found, expected, 'records');
+    context.check('PRD-009', `the records from offset ${from}`, found, expected, 'records');
   },
 );
 
 const fetchBeyond = stepKind(2, { by: between(1, 3), version: fetchVersion }, async (state: State, step) => {
-  const { client, check, version } = state.stage;
+  const { client, check, version } = state.context;
   const options = { maxWaitMs: 0, version: version('Fetch', step.version) };
   const { errorCode } = await client.fetch(state.topic, 0, endOf(state) + BigInt(step.by), options);
   check.errorCode('FET-001.1', 'a Fetch beyond the log end', errorCode, 1);
@@ -215,7 +215,7 @@ const listEnd = stepKind(
   3,
   { end: oneOf('earliest', 'latest'), version: listVersion },
   async (state: State, step) => {
-    const { client, check, version } = state.stage;
+    const { client, check, version } = state.context;
     const { errorCode, offset } = await client.listOffset(state.topic, 0, special[step.end], {
       version: version('ListOffsets', step.version),
     });
@@ -229,17 +229,17 @@ const listTime = stepKind(
   6,
   { place: between(0, 999), laterMs: oneOf(0, 1, -1, oldestMs), version: listVersion },
   async (state: State, step) => {
-    const { stage, topic, log, newest } = state;
+    const { context, topic, log, newest } = state;
     const time =
       (log[Math.floor((log.length * step.place) / 1_000)]?.timestamp ?? newest) + BigInt(step.laterMs);
-    const { errorCode, offset, timestamp } = await stage.client.listOffset(topic, 0, time, {
-      version: stage.version('ListOffsets', step.version),
+    const { errorCode, offset, timestamp } = await context.client.listOffset(topic, 0, time, {
+      version: context.version('ListOffsets', step.version),
     });
     const expected = firstAtOrAfter(
       log.map((record) => record.timestamp),
       time,
     );
-    stage.check(
+    context.check(
       expected.offset < 0n ? 'LOF-004' : 'LOF-003',
       `the ListOffsets response for the time ${time}`,
       { errorCode, offset, timestamp },
@@ -279,22 +279,22 @@ export const onePartition: Model<State> = {
     'list-time': needing('ListOffsets', 1, listTime),
   },
 
-  async begin(stage) {
-    const { client } = stage;
-    const topic = stage.topicName();
+  async begin(context) {
+    const { client } = context;
+    const topic = context.topicName();
     await client.createTopic(topic);
     const producers: Producer[] = [];
-    while (producers.length < 3 && serves(stage, 'InitProducerId'))
+    while (producers.length < 3 && serves(context, 'InitProducerId'))
       producers.push({ identity: await client.initProducerId(), batches: [], sequence: 0 });
     const newest = (await wallClock(client)) - BigInt(oldestMs / 2);
-    return { stage, topic, newest, log: [], producers, built: 0 };
+    return { context, topic, newest, log: [], producers, built: 0 };
   },
 
-  async end({ stage, topic, log }) {
-    const found = contents(await stage.client.fetchAll(topic, 0)).map(({ value, timestamp }) => ({
+  async end({ context, topic, log }) {
+    const found = contents(await context.client.fetchAll(topic, 0)).map(({ value, timestamp }) => ({
       value,
       timestamp,
     }));
-    stage.check('PRD-009', 'all records', found, log, 'log');
+    context.check('PRD-009', 'all records', found, log, 'log');
   },
 };

@@ -19,7 +19,7 @@ import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 import { between, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { delayField } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import { Failover, follower, lossField } from './failover.ts';
 
 const producer = between(0, 1);
@@ -55,7 +55,7 @@ interface Log {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly failover: Failover;
   readonly group: Coordinator;
   readonly commits: Commits;
@@ -83,11 +83,20 @@ async function endTransaction(writer: Writer, wanted: 'commit' | 'abort'): Promi
  * Fences the writer's producer by a new one, and checks that its id and epoch are new. `left` is the result
  * of its open transaction.
  */
-async function replaceProducer({ stage }: State, writer: Writer, left: Transaction['result']): Promise<void> {
+async function replaceProducer(
+  { context }: State,
+  writer: Writer,
+  left: Transaction['result'],
+): Promise<void> {
   writer.fenced = writer.current;
   writer.current = await openFailoverProducer(writer.coordinator);
   const { identity } = writer.current;
-  stage.check('GUA-036', `whether ${identity} was given out before`, writer.identities.has(identity), false);
+  context.check(
+    'GUA-036',
+    `whether ${identity} was given out before`,
+    writer.identities.has(identity),
+    false,
+  );
   writer.identities.add(identity);
   if (writer.open) writer.open.result = left;
   writer.open = undefined;
@@ -97,14 +106,14 @@ async function replaceProducer({ stage }: State, writer: Writer, left: Transacti
  * Checks that each record of a committed transaction is read once, and no other. No transaction may be open.
  * It reads each partition up to a new record behind all of them.
  */
-async function verifyRecords({ stage, failover, logs }: State): Promise<void> {
+async function verifyRecords({ context, failover, logs }: State): Promise<void> {
   const ended: RequirementId = failover.hasLost ? 'GUA-034' : 'TXN-005';
   for (const { partition: own, traffic, records } of logs) {
     const behind = (await traffic.write()).value;
     const look = async () =>
-      (await committedIn(stage.client, own.topic, own.index)).map(({ value }) => value);
-    const found = await stage.eventually(look, (values) => values.includes(behind));
-    stage.check(
+      (await committedIn(context.client, own.topic, own.index)).map(({ value }) => value);
+    const found = await context.eventually(look, (values) => values.includes(behind));
+    context.check(
       ended,
       `whether a consumer gets past the ended transactions of partition ${own.index}`,
       found.includes(behind),
@@ -114,7 +123,7 @@ async function verifyRecords({ stage, failover, logs }: State): Promise<void> {
       const times = found.filter((each) => each === value).length;
       if (transaction.result === 'unknown') transaction.result = times > 0 ? 'commit' : 'abort';
       const what = `how often a consumer gets ${value} of partition ${own.index} after ${transaction.result}`;
-      stage.check(
+      context.check(
         transaction.hasSeenLoss ? 'GUA-035' : ended,
         what,
         times,
@@ -127,8 +136,8 @@ async function verifyRecords({ stage, failover, logs }: State): Promise<void> {
 
 /** Uses everything that a new coordinator must know. */
 async function verify(state: State): Promise<void> {
-  const { stage, commits, writers, logs } = state;
-  stage.check(
+  const { context, commits, writers, logs } = state;
+  context.check(
     'GUA-030',
     'the offsets that contradict the acknowledged commits',
     await commits.wrongAtCoordinator(),
@@ -137,7 +146,7 @@ async function verify(state: State): Promise<void> {
   );
   for (const writer of writers) {
     if (writer.fenced)
-      stage.check(
+      context.check(
         'GUA-036',
         'whether a fenced producer can add a partition',
         (await writer.fenced.tryAddOne(logs[0]!.partition.topic)) === 0,
@@ -187,15 +196,15 @@ async function holderOf(state: State, step: Failing): Promise<number> {
 }
 
 const lose = stepKind(2, { ...failing, how: lossField, delayMs: delayField }, async (state: State, step) => {
-  const { stage, failover, group, commits, writers } = state;
+  const { context, failover, group, commits, writers } = state;
   const coordinators = [group, ...writers.map(({ coordinator }) => coordinator)];
   for (const coordinator of coordinators) await coordinator.untilReplicated();
   const node = await holderOf(state, step);
   await beginWork(state, step);
-  await stage.client.sleep(step.delayMs);
+  await context.client.sleep(step.delayMs);
   await failover.lose(node, step.how);
   for (const { open } of writers) if (open) open.hasSeenLoss = true;
-  stage.check(
+  context.check(
     'GUA-029',
     'whether the group has a coordinator',
     (await group.trySuccessor()) !== undefined,
@@ -233,17 +242,17 @@ export const replicatedCoordinators: Model<State> = {
   // A move changes partitions that other clients use, so it too needs a cluster that ktck has started.
   faults: { checks: ['GUA-009', 'GUA-029', 'GUA-034', 'GUA-035'], steps: { move, lose } },
 
-  async begin(stage) {
-    const topic = stage.topicName();
-    const failover = new Failover(stage, [topic]);
+  async begin(context) {
+    const topic = context.topicName();
+    const failover = new Failover(context, [topic]);
     const { brokers } = failover;
     await createDurableTopic(brokers, topic, { partitions: 2 });
-    const group = new Coordinator(brokers, 'group', stage.topicName('group'));
+    const group = new Coordinator(brokers, 'group', context.topicName('group'));
     const commits = new Commits(group, topic, 2);
     await commits.commitAll();
     const writers: Writer[] = [];
     for (const name of ['p0', 'p1']) {
-      const coordinator = new Coordinator(brokers, 'transaction', stage.topicName(name));
+      const coordinator = new Coordinator(brokers, 'transaction', context.topicName(name));
       const current = await openFailoverProducer(coordinator);
       writers.push({ coordinator, current, identities: new Set([current.identity]) });
     }
@@ -251,7 +260,7 @@ export const replicatedCoordinators: Model<State> = {
       const own = new Partition(brokers, topic, index);
       return { partition: own, traffic: new Traffic(own), records: [] };
     });
-    return { stage, failover, group, commits, writers, logs };
+    return { context, failover, group, commits, writers, logs };
   },
 
   end: verify,

@@ -9,9 +9,9 @@
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client/client.ts';
-import { awaitStalled } from '../../faults/play.ts';
 import { auditLog } from '../../faults/questions/audit.ts';
-import { plainState } from '../../faults/states.ts';
+import { awaitStalled } from '../../faults/run-situation.ts';
+import { plainState } from '../../faults/state-table.ts';
 import type { KnownLog, SentBatch } from '../../faults/workload/known-log.ts';
 import { type ByLog, produceAllRequest } from '../../faults/workload/requests.ts';
 import { afterLoss, afterMove } from '../../faults/workload/rules.ts';
@@ -22,7 +22,7 @@ import { partitionApis, produceTimeoutMs, succeeded } from '../../testkit/cluste
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { delayField } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import { Failover, follower, lossField } from './failover.ts';
 
 const partition = between(0, 1);
@@ -33,7 +33,7 @@ const produceVersion = between(3, 12);
 const longTimeoutMs = 120_000;
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly failover: Failover;
   readonly workload: Workload;
   readonly latest: Map<KnownLog, { offset: bigint; leader: number; leaderEpoch: number }>;
@@ -43,11 +43,11 @@ interface State {
 
 /** The partition to which a step writes, once it accepts records. */
 async function logFor(
-  { stage, workload }: State,
+  { context, workload }: State,
   step: { partition: number; version?: number },
 ): Promise<KnownLog> {
   const log = workload.logs[step.partition]!;
-  log.produceVersion = stage.version('Produce', step.version ?? 12);
+  log.produceVersion = context.version('Produce', step.version ?? 12);
   await awaitStalled(workload);
   return log;
 }
@@ -83,7 +83,7 @@ const read = stepKind(
   async (state: State, step) => {
     const log = state.workload.logs[step.partition]!;
     const offset = (log.end * BigInt(step.place)) / 1000n;
-    const atMostVersion = state.stage.version('Fetch', step.version);
+    const atMostVersion = state.context.version('Fetch', step.version);
     log.observe(await log.partition.fetch(runningBroker(state, step.broker), offset, {}, atMostVersion), 0);
   },
 );
@@ -92,7 +92,7 @@ const read = stepKind(
  * Checks that the latest offset has not decreased. The leader epoch in the request makes sure which of two
  * leaders is the later one.
  */
-async function listLatest({ stage, latest }: State, log: KnownLog): Promise<void> {
+async function listLatest({ context, latest }: State, log: KnownLog): Promise<void> {
   const view = await log.partition.led();
   if (view === undefined) return;
   const { leader, leaderEpoch } = view;
@@ -100,7 +100,7 @@ async function listLatest({ stage, latest }: State, log: KnownLog): Promise<void
   const before = latest.get(log);
   if (row === undefined || (before && before.leader !== leader && before.leaderEpoch >= leaderEpoch)) return;
   const offset = row.offset!;
-  if (before) stage.check.atLeast('GUA-022', 'the latest offset', offset, before.offset);
+  if (before) context.check.atLeast('GUA-022', 'the latest offset', offset, before.offset);
   latest.set(log, { offset, leader, leaderEpoch });
 }
 
@@ -177,17 +177,17 @@ const lose = stepKind(
   3,
   { partition, role: oneOf('leader', 'leader', 'follower'), how: lossField, delayMs: delayField },
   async (state: State, step) => {
-    const { stage, failover, workload } = state;
+    const { context, failover, workload } = state;
     const { brokers } = failover;
     await regain(state);
     const log = await logFor(state, step);
     await listLatest(state, log);
     const { leader, replicas } = await log.partition.untilLed();
     const node = step.role === 'leader' ? leader : (follower(0)(leader, replicas) ?? leader);
-    const pausesLeader = node === leader && step.how === 'pause' && stage.offers('pause');
+    const pausesLeader = node === leader && step.how === 'pause' && context.offers('pause');
     const duringPause = await brokers.acceptedConnections(leader, pausesLeader ? 3 : 0);
     await sendOn(state, log, await brokers.acceptedConnections(leader, 3));
-    await stage.client.sleep(step.delayMs);
+    await context.client.sleep(step.delayMs);
     log.observe(await log.partition.fetch(leader, 0n), 0);
     workload.rules = afterLoss();
     await failover.lose(node, step.how);
@@ -195,7 +195,7 @@ const lose = stepKind(
     if (node === leader) {
       const tryWrite = async () => (await workload.plain.tryWriteAll([log], produceTimeoutMs)).length === 0;
       const isWritten = await brokers.eventually(tryWrite, Boolean);
-      stage.check('GUA-013', 'whether another broker comes to acknowledge records', isWritten, true);
+      context.check('GUA-013', 'whether another broker comes to acknowledge records', isWritten, true);
     }
     await listLatest(state, log);
     await verify(state, log);
@@ -229,10 +229,10 @@ export const replicatedPartition: Model<State> = {
     steps: { lose, regain: stepKind(2, {}, regain) },
   },
 
-  async begin(stage) {
-    const failover = new Failover(stage, [stage.topicName(plainState.name)]);
+  async begin(context) {
+    const failover = new Failover(context, [context.topicName(plainState.name)]);
     const { brokers } = failover;
-    const workload = new Workload(stage, brokers);
+    const workload = new Workload(context, brokers);
     workload.rules = afterMove;
     const [topic] = await workload.topics.create([plainState], () => ({
       partitions: 2,
@@ -241,7 +241,7 @@ export const replicatedPartition: Model<State> = {
     for (const view of (await untilInSync(brokers, topic!.name)).partitions) workload.add(topic!, view);
     for (const node of brokers.running.slice(0, 2))
       workload.idempotent.push(new Writer(brokers, await producerIdFrom(brokers, node)));
-    return { stage, failover, workload, latest: new Map(), inFlight: new Map() };
+    return { context, failover, workload, latest: new Map(), inFlight: new Map() };
   },
 
   /** Each replica becomes the leader, so that one which has other records is found. */

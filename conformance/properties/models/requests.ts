@@ -15,12 +15,12 @@ import { type Exchange, Sender } from '../requests/sender.ts';
 import { Sequence } from '../requests/sequence.ts';
 import { type RequestStep, requestFields } from '../requests/templates.ts';
 import { drawSteps } from '../scenarios/draw.ts';
-import { type Model, type Stage, type StepKinds, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, type StepKinds, stepKind } from '../scenarios/model.ts';
 import { servesStep } from '../scenarios/served-steps.ts';
-import { laws } from './administration/laws.ts';
+import { laws } from './administration/invariants.ts';
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly sender: Sender;
   readonly sequence: Sequence;
   /** The APIs with which the subject has changed a value, and the settings that it has taken. */
@@ -45,12 +45,12 @@ const isRefused = ({ body, outcome }: Exchange): boolean =>
  * Sends a generated request, and checks that its changes show if it was accepted, and not if it was refused.
  */
 async function perform(state: State, step: RequestStep): Promise<void> {
-  const { stage, sender, sequence } = state;
+  const { context, sender, sequence } = state;
   if (sequence.hasHung) {
-    stage.noteGap('not-occurred', 'the steps after a request without a response', []);
-    return stage.skipStep('an earlier request has got no response');
+    context.noteGap('not-occurred', 'the steps after a request without a response', []);
+    return context.skipStep('an earlier request has got no response');
   }
-  if (!servesStep(stage, step.do)) return;
+  if (!servesStep(context, step.do)) return;
   await sequence.prepare(step);
   const changes: Change[] = [];
   for (const change of changesOf(sender.resolve(step)!, sender))
@@ -65,29 +65,29 @@ async function perform(state: State, step: RequestStep): Promise<void> {
 
 /** Checks that an accepted change comes to be described. */
 async function checkDescribed(
-  { stage, effective }: State,
+  { context, effective }: State,
   { api }: Exchange,
   { what, value, setting, read }: Change,
 ): Promise<void> {
   const isFinal = (now: unknown): boolean => now === value || now === undefined;
   if (setting && !effective.has(setting)) {
-    if ((await stage.client.within(firstEffectMs, read, isFinal)) !== value)
-      return stage.noteGap(
+    if ((await context.client.within(firstEffectMs, read, isFinal)) !== value)
+      return context.noteGap(
         'not-offered',
         `${setting}, which the subject has not described for any topic`,
         [],
       );
     effective.add(setting);
   }
-  const actual = await stage.eventually(read, isFinal);
+  const actual = await context.eventually(read, isFinal);
   if (actual === undefined) return;
-  stage.check(laws.nothingElse, `${what}, which ${api} has changed,`, actual, value);
+  context.check(laws.nothingElse, `${what}, which ${api} has changed,`, actual, value);
   effective.add(api);
 }
 
 /** Checks that a refused or validated request has not made its change. */
 async function checkUnchanged(
-  { stage, sender, sequence, effective }: State,
+  { context, sender, sequence, effective }: State,
   { api }: Exchange,
   change: Change,
 ): Promise<void> {
@@ -99,7 +99,7 @@ async function checkUnchanged(
   if (mayBeDefault || earlier.some((each) => each.what === what && each.value === value)) return;
   const actual = await read();
   if (actual === value || (actual !== undefined && effective.has(api)))
-    stage.check(
+    context.check(
       laws.refused,
       `whether a refused or validated ${api} has set ${what} to ${value}`,
       actual === value,
@@ -141,8 +141,8 @@ export const requests: Model<State> = {
     Fetch: 2,
     ListOffsets: 2,
   }),
-  async begin(stage) {
-    const { client, cluster, topicName } = stage;
+  async begin(context) {
+    const { client, cluster, topicName } = context;
     const brokers = cluster.nodes;
     const terms = {
       prefix: topicName(''),
@@ -152,9 +152,9 @@ export const requests: Model<State> = {
     const sender = new Sender(client, brokers[0]!, terms, (await client.now()).wallMs);
     await client.createTopic(topicName('spare'));
     const barrier = new MetadataBarrier(client, brokers, topicName('spare'));
-    return { stage, sender, sequence: new Sequence(sender, barrier), effective: new Set() };
+    return { context, sender, sequence: new Sequence(sender, barrier), effective: new Set() };
   },
-  end: async ({ stage }) => await stage.client.expectAlive(),
+  end: async ({ context }) => await context.client.expectAlive(),
   discard: async ({ sender, sequence }) => await removeAll(sender, [...sequence.names]),
 };
 

@@ -6,10 +6,10 @@
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import type { Trials } from '../../faults/rounds/cycles/trial.ts';
 import { Rounds } from '../../faults/rounds/rounds.ts';
-import type { Stage } from '../scenarios/model.ts';
-import { Violation } from '../scenarios/play-steps.ts';
+import type { WarmUps } from '../../faults/rounds/scripts/trial.ts';
+import type { ScenarioContext } from '../scenarios/model.ts';
+import { Violation } from '../scenarios/run-steps.ts';
 
 /** Each start leaves about twenty topics behind. */
 const mostNewStarts = { real: 8, virtual: 2 };
@@ -17,18 +17,18 @@ const mostNewStarts = { real: 8, virtual: 2 };
 export class RoundSeries {
   /** Whether the remaining rounds cannot be played on this cluster. */
   isOver = false;
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #hasFailover: boolean;
-  readonly #trials: Trials = new Map();
+  readonly #warmUps: WarmUps = new Map();
   #rounds: Rounds;
   #newStarts = 0;
   #hasStalled = false;
 
-  constructor(stage: Stage, hasFailover: boolean) {
-    this.#stage = stage;
+  constructor(context: ScenarioContext, hasFailover: boolean) {
+    this.#context = context;
     this.#hasFailover = hasFailover;
     this.#rounds = this.#newRounds();
-    stage.atTimeLimit(() => this.#rounds.progress.report());
+    context.atTimeLimit(() => this.#rounds.progress.report());
   }
 
   async begin(): Promise<void> {
@@ -36,12 +36,12 @@ export class RoundSeries {
   }
 
   /** Plays one round, on new topics if the round before has failed. */
-  async play(round: (rounds: Rounds) => Promise<void>): Promise<void> {
+  async run(round: (rounds: Rounds) => Promise<void>): Promise<void> {
     await this.#attempt(async () => {
       if (this.#hasFailed) await this.#startAgain();
       await round(this.#rounds);
     });
-    if (this.#hasFailed && this.#newStarts === mostNewStarts[this.#stage.client.clock])
+    if (this.#hasFailed && this.#newStarts === mostNewStarts[this.#context.client.clock])
       this.#giveUp(`they have failed ${this.#newStarts + 1} times`);
   }
 
@@ -81,7 +81,7 @@ export class RoundSeries {
 
   /** Ends the series on this cluster, asks for a new one, and notes the reason in the result. */
   #giveUp(reason: string): void {
-    const { openEnded, noteGap } = this.#stage;
+    const { openEnded, noteGap } = this.#context;
     this.isOver = true;
     if (openEnded) openEnded.needsNewCluster = true;
     noteGap('not-occurred', `further rounds on the same cluster, because ${reason}`, []);
@@ -89,7 +89,7 @@ export class RoundSeries {
 
   /** Ends all faults after a failure, and begins the rounds anew. */
   async #startAgain(): Promise<void> {
-    const { openEnded, offers, noteGap } = this.#stage;
+    const { openEnded, offers, noteGap } = this.#context;
     openEnded?.announce();
     if (offers('wipe') || offers('powerLoss'))
       noteGap('not-occurred', 'wipes and power losses after the first failure', []);
@@ -104,25 +104,26 @@ export class RoundSeries {
 
   /** Makes rounds with names of their own, which know the time that is left and report to the stage. */
   #newRounds(): Rounds {
-    const stage = this.#stage;
-    const { openEnded } = stage;
+    const context = this.#context;
+    const { openEnded } = context;
     const start = this.#newStarts;
-    const later: Stage = {
-      ...stage,
-      topicName: (suffix = 't') => stage.topicName(`${start}-${suffix}`),
-      offers: (capability) => capability !== 'wipe' && capability !== 'powerLoss' && stage.offers(capability),
+    const later: ScenarioContext = {
+      ...context,
+      topicName: (suffix = 't') => context.topicName(`${start}-${suffix}`),
+      offers: (capability) =>
+        capability !== 'wipe' && capability !== 'powerLoss' && context.offers(capability),
     };
 
     const rounds = new Rounds(
-      start === 0 ? stage : later,
+      start === 0 ? context : later,
       () => openEnded?.findings() ?? 0,
-      this.#trials,
+      this.#warmUps,
       start > 0,
     );
     rounds.progress.leftMs = () => openEnded?.leftMs?.() ?? openEnded?.runLeftMs() ?? Infinity;
     rounds.progress.isShortOfTime = () => (openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
     rounds.onRound = (how, { out, restarted }) =>
-      stage.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
+      context.showAs({ do: how, node: out.join(' and '), ...(restarted.length > 0 && { restarted }) });
     rounds.progress.onStall = (requirement, text) => openEnded?.noteLate({ requirement, text });
     return rounds;
   }

@@ -16,7 +16,7 @@ import { isRetriableError } from '../../testkit/tiered/tier.ts';
 import { TieredTopic, type Writing } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import {
   endVersion,
   prepareRestart,
@@ -36,7 +36,7 @@ interface Stored {
 }
 
 export interface TieredState {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly topic: TieredTopic;
   readonly writers: readonly TransactionalWriter[];
   /** All records, also deleted ones. The offsets between them are markers. */
@@ -86,10 +86,10 @@ export async function writeBatches(
   state: TieredState,
   step: { batches: number; recordsEach: number; olderBy: number },
 ): Promise<void> {
-  const { stage, topic } = state;
+  const { context, topic } = state;
   for (let done = 0; done < step.batches; done++) {
     const bytes = topic.nextBatch(writingOf(state, step));
-    noteStored(state, bytes, (await stage.client.store(topic.name, 0, bytes)).baseOffset);
+    noteStored(state, bytes, (await context.client.store(topic.name, 0, bytes)).baseOffset);
   }
 }
 
@@ -132,47 +132,47 @@ export async function untilRemote(state: TieredState): Promise<void> {
 
 /** Converts a drawn step into the options of a Fetch. */
 const optionsOf = (
-  { stage }: TieredState,
+  { context }: TieredState,
   step: { maxBytes: number; version: number },
 ): { partitionMaxBytes: number; version: number } => ({
   partitionMaxBytes: step.maxBytes,
-  version: stage.version('Fetch', step.version),
+  version: context.version('Fetch', step.version),
 });
 
 /**
  * Checks that a Fetch has returned at least one record, and only those that were written from this offset on.
  */
 function checkServed(
-  { stage, topic }: TieredState,
+  { context, topic }: TieredState,
   from: bigint,
   errorCode: number,
   rows: readonly Row[],
 ): void {
-  stage.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE', 'error');
+  context.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE', 'error');
   const written = topic.written(from).slice(0, rows.length || 1);
-  stage.check('TIR-020.1', `the records from offset ${from}`, rows, written, 'records');
+  context.check('TIR-020.1', `the records from offset ${from}`, rows, written, 'records');
 }
 
 const fetch = stepKind(6, reading, async (state: TieredState, step) => {
-  const { stage, topic } = state;
+  const { context, topic } = state;
   const from = at(remaining(state), step.place)?.offset;
   if (from === undefined) return;
   const options = optionsOf(state, step);
   // A new leader may have a lower high watermark at first.
-  const answer = await stage.eventually(
+  const answer = await context.eventually(
     async () => await topic.fetch(from, options),
     ({ errorCode, highWatermark }) => errorCode !== 0 || highWatermark > from,
   );
   const rows = recordRows(answer.batches).filter(({ offset }) => offset >= from);
   checkServed(state, from, answer.errorCode, rows);
   if (options.version >= 5)
-    stage.check('TIR-021.1', 'the log start offset', answer.logStartOffset, state.start);
+    context.check('TIR-021.1', 'the log start offset', answer.logStartOffset, state.start);
 });
 
 /** Returns where a consumer goes on. */
 async function checkCommitted(state: TieredState, from: bigint, options = {}): Promise<bigint> {
-  const { stage, topic } = state;
-  const { errorCode, served, delivered, next } = await stage.eventually(
+  const { context, topic } = state;
+  const { errorCode, served, delivered, next } = await context.eventually(
     async () => await fetchCommitted(topic, from, options),
     (answer) => answer.errorCode !== 0 || answer.next > from,
   );
@@ -180,7 +180,7 @@ async function checkCommitted(state: TieredState, from: bigint, options = {}): P
   const visible = stable(state).filter(({ transaction }) => transaction?.result !== 'aborted');
   const offsetsOf = (records: readonly (Row | Stored)[]): bigint[] => records.map(({ offset }) => offset);
   const expected = offsetsOf(visible).filter((offset) => offset >= from && offset < next);
-  stage.check(
+  context.check(
     'TIR-026',
     `the offsets that a consumer delivers from ${from} on`,
     offsetsOf(delivered),
@@ -200,7 +200,7 @@ const fetchCommittedAt = stepKind(5, reading, async (state: TieredState, step) =
  * than all times of the model, so a lookup may stop at one.
  */
 async function checkLookup(state: TieredState, time: bigint): Promise<void> {
-  const { stage, topic, log, start } = state;
+  const { context, topic, log, start } = state;
   const records = remaining(state);
   const expected = records.find(({ timestamp }) => timestamp >= time)?.offset;
   // Apache Kafka searches only the first segment with such a time, also if that time is of a deleted record
@@ -209,7 +209,7 @@ async function checkLookup(state: TieredState, time: bigint): Promise<void> {
   const mayMiss = BigInt(deleted.length) < start || deleted.some(({ timestamp }) => timestamp >= time);
   if (
     expected === undefined ||
-    (mayMiss && stage.cluster.avoidsKnownBug('FAULT-4', 'the lookups by time after DeleteRecords'))
+    (mayMiss && context.cluster.avoidsKnownBug('FAULT-4', 'the lookups by time after DeleteRecords'))
   )
     return;
   const isEarlierMarker = (offset: bigint | string): boolean =>
@@ -217,14 +217,20 @@ async function checkLookup(state: TieredState, time: bigint): Promise<void> {
     offset >= start &&
     offset < expected &&
     !records.some((record) => record.offset === offset);
-  const found = await stage.eventually(
+  const found = await context.eventually(
     async () => await topic.offset(time),
     (offset) => offset !== -1n,
   );
   const isLater = typeof found === 'bigint' && (found > expected || found === -1n);
-  stage.check('TIR-031', `the offset for time ${time}`, isEarlierMarker(found) ? expected : found, expected, {
-    ...(mayMiss && isLater && { key: 'time-of-deleted-record' }),
-  });
+  context.check(
+    'TIR-031',
+    `the offset for time ${time}`,
+    isEarlierMarker(found) ? expected : found,
+    expected,
+    {
+      ...(mayMiss && isLater && { key: 'time-of-deleted-record' }),
+    },
+  );
 }
 
 const listTime = stepKind(5, { place, laterMs: oneOf(0, 1, -1) }, async (state: TieredState, step) => {
@@ -234,14 +240,14 @@ const listTime = stepKind(5, { place, laterMs: oneOf(0, 1, -1) }, async (state: 
 
 /** Checks the log start offset and the latest offset against the model. */
 async function checkEnds(
-  { stage, topic, log, start }: TieredState,
+  { context, topic, log, start }: TieredState,
   requirement: RequirementId,
 ): Promise<void> {
-  stage.check(requirement, 'the log start offset', await topic.offset(special.earliest), start);
+  context.check(requirement, 'the log start offset', await topic.offset(special.earliest), start);
   const end = (log.at(-1)?.offset ?? -1n) + 1n;
   const latest = await topic.untilOffset(special.latest, end);
   // Markers may follow the last record.
-  stage.check(
+  context.check(
     'TIR-028.1',
     'the end of the records',
     typeof latest === 'bigint' && latest > end ? end : latest,
@@ -251,23 +257,23 @@ async function checkEnds(
 
 /** Deletes the records before an offset, checks the response, and notes the new log start offset. */
 export async function deleteBefore(state: TieredState, offset: bigint): Promise<void> {
-  const { stage, topic } = state;
-  const { errorCode } = await stage.eventually(
-    async () => await deleteRecords(stage.client, topic.name, offset),
+  const { context, topic } = state;
+  const { errorCode } = await context.eventually(
+    async () => await deleteRecords(context.client, topic.name, offset),
     (answer) => !isRetriableError(answer.errorCode),
   );
-  stage.check.errorCode('TIR-014.1', `DeleteRecords to ${offset}`, errorCode);
+  context.check.errorCode('TIR-014.1', `DeleteRecords to ${offset}`, errorCode);
   state.start = offset;
 }
 
 const trim = stepKind(2, { place: between(0, 400) }, async (state: TieredState, step) => {
-  const { stage, topic } = state;
+  const { context, topic } = state;
   const offset = at(stable(state), step.place)?.offset ?? 0n;
   if (offset <= state.start) return;
   await checkEnds(state, 'TIR-028');
   await deleteBefore(state, offset);
   await checkEnds(state, 'TIR-014');
-  stage.check(
+  context.check(
     'TIR-014.2',
     'the error code below the log start offset',
     (await topic.fetch(offset - 1n)).errorCode,
@@ -278,14 +284,14 @@ const trim = stepKind(2, { place: between(0, 400) }, async (state: TieredState, 
 
 /** Reads all records. */
 export async function verify(state: TieredState, requirement: RequirementId): Promise<void> {
-  const { stage, topic, start } = state;
+  const { context, topic, start } = state;
   await checkEnds(state, requirement);
-  stage.check(requirement, 'all records', await topic.read(start), topic.written(start), 'log');
+  context.check(requirement, 'all records', await topic.read(start), topic.written(start), 'log');
 }
 
 const restart = stepKind(2, { how: oneOf('clean', 'kill') }, async (state: TieredState, step) => {
-  const { stage, topic, writers, start } = state;
-  const { client, cluster } = stage;
+  const { context, topic, writers, start } = state;
+  const { client, cluster } = context;
   await prepareRestart(writers);
   await cluster.restart(await client.leaderOf(topic.name), step.how);
   await untilServed(client, topic.name);
@@ -295,11 +301,17 @@ const restart = stepKind(2, { how: oneOf('clean', 'kill') }, async (state: Tiere
 });
 
 /** Creates a tiered topic and two transactional writers. */
-export async function beginTiered(stage: Stage, replicas?: readonly number[]): Promise<TieredState> {
-  const topic = await TieredTopic.create(stage, { configs: stage.durable, ...(replicas && { replicas }) });
+export async function beginTiered(
+  context: ScenarioContext,
+  replicas?: readonly number[],
+): Promise<TieredState> {
+  const topic = await TieredTopic.create(context, {
+    configs: context.durable,
+    ...(replicas && { replicas }),
+  });
   const writers = [];
-  for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(stage, topic.name, name));
-  return { stage, topic, writers, log: [], start: 0n };
+  for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(context, topic.name, name));
+  return { context, topic, writers, log: [], start: 0n };
 }
 
 export const tieredPartition: Model<TieredState> = {
@@ -322,7 +334,7 @@ export const tieredPartition: Model<TieredState> = {
   },
   faults: { needsFlush: true, checks: ['TIR-039', 'TXN-011'], steps: { restart } },
 
-  begin: async (stage) => await beginTiered(stage),
+  begin: async (context) => await beginTiered(context),
 
   /** With as many records as possible in the remote tier, it reads all of them in every way. */
   async end(state) {

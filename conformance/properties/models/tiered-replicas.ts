@@ -49,11 +49,11 @@ const moveLeader = stepKind(3, { to: between(0, 1) }, async (state: State, step)
 });
 
 const killLeader = stepKind(1, {}, async (state: State) => {
-  const { stage, failover, topic, writers } = state;
+  const { context, failover, topic, writers } = state;
   await prepareRestart(writers);
-  await failover.lose(await stage.client.leaderOf(topic.name), 'kill');
+  await failover.lose(await context.client.leaderOf(topic.name), 'kill');
   await verifyNewLeader(state);
-  if (!stage.cluster.avoidsKnownBug('FAULT-1', 'a replica that returns below the local log start offset')) {
+  if (!context.cluster.avoidsKnownBug('FAULT-1', 'a replica that returns below the local log start offset')) {
     // The lost broker will have to begin at the local log start offset of the new leader.
     await writeBatches(state, { batches: 12, recordsEach: 1, olderBy: 0 });
     await untilRemote(state);
@@ -72,9 +72,9 @@ export const tieredReplicas: Model<State> = {
     steps: { 'kill-leader': killLeader },
   },
 
-  async begin(stage) {
-    const state = await beginTiered(stage, stage.cluster.nodes.slice(0, 3));
-    return { ...state, failover: new Failover(stage, [state.topic.name]) };
+  async begin(context) {
+    const state = await beginTiered(context, context.cluster.nodes.slice(0, 3));
+    return { ...state, failover: new Failover(context, [state.topic.name]) };
   },
 
   restore: async ({ failover }) => await failover.regain(),

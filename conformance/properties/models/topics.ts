@@ -21,7 +21,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Interruption, interrupt, interruptions } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import { serves, servesStep } from '../scenarios/served-steps.ts';
 
 const names = ['retention.ms', 'retention.bytes', 'delete.retention.ms'] as const;
@@ -76,7 +76,7 @@ interface Slot {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly slots: readonly Slot[];
   /** Whether the subject accepts and describes the settings of the model. */
   readonly hasSettings: boolean;
@@ -87,28 +87,31 @@ const absent = 'no such topic';
 type Shape = typeof absent | { readonly partitions: number; readonly settings: Settings };
 
 /** Whether the subject describes topic settings, and accepts those of the model. A refusal is a gap. */
-async function offersSettings(stage: Stage): Promise<boolean> {
-  if (!serves(stage, 'DescribeConfigs', 1)) return false;
+async function offersSettings(context: ScenarioContext): Promise<boolean> {
+  if (!serves(context, 'DescribeConfigs', 1)) return false;
   const topics = [
-    aTopic(stage.topicName('probe'), { configs: names.map((key) => ({ name: key, value: values[0] })) }),
+    aTopic(context.topicName('probe'), { configs: names.map((key) => ({ name: key, value: values[0] })) }),
   ];
   const body = { topics, timeoutMs: 15_000, validateOnly: true };
   if (
-    errorIn(await stage.client.request('CreateTopics', stage.version('CreateTopics', 4), body)) !==
+    errorIn(await context.client.request('CreateTopics', context.version('CreateTopics', 4), body)) !==
     INVALID_CONFIG
   )
     return true;
-  stage.noteGap('not-offered', `the steps with ${names.join(', ')}, which the subject refuses`, []);
+  context.noteGap('not-offered', `the steps with ${names.join(', ')}, which the subject refuses`, []);
   return false;
 }
 
 /** Whether the subject describes and changes topic settings. */
-const canConfigure = ({ stage, hasSettings }: State): boolean =>
-  hasSettings && (serves(stage, 'IncrementalAlterConfigs') || serves(stage, 'AlterConfigs'));
+const canConfigure = ({ context, hasSettings }: State): boolean =>
+  hasSettings && (serves(context, 'IncrementalAlterConfigs') || serves(context, 'AlterConfigs'));
 
 /** Reads the id, the number of partitions and the settings of a slot's topic. */
-async function describe({ stage, hasSettings }: State, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
-  const { client } = stage;
+async function describe(
+  { context, hasSettings }: State,
+  slot: Slot,
+): Promise<{ id?: unknown; shape: Shape }> {
+  const { client } = context;
   const version = client.version('Metadata', 12);
   const asked = withoutCreation(client, version, [slot.name]);
   const found = topicNamed(await client.call('Metadata', version, asked), slot.name);
@@ -145,17 +148,17 @@ function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings)
  * Checks that every topic comes to be described as the model has it, or is absent, and that its id is right.
  */
 async function verify(state: State, requirement: RequirementId): Promise<void> {
-  const { stage, slots } = state;
+  const { context, slots } = state;
   for (const [at, slot] of slots.entries()) {
     const known = slot.topic;
     const expected = known ? { partitions: known.records.length, settings: known.settings } : absent;
-    const { id, shape } = await stage.eventually(
+    const { id, shape } = await context.eventually(
       async () => await describe(state, slot),
       (now) => isDeepStrictEqual(now.shape, expected) && !slot.formerIds.has(now.id),
     );
-    if (known === undefined || shape === absent) stage.check(requirement, `topic ${at}`, shape, expected);
+    if (known === undefined || shape === absent) context.check(requirement, `topic ${at}`, shape, expected);
     else {
-      stage.check(
+      context.check(
         requirement,
         `the number of partitions of topic ${at}`,
         shape.partitions,
@@ -163,18 +166,18 @@ async function verify(state: State, requirement: RequirementId): Promise<void> {
       );
       // GUA-002 promises the topic and its partitions, and says nothing about its settings.
       const ofSettings = requirement === 'GUA-002' ? 'CFG-017' : requirement;
-      stage.advise(ofSettings, `the settings of topic ${at}`, shape.settings, known.settings);
+      context.advise(ofSettings, `the settings of topic ${at}`, shape.settings, known.settings);
       ignoreWrongSettings(slot, shape.settings);
     }
     if (known === undefined || noIds.includes(id)) continue;
-    stage.check(
+    context.check(
       'TOP-023.1',
       `whether topic ${at} has the id of a deleted one`,
       slot.formerIds.has(id),
       false,
     );
     known.id ??= id;
-    stage.check(requirement, `the id of topic ${at}`, id, known.id);
+    context.check(requirement, `the id of topic ${at}`, id, known.id);
   }
 }
 
@@ -197,7 +200,7 @@ const errorIn = (answer: Tree | undefined): unknown =>
  * timed out may have had its effect, which the next one then finds.
  */
 async function expectCode(
-  { stage }: State,
+  { context }: State,
   requirement: RequirementId,
   expected: number,
   ask: () => Promise<unknown>,
@@ -210,15 +213,15 @@ async function expectCode(
   };
   const isFinal = (code: unknown): boolean =>
     code === expected || (code !== requestTimedOut && !outdated.includes(code));
-  const code = await stage.eventually(outcome, isFinal);
-  stage.check(requirement, 'the error code', code, expected, 'error');
+  const code = await context.eventually(outcome, isFinal);
+  context.check(requirement, 'the error code', code, expected, 'error');
 }
 
 /** Returns a function that sends the request and returns its error code. */
 const asking =
-  ({ stage }: State, request: Request) =>
+  ({ context }: State, request: Request) =>
   async (): Promise<unknown> =>
-    errorIn(await stage.client.request(...request));
+    errorIn(await context.client.request(...request));
 
 /** Replaces the settings of a slot's topic in the model. */
 function setAll(slot: Slot, settings: Settings): void {
@@ -227,7 +230,7 @@ function setAll(slot: Slot, settings: Settings): void {
 }
 
 function createRequest(
-  { stage, slots, hasSettings }: State,
+  { context, slots, hasSettings }: State,
   step: Creation,
   isOnlyValidated = false,
 ): Request {
@@ -235,7 +238,7 @@ function createRequest(
   const topics = [aTopic(slots[step.topic]!.name, { numPartitions: step.partitions, configs })];
   return [
     'CreateTopics',
-    stage.version('CreateTopics', step.version),
+    context.version('CreateTopics', step.version),
     { topics, timeoutMs: 15_000, validateOnly: isOnlyValidated },
   ];
 }
@@ -252,10 +255,10 @@ async function created(state: State, step: Creation): Promise<void> {
   // A setting of the deleted topic is reported once. The other checks then leave it out.
   for (const key of inherited) slot.mayReturn.add(key);
   await verify(state, 'GUA-002');
-  const entries = await described(state.stage.client, TOPIC, slot.name, names);
+  const entries = await described(state.context.client, TOPIC, slot.name, names);
   for (const key of inherited) {
     const isInherited = values.some((value) => value === entries.get(key)?.value);
-    state.stage.advise(
+    state.context.advise(
       'CFG-038',
       `whether topic ${step.topic} has ${key} of the deleted one`,
       isInherited,
@@ -278,7 +281,7 @@ const create = stepKind(7, { ...creation, validateOnly }, async (state: State, s
 });
 
 /** The broker that Metadata names as the controller, or else the first one. */
-async function controllerOf({ client, cluster }: Stage): Promise<number> {
+async function controllerOf({ client, cluster }: ScenarioContext): Promise<number> {
   const { controllerId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   return cluster.nodes.find((node) => node === controllerId) ?? cluster.nodes[0]!;
 }
@@ -287,16 +290,16 @@ async function controllerOf({ client, cluster }: Stage): Promise<number> {
 const createTwice = stepKind(2, creation, async (state: State, step) => {
   if (state.slots[step.topic]!.topic) return;
   const request = createRequest(state, step);
-  const answers = await askAtOnce(state.stage, await controllerOf(state.stage), [request, request]);
+  const answers = await askAtOnce(state.context, await controllerOf(state.context), [request, request]);
   const successes = answers.filter((answer) => errorIn(answer) === 0).length;
   if (successes === 0) await expectCode(state, 'GUA-002', 0, asking(state, request));
-  else state.stage.check('TOP-006', 'the number of creations that succeed', successes, 1);
+  else state.context.check('TOP-006', 'the number of creations that succeed', successes, 1);
   await created(state, step);
 });
 
 const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: State, step) => {
-  if (!servesStep(state.stage, 'DeleteTopics', 1)) return;
-  const { client, version } = state.stage;
+  if (!servesStep(state.context, 'DeleteTopics', 1)) return;
+  const { client, version } = state.context;
   const slot = state.slots[step.topic]!;
   const ask = async (): Promise<unknown> =>
     (await deleteByName(client, version('DeleteTopics', step.version), [slot.name]))[0]?.errorCode;
@@ -309,8 +312,8 @@ const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: Stat
 
 /** Sends CreatePartitions, and checks its error code and its effect. */
 async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> {
-  if (!servesStep(state.stage, 'CreatePartitions')) return;
-  const { client, version } = state.stage;
+  if (!servesStep(state.context, 'CreatePartitions')) return;
+  const { client, version } = state.context;
   const { name: topicName, topic: known } = state.slots[step.topic]!;
   const errorCode = known === undefined ? 3 : step.count <= known.records.length ? 37 : 0;
   const requirement = step.validateOnly ? 'TOP-033' : errorCode === 0 ? 'TOP-030' : 'TOP-013';
@@ -327,13 +330,13 @@ async function grow(state: State, step: ValuesOf<typeof growth>): Promise<void> 
  * has to be refused.
  */
 function changeOf(
-  { stage, slots }: State,
+  { context, slots }: State,
   step: Changing,
   isOnlyValidated = false,
 ): [Request, Settings | undefined] {
   const { name: resourceName, topic: known } = slots[step.topic]!;
   const replaces =
-    !serves(stage, 'IncrementalAlterConfigs') || (step.api === 'AlterConfigs' && serves(stage, step.api));
+    !serves(context, 'IncrementalAlterConfigs') || (step.api === 'AlterConfigs' && serves(context, step.api));
   const api = replaces ? 'AlterConfigs' : 'IncrementalAlterConfigs';
   const changes = distinct(step.changes, (each) => each.name);
   const configs = replaces
@@ -345,7 +348,7 @@ function changeOf(
     if (each.value === null) delete settings[each.name];
     else settings[each.name] = each.value;
   const isValid = changes.every(({ value }) => value !== invalid);
-  return [[api, stage.version(api, step.version), body], isValid ? settings : undefined];
+  return [[api, context.version(api, step.version), body], isValid ? settings : undefined];
 }
 
 const configure = stepKind(8, { ...changing, validateOnly }, async (state: State, step) => {
@@ -363,7 +366,7 @@ const configure = stepKind(8, { ...changing, validateOnly }, async (state: State
  * topics are not flushed.
  */
 async function write(
-  { stage: { client, check }, slots }: State,
+  { context: { client, check }, slots }: State,
   step: ValuesOf<typeof place>,
 ): Promise<void> {
   const { name: topicName, topic: known, formerIds } = slots[step.topic]!;
@@ -393,13 +396,13 @@ async function growAndWrite(state: State): Promise<void> {
 
 /** Checks that a topic still has all its partitions, each with the right number of records. */
 async function expectRecords(state: State, slot: Slot): Promise<void> {
-  const { stage } = state;
+  const { context } = state;
   const { name: topicName, topic: known } = slot;
   const missing = async (): Promise<number> => {
     const { shape } = await describe(state, slot);
     return Math.max(0, known!.records.length - (shape === absent ? 0 : shape.partitions));
   };
-  await stage.reaches(
+  await context.reaches(
     'LOG-012',
     'the number of partitions with records that are gone',
     missing,
@@ -407,28 +410,28 @@ async function expectRecords(state: State, slot: Slot): Promise<void> {
     'lost-records',
   );
   for (const [partition, count] of known!.records.entries()) {
-    await untilServed(stage.client, topicName, partition);
-    const { length } = contents(await stage.client.fetchAll(topicName, partition));
-    stage.check('LOG-012', `the number of records in partition ${partition}`, length, count, 'log');
+    await untilServed(context.client, topicName, partition);
+    const { length } = contents(await context.client.fetchAll(topicName, partition));
+    context.check('LOG-012', `the number of records in partition ${partition}`, length, count, 'log');
   }
 }
 
 /** Sends a request that has no success again. A creation may then find its topic. */
 async function interruptAndRepeat(state: State, fault: Interruption, request: Request): Promise<void> {
-  const { stage, slots } = state;
+  const { context, slots } = state;
   if (fault.how === 'clean') await growAndWrite(state);
-  const [answer] = await interrupt(stage, fault, await controllerOf(stage), [request]);
+  const [answer] = await interrupt(context, fault, await controllerOf(context), [request]);
   for (const slot of slots) {
     for (const key of slot.ofDeleted) slot.mayReturn.add(key);
     if (slot.topic === undefined) continue;
     for (const [at, count] of slot.topic.records.entries())
       if (count > 0 && fault.how === 'kill') slot.topic.records[at] = Number.NaN;
-    await (fault.how === 'clean' ? expectRecords(state, slot) : untilServed(stage.client, slot.name));
+    await (fault.how === 'clean' ? expectRecords(state, slot) : untilServed(context.client, slot.name));
   }
   if (errorIn(answer) === 0) return;
   const isDone = (code: unknown): boolean => code === 0 || code === 36;
-  const code = await stage.eventually(asking(state, request), isDone);
-  stage.check.errorCode('GUA-010.1', `the repeated ${request[0]}`, isDone(code) ? 0 : code);
+  const code = await context.eventually(asking(state, request), isDone);
+  context.check.errorCode('GUA-010.1', `the repeated ${request[0]}`, isDone(code) ? 0 : code);
 }
 
 /** The change is a creation if the topic does not exist, or cannot be configured. */
@@ -487,11 +490,11 @@ export const topics: Model<State> = {
   },
   faults: { checks: ['GUA-010', 'LOG-012'], steps: duringChange },
 
-  begin: async (stage) => ({
-    stage,
-    hasSettings: await offersSettings(stage),
+  begin: async (context) => ({
+    context,
+    hasSettings: await offersSettings(context),
     slots: ['a', 'b'].map((suffix) => ({
-      name: stage.topicName(suffix),
+      name: context.topicName(suffix),
       formerIds: new Set(),
       everSet: new Set(),
       ofDeleted: new Set(),

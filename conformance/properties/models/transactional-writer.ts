@@ -15,7 +15,7 @@ import { classic, TransactionalProducer } from '../../testkit/producers/transact
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { between } from '../scenarios/fields.ts';
-import type { Stage } from '../scenarios/model.ts';
+import type { ScenarioContext } from '../scenarios/model.ts';
 
 export const produceVersion = between(3, classic.Produce);
 export const endVersion = between(0, classic.EndTxn);
@@ -34,13 +34,13 @@ export class TransactionalWriter {
   readonly producer: TransactionalProducer;
   /** The last transaction of this instance, open or not. */
   last: Transaction | undefined;
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #topic: string;
 
-  private constructor(stage: Stage, topic: string, transactionalId: string) {
-    this.#stage = stage;
+  private constructor(context: ScenarioContext, topic: string, transactionalId: string) {
+    this.#context = context;
     this.#topic = topic;
-    this.producer = new TransactionalProducer(stage.client, transactionalId, {
+    this.producer = new TransactionalProducer(context.client, transactionalId, {
       timeoutMs: transactionTimeoutMs,
       send: async (request) => await this.ask(request),
       retry: async (api, attempt) => this.#checked(api, await attempt()),
@@ -48,9 +48,14 @@ export class TransactionalWriter {
   }
 
   /** The open transaction, if there is one. */
-  static async open(stage: Stage, topic: string, name: string, wanted = 4): Promise<TransactionalWriter> {
-    const writer = new TransactionalWriter(stage, topic, stage.topicName(name));
-    await writer.producer.init(stage.version('InitProducerId', wanted));
+  static async open(
+    context: ScenarioContext,
+    topic: string,
+    name: string,
+    wanted = 4,
+  ): Promise<TransactionalWriter> {
+    const writer = new TransactionalWriter(context, topic, context.topicName(name));
+    await writer.producer.init(context.version('InitProducerId', wanted));
     return writer;
   }
 
@@ -65,7 +70,7 @@ export class TransactionalWriter {
   }
 
   addRequest(partition: number, wanted: number): Request<'AddPartitionsToTxn'> {
-    const version = this.#stage.version('AddPartitionsToTxn', Math.min(wanted, classic.AddPartitionsToTxn));
+    const version = this.#context.version('AddPartitionsToTxn', Math.min(wanted, classic.AddPartitionsToTxn));
     return this.producer.addRequest([[this.#topic, partition]], version);
   }
 
@@ -78,34 +83,34 @@ export class TransactionalWriter {
 
   /** A Produce request with the next sequence of the partition. */
   produceRequest(partition: number, records: readonly RecordSpec[], wanted: number): Request<'Produce'> {
-    const version = this.#stage.version('Produce', wanted);
+    const version = this.#context.version('Produce', wanted);
     return this.producer.produceRequest(this.#topic, records, { partition, version });
   }
 
   /** Returns the base offset. */
   async write(partition: number, records: readonly RecordSpec[], wanted: number): Promise<bigint> {
     await this.add(partition);
-    const version = this.#stage.version('Produce', wanted);
+    const version = this.#context.version('Produce', wanted);
     return (await this.producer.write(this.#topic, records, { partition, version })).baseOffset;
   }
 
   /** Makes offsets of the group a part of the transaction. */
   async sendOffsets(groupId: string, topics: CommittedTopics, wanted: number): Promise<void> {
-    const { version } = this.#stage;
+    const { version } = this.#context;
     await this.producer.addOffsets(groupId, version('AddOffsetsToTxn', wanted));
     this.begin();
     await this.producer.commitOffsets(groupId, topics, version('TxnOffsetCommit', wanted));
   }
 
   endRequest(committed: boolean, wanted: number): Request<'EndTxn'> {
-    return this.producer.endRequest(committed, this.#stage.version('EndTxn', wanted));
+    return this.producer.endRequest(committed, this.#context.version('EndTxn', wanted));
   }
 
   /** Ends the open transaction, if there is one. Its markers may still be on their way afterwards. */
   async end(committed: boolean, version: number = classic.EndTxn): Promise<void> {
     const { open } = this;
     if (open === undefined) return;
-    await this.producer.end(committed, this.#stage.version('EndTxn', version));
+    await this.producer.end(committed, this.#context.version('EndTxn', version));
     open.result = committed ? 'committed' : 'aborted';
   }
 
@@ -113,20 +118,23 @@ export class TransactionalWriter {
   async untilCompleted(): Promise<void> {
     if (this.last === undefined || this.open) return;
     const { errorCode } = await this.ask(this.endRequest(this.last.result === 'committed', classic.EndTxn));
-    this.#stage.check.errorCode('TXN-006.1', 'a repeated EndTxn', errorCode);
+    this.#context.check.errorCode('TXN-006.1', 'a repeated EndTxn', errorCode);
   }
 
   /** Waits for the markers of the last transaction, on a release that can lose them in a restart. */
   async avoidLostMarker(): Promise<void> {
     if (
-      this.#stage.cluster.avoidsKnownBug('FAULT-14', 'restarts while the marker of a transaction is pending')
+      this.#context.cluster.avoidsKnownBug(
+        'FAULT-14',
+        'restarts while the marker of a transaction is pending',
+      )
     )
       await this.untilCompleted();
   }
 
   /** Repeats the request after retriable errors. */
   async ask<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
-    const { client, eventually } = this.#stage;
+    const { client, eventually } = this.#context;
     const isFinal = (response: ResponseOf<Name>): boolean => {
       const errorCode = errorCodeOf(request[0], response);
       return !transactionErrors.has(errorCode) && !isRetriable(errorCode);
@@ -140,8 +148,9 @@ export class TransactionalWriter {
    */
   #checked<Result extends { readonly errorCode: number }>(api: string, result: Result): Result {
     const { errorCode } = result;
-    if (this.open?.hasSeenRestart) this.#stage.check.errorCode('TXN-011', api, errorCode);
-    else if (errorCode === CONCURRENT_TRANSACTIONS) this.#stage.check.errorCode('TXN-005.1', api, errorCode);
+    if (this.open?.hasSeenRestart) this.#context.check.errorCode('TXN-011', api, errorCode);
+    else if (errorCode === CONCURRENT_TRANSACTIONS)
+      this.#context.check.errorCode('TXN-005.1', api, errorCode);
     mustSucceed(api, errorCode);
     return result;
   }

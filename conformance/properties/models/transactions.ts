@@ -26,7 +26,7 @@ import type { RecordSpec } from '../../wire/batch.ts';
 import { askInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import {
   endVersion,
   prepareRestart,
@@ -46,7 +46,7 @@ interface Written {
 }
 
 interface State {
-  readonly stage: Stage;
+  readonly context: ScenarioContext;
   readonly topic: string;
   readonly writers: TransactionalWriter[];
   readonly logs: readonly Written[][];
@@ -76,7 +76,7 @@ const isCommitted = ({ transaction }: Written): boolean => transaction.result ==
  * Checks that a read_committed consumer gets exactly the committed records below the first open transaction.
  */
 async function verifyRecords(
-  { stage, topic, logs }: State,
+  { context, topic, logs }: State,
   at: number,
   reading: Reading,
   blame: Blame,
@@ -90,21 +90,21 @@ async function verifyRecords(
     .filter(isCommitted)
     .map(({ offset }) => offset)
     .filter((offset) => offset >= from && isStable(offset));
-  const options = { from, version: stage.version('Fetch', version), ...limits };
+  const options = { from, version: context.version('Fetch', version), ...limits };
   const read = async (): Promise<bigint[]> =>
-    (await committedIn(stage.client, topic, at, options))
+    (await committedIn(context.client, topic, at, options))
       .map(({ offset }) => offset)
       .filter((offset) => offset >= from);
   const forbiddenIn = (offsets: readonly bigint[]): bigint | undefined =>
     offsets.find((offset) => !expected.includes(offset));
   // Markers are written after EndTxn is answered: records may come late, but never too early.
-  const found = await stage.eventually(
+  const found = await context.eventually(
     read,
     (now) => now.length >= expected.length || forbiddenIn(now) !== undefined,
   );
   const forbidden = forbiddenIn(found);
   const kind = forbidden === undefined ? 'lacking' : isStable(forbidden) ? 'aborted' : 'open';
-  stage.check(
+  context.check(
     blame[kind],
     `the offsets that a consumer gets of partition ${at} from ${from} on`,
     found,
@@ -117,28 +117,28 @@ async function verifyRecords(
  * Checks that the last stable offset comes to be the first offset of the first open transaction, or else the
  * latest offset.
  */
-async function verifyStableOffset({ stage, topic, logs }: State, at: number): Promise<void> {
+async function verifyStableOffset({ context, topic, logs }: State, at: number): Promise<void> {
   const firstOpen = logs[at]!.find(isOpen)?.offset;
   const look = async (): Promise<bigint[]> => {
-    const stable = await stage.client.listOffset(topic, at, special.latest, { isolationLevel: 1 });
-    return [stable.offset, firstOpen ?? (await stage.client.listOffset(topic, at, special.latest)).offset];
+    const stable = await context.client.listOffset(topic, at, special.latest, { isolationLevel: 1 });
+    return [stable.offset, firstOpen ?? (await context.client.listOffset(topic, at, special.latest)).offset];
   };
-  const [found, expected] = await stage.eventually(look, ([now, wanted]) => now === wanted);
-  stage.check('MARK-006.2', `the last stable offset of partition ${at}`, found, expected);
+  const [found, expected] = await context.eventually(look, ([now, wanted]) => now === wanted);
+  context.check('MARK-006.2', `the last stable offset of partition ${at}`, found, expected);
 }
 
 /** Checks the committed offset of a partition against the transactions that have sent offsets. */
-async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: number): Promise<void> {
+async function verifyOffset({ context, topic, sentOffsets, groupId }: State, at: number): Promise<void> {
   const sent = sentOffsets[at]!;
   if (groupId === undefined) return;
   const fetch = (isStable: boolean) => async (): Promise<unknown> => {
-    const row = await fetchOffset(stage.client, groupId, topic, { isStable, partition: at });
+    const row = await fetchOffset(context.client, groupId, topic, { isStable, partition: at });
     return row.errorCode === 0 ? row.committedOffset : `error ${row.errorCode}`;
   };
   const committed = sent.findLast(isCommitted)?.offset ?? -1n;
-  await stage.reaches('TXN-012', `the offset of the group for partition ${at}`, fetch(false), committed);
-  if (stage.version('OffsetFetch', 7) >= 7)
-    await stage.reaches(
+  await context.reaches('TXN-012', `the offset of the group for partition ${at}`, fetch(false), committed);
+  if (context.version('OffsetFetch', 7) >= 7)
+    await context.reaches(
       'TXN-012.3',
       'that offset with require_stable',
       fetch(true),
@@ -155,8 +155,8 @@ async function verifyAll(state: State, blame: Blame): Promise<void> {
   }
 }
 
-const nextRecord = async ({ stage, logs }: State, at: number): Promise<RecordSpec[]> => [
-  { key: 'k', value: `r${logs[at]!.length}`, timestamp: await wallClock(stage.client) },
+const nextRecord = async ({ context, logs }: State, at: number): Promise<RecordSpec[]> => [
+  { key: 'k', value: `r${logs[at]!.length}`, timestamp: await wallClock(context.client) },
 ];
 
 const writing = { producer, partition, version: produceVersion };
@@ -170,7 +170,7 @@ async function write(state: State, step: ValuesOf<typeof writing>, repeated?: Re
 }
 
 const writeWithout = stepKind(3, { partition }, async (state: State, step) => {
-  const { baseOffset } = await state.stage.client.store(
+  const { baseOffset } = await state.context.client.store(
     state.topic,
     step.partition,
     batch(await nextRecord(state, step.partition)),
@@ -182,10 +182,10 @@ const sendOffset = stepKind(
   4,
   { producer, version: between(0, classic.TxnOffsetCommit) },
   async (state: State, step) => {
-    const { stage, topic, writers, sentOffsets } = state;
-    if (['AddOffsetsToTxn', 'TxnOffsetCommit', 'OffsetFetch'].some((api) => !stage.client.versions(api)))
+    const { context, topic, writers, sentOffsets } = state;
+    if (['AddOffsetsToTxn', 'TxnOffsetCommit', 'OffsetFetch'].some((api) => !context.client.versions(api)))
       return;
-    state.groupId ??= (await findGroup(stage)).id;
+    state.groupId ??= (await findGroup(context)).id;
     const [writer, sent] = [writers[step.producer]!, sentOffsets[step.producer]!];
     const offset = BigInt(sent.length + 1);
     await writer.sendOffsets(state.groupId, offsetsOf(topic, step.producer, offset), step.version);
@@ -198,14 +198,14 @@ const sendOffset = stepKind(
 const end = stepKind(
   8,
   { producer, commit, version: endVersion, repeats: oneOf(false, true) },
-  async ({ stage, writers }: State, step) => {
+  async ({ context, writers }: State, step) => {
     const writer = writers[step.producer]!;
     if (writer.open === undefined) return;
     await writer.end(step.commit, step.version);
     if (!step.repeats) return;
     await writer.untilCompleted();
     const { errorCode } = await writer.ask(writer.endRequest(!step.commit, step.version));
-    stage.check.errorCode('TXN-006.2', 'EndTxn with the other result', errorCode, 48);
+    context.check.errorCode('TXN-006.2', 'EndTxn with the other result', errorCode, 48);
   },
 );
 
@@ -217,16 +217,16 @@ const endAndBegin = stepKind(
   4,
   { producer, partition, commit, version: endVersion },
   async (state: State, step) => {
-    const { stage, writers } = state;
+    const { context, writers } = state;
     const writer = writers[step.producer]!;
     const { open } = writer;
     if (open === undefined) return;
-    const coordinator = await stage.client.coordinatorOf('transaction', writer.producer.transactionalId);
+    const coordinator = await context.client.coordinatorOf('transaction', writer.producer.transactionalId);
     const requests = [
       writer.endRequest(step.commit, step.version),
       writer.addRequest(step.partition, step.version),
     ];
-    const [ended, added] = await askInOrder(stage, coordinator, requests);
+    const [ended, added] = await askInOrder(context, coordinator, requests);
     if (ended!.errorCode === NONE) {
       open.result = step.commit ? 'committed' : 'aborted';
       if (errorCodeOf('AddPartitionsToTxn', added!) === NONE) writer.begin().partitions.add(step.partition);
@@ -241,18 +241,18 @@ const endAndBegin = stepKind(
  * commit it.
  */
 const replace = stepKind(2, { producer, version: endVersion }, async (state: State, step) => {
-  const { stage, topic, writers } = state;
+  const { context, topic, writers } = state;
   await verifyAll(state, usually);
   const former = writers[step.producer]!;
   const { open } = former;
-  writers[step.producer] = await TransactionalWriter.open(stage, topic, `p${step.producer}`, step.version);
+  writers[step.producer] = await TransactionalWriter.open(context, topic, `p${step.producer}`, step.version);
   if (open) open.result = 'aborted';
   for (const [api, version, body] of [
     former.addRequest(0, step.version),
     former.endRequest(true, step.version),
   ]) {
-    const errorCode = errorCodeOf(api, await stage.client.request(api, version, body));
-    stage.check.errorCode(
+    const errorCode = errorCodeOf(api, await context.client.request(api, version, body));
+    context.check.errorCode(
       'TXN-003.1',
       `${api} of the former producer`,
       errorCode,
@@ -260,10 +260,10 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
     );
   }
   for (const at of open?.partitions ?? []) {
-    const answer = await stage.client.request(
+    const answer = await context.client.request(
       ...former.produceRequest(at, await nextRecord(state, at), classic.Produce),
     );
-    stage.check.errorCode(
+    context.check.errorCode(
       'TXN-003.2',
       'Produce of the former producer',
       readProduce(answer).errorCode,
@@ -282,10 +282,10 @@ const read = stepKind(
 
 /** Checks that DescribeTransactions shows a producer's open transaction. */
 async function verifyDescription(
-  { stage, topic, writers }: State,
+  { context, topic, writers }: State,
   step: { producer: number },
 ): Promise<void> {
-  const { client, check } = stage;
+  const { client, check } = context;
   const { open, producer: own } = writers[step.producer]!;
   if (open === undefined || client.versions('DescribeTransactions') === undefined) return;
   const { transactionState, partitions, producerId, producerEpoch } = await describeTransaction(
@@ -302,15 +302,15 @@ async function verifyDescription(
 
 /** Open transactions stay open, and the interrupted record is sent again. */
 const duringWrite = interruptions('write', writing, async (state: State, step, fault) => {
-  const { stage, topic, writers, logs } = state;
+  const { context, topic, writers, logs } = state;
   const writer = writers[step.producer]!;
   await writer.add(step.partition);
   await verifyAll(state, usually);
   await prepareRestart(writers);
   const records = await nextRecord(state, step.partition);
-  const leader = await stage.client.leaderOf(topic, step.partition);
-  await interrupt(stage, fault, leader, [writer.produceRequest(step.partition, records, step.version)]);
-  for (const at of logs.keys()) await untilServed(stage.client, topic, at);
+  const leader = await context.client.leaderOf(topic, step.partition);
+  await interrupt(context, fault, leader, [writer.produceRequest(step.partition, records, step.version)]);
+  for (const at of logs.keys()) await untilServed(context.client, topic, at);
   await write(state, step, records);
   await verifyAll(state, afterRestart);
   for (const producer of writers.keys()) await verifyDescription(state, { producer });
@@ -344,12 +344,12 @@ export const transactions: Model<State> = {
   },
   faults: { needsFlush: true, checks: ['TXN-011', 'MARK-018', 'MARK-019'], steps: duringWrite },
 
-  async begin(stage) {
-    const topic = stage.topicName();
-    await stage.client.createTopic(topic, { partitions: 2, configs: stage.durable });
+  async begin(context) {
+    const topic = context.topicName();
+    await context.client.createTopic(topic, { partitions: 2, configs: context.durable });
     const writers = [];
-    for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(stage, topic, name));
-    return { stage, topic, writers, logs: [[], []], sentOffsets: [[], []] };
+    for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(context, topic, name));
+    return { context, topic, writers, logs: [[], []], sentOffsets: [[], []] };
   },
 
   async end(state) {

@@ -22,7 +22,7 @@ export interface Resolved {
   readonly edges: readonly string[];
 }
 
-interface Walk extends Scope {
+interface AdminState extends Scope {
   readonly edges: string[];
 }
 
@@ -33,13 +33,13 @@ export function resolve({ do: api, request }: RequestStep, version: number, cont
     if (name.startsWith('@')) names.add(name);
     return name;
   };
-  const walk: Walk = { ...context, version, fields: {}, use, edges: [] };
+  const walk: AdminState = { ...context, version, fields: {}, use, edges: [] };
   const body = struct(messageOf(`${api}Request`).fields, request, [api], walk);
   return { api, version, body, names: [...names], edges: walk.edges };
 }
 
 /** Why a saved step cannot be sent. */
-export function faultOfStep(step: RequestStep): string | undefined {
+export function errorInStep(step: RequestStep): string | undefined {
   const context = { known: new KnownIds(''), firstBroker: 0, replicas: 1, baseTimeMs: 0 };
   const { name, validVersions } = messageOf(`${step.do}Request`);
   try {
@@ -63,7 +63,7 @@ function firstValue(field: Field, path: readonly string[]): Part {
 const defaultsByPath = new Map<string, Template>();
 
 /** Resolves a struct of a template, and fills in the fields that it leaves out. */
-function struct(fields: readonly Field[], given: Template, path: readonly string[], outer: Walk): Tree {
+function struct(fields: readonly Field[], given: Template, path: readonly string[], outer: AdminState): Tree {
   const defaults = defaultsByPath.getOrInsertComputed(path.join('.'), () =>
     Object.fromEntries(fields.map((field) => [field.key, firstValue(field, [...path, field.key])])),
   );
@@ -82,7 +82,7 @@ function struct(fields: readonly Field[], given: Template, path: readonly string
 }
 
 /** Resolves one field of a template, which may be a list. */
-function part(field: Field, given: Part, path: readonly string[], walk: Walk): Value {
+function part(field: Field, given: Part, path: readonly string[], walk: AdminState): Value {
   if (!field.isArray) return entry(field, given, path, walk);
   if (given === null) return field.isNullable(walk.version) ? null : [];
   if (!Array.isArray(given)) throw new Error(`${path.join('.')} must be a list`);
@@ -92,7 +92,7 @@ function part(field: Field, given: Part, path: readonly string[], walk: Walk): V
 }
 
 /** Resolves a single value of a template, and notes if it is an edge case. */
-function entry(field: Field, given: Part, path: readonly string[], walk: Walk): Value {
+function entry(field: Field, given: Part, path: readonly string[], walk: AdminState): Value {
   if (field.fields) return given === null ? null : struct(field.fields, given as Template, path, walk);
   if (valuesAt(path, field).edges.includes(given as Scalar)) walk.edges.push(`${field.key}=${given}`);
   if (field.type === 'records') return batchOf(String(given), walk);
@@ -102,7 +102,7 @@ function entry(field: Field, given: Part, path: readonly string[], walk: Walk): 
 }
 
 /** Resolves a text: a `$` reference gets its value, and an `@` name the prefix of the case. */
-const textValue = (text: string, walk: Walk): Value =>
+const textValue = (text: string, walk: AdminState): Value =>
   text.startsWith('$')
     ? referencedBy(text, walk)
     : text.replace(/@.*/, (name) => walk.known.prefix + walk.use(name).slice(1));

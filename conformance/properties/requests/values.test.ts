@@ -4,7 +4,7 @@ import { advertisedVersions } from '../../../spec/protocol/api-keys.ts';
 import { messageOf } from '../../wire/schema.ts';
 import { drawSequence } from '../models/requests.ts';
 import { generatedApis, lanes } from './lanes.ts';
-import { faultOfStep } from './resolve.ts';
+import { errorInStep } from './resolve.ts';
 import { valuesAt } from './values.ts';
 
 test('each API of a broker is in a lane, except those of share and streams groups', () => {
@@ -22,12 +22,12 @@ test('each field has values', () => {
 });
 
 test.each(lanes)('the steps of $name can be encoded in every version', async (lane) => {
-  expect((await drawSequence(lane, 1)).flatMap((step) => faultOfStep(step) ?? [])).toEqual([]);
+  expect((await drawSequence(lane, 1)).flatMap((step) => errorInStep(step) ?? [])).toEqual([]);
 });
 
 test.each([
   [{ group: 'a' }, 'Heartbeat has no field group'],
   [{ memberId: '$nobody' }, '$nobody is no reference'],
 ])('the template %o is refused', (request, reason) => {
-  expect(faultOfStep({ do: 'Heartbeat', request })).toContain(reason);
+  expect(errorInStep({ do: 'Heartbeat', request })).toContain(reason);
 });

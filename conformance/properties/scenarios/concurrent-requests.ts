@@ -2,7 +2,7 @@
 import type { Connection } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Stage } from './model.ts';
+import type { ScenarioContext } from './model.ts';
 
 export type Request = readonly [api: string, version: number, body: Tree];
 
@@ -14,7 +14,7 @@ export interface Sent {
 
 /** Sends requests on one connection, where the broker must keep their order. It awaits no response. */
 export async function sendInOrder(
-  { client }: Stage,
+  { client }: ScenarioContext,
   node: number,
   requests: readonly Request[],
 ): Promise<Sent[]> {
@@ -28,7 +28,7 @@ export const askInOrder: typeof askAtOnce = async (...asked) => await answersTo(
 
 /** Sends each request on a connection of its own, so that they race, and returns their responses. */
 export async function askAtOnce(
-  { client }: Stage,
+  { client }: ScenarioContext,
   node: number,
   requests: readonly Request[],
 ): Promise<Tree[]> {

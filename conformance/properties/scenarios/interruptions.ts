@@ -7,7 +7,7 @@
 import type { Tree } from '../../wire/tree.ts';
 import { answersIfAny, type Request, sendInOrder } from './concurrent-requests.ts';
 import { type Fields, oneOf, type ValuesOf } from './fields.ts';
-import { type Stage, type StepKinds, stepKind } from './model.ts';
+import { type ScenarioContext, type StepKinds, stepKind } from './model.ts';
 
 /** Milliseconds between the requests and the fault. After the longest they are usually answered. */
 export const delayField = oneOf(0, 1, 2, 5, 100);
@@ -40,13 +40,13 @@ export function interruptions<State, Of extends Fields>(
 
 /** Returns the answers that came. A subject that cannot be paused only gets the requests. */
 export async function interrupt(
-  stage: Stage,
+  context: ScenarioContext,
   { how, delayMs }: Interruption,
   node: number,
   requests: readonly Request[],
 ): Promise<(Tree | undefined)[]> {
-  const { client, cluster, offers } = stage;
-  const sent = await sendInOrder(stage, node, requests);
+  const { client, cluster, offers } = context;
+  const sent = await sendInOrder(context, node, requests);
   await client.sleep(delayMs);
   if (how !== 'pause') {
     await cluster.stop(node, how);

@@ -15,8 +15,8 @@ import { drawShortSequence, shortSequences } from '../../faults/rounds/short-seq
 import { flushesOnRequest } from '../../testkit/records/flushing.ts';
 import { drawSteps } from './draw.ts';
 import { hasFaults, isKill, type Model, type Step, scenarioOf, stepsText, withCleanStop } from './model.ts';
-import { type Play, playSteps } from './play-steps.ts';
-import { counts, judged, playOnce, playPastFailures, playWritten, shrink, type Venue } from './plays.ts';
+import { type Play, playSteps } from './run-steps.ts';
+import { counts, judged, playOnce, playPastFailures, playWritten, shrink, type Venue } from './scenario.ts';
 
 const mostAttempts = 150;
 /**

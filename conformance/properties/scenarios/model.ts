@@ -11,7 +11,7 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Compared, Meaning } from '../../driver/checks/meaning.ts';
 import type { Comparisons } from '../../faults/workload/comparisons.ts';
-import type { Judge } from '../../faults/workload/judge.ts';
+import type { WorkloadContext } from '../../faults/workload/context.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
 /**
@@ -19,7 +19,7 @@ import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './field
  * scenario. Say in the last argument of a check what it compares: the play then goes on after a refusal with
  * another `error`, and a loss is not shrunk to a milder failure.
  */
-export interface Stage extends CaseContext, Comparisons, Pick<Judge, 'eventually'> {
+export interface ScenarioContext extends CaseContext, Comparisons, Pick<WorkloadContext, 'eventually'> {
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;
   /** Checks a value that a broker may reach with a delay. */
@@ -85,7 +85,7 @@ export interface Model<State = unknown>
    * it.
    */
   readonly mayViolate?: CaseDefinition['checks'];
-  begin(stage: Stage): Promise<State>;
+  begin(context: ScenarioContext): Promise<State>;
   /** @internal Whether the remaining steps cannot be played. */
   isOver?(state: State): boolean;
   /** The checks after the last step. */

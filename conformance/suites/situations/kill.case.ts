@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { onSingleNode } from '../../faults/single-node.ts';
-import { means } from '../../faults/situations.ts';
-import { tableOf } from '../../faults/table.ts';
+import { situationCase } from '../../faults/situation-cases.ts';
+import { needsOf } from '../../faults/situation-table.ts';
 
 export default defineCase({
   id: 'situations/kill',
   why: 'A broker that was killed must catch up with all that it has missed, and then respond as the others do.',
-  ...tableOf(means.kill),
+  ...situationCase(needsOf.kill),
   fallback: onSingleNode('restarted'),
 });

@@ -35,7 +35,7 @@ import {
 } from '../../../properties/library/log-damage.ts';
 import { type BatchSpec, buildBatch, readBatches } from '../../../wire/batch.ts';
 import { fixedChecks } from '../fixed-checks.ts';
-import { givenLogOf, logStage, withoutLargeOffsets } from '../given-log.ts';
+import { givenLogOf, logContextOf, withoutLargeOffsets } from '../given-log.ts';
 import type { LibraryCase, ModelContext } from '../library-case.ts';
 
 const segmentBytes = 20_000;
@@ -78,9 +78,9 @@ function largeLog(
     operations: ['log.open', 'log.append', 'log.read', ...operations],
     async run(context: ModelContext) {
       await context.example('PRD-009', `a large log ${when}`, async () => {
-        const log = await newLog(logStage(context, checksOf(context, 'of a new log')), segmentBytes);
+        const log = await newLog(logContextOf(context, checksOf(context, 'of a new log')), segmentBytes);
         await fill(log, 80);
-        log.stage = { ...log.stage, ...checksOf(context, when) };
+        log.context = { ...log.context, ...checksOf(context, when) };
         await work(log, context);
       });
     },
@@ -93,13 +93,13 @@ const appended = largeLog(
   { why: 'A wrong index entry hides only the few offsets that lead to it.', checks: ['LOG-004'] },
   async (log) => {
     await fill(log, 200);
-    const sizes = filesIn(log.stage.directory)
+    const sizes = filesIn(log.context.directory)
       .filter((path) => /\b\d{20}\.log$/.test(path))
       .map((path) => statSync(path).size);
     // A log in one file has no segments.
     const hasSegments = sizes.length > 1;
     const tooLarge = sizes.filter((size) => hasSegments && size > segmentBytes);
-    log.stage.advise('LOG-004', `the sizes of segments above ${segmentBytes} bytes`, tooLarge, [], {
+    log.context.advise('LOG-004', `the sizes of segments above ${segmentBytes} bytes`, tooLarge, [], {
       isVacuous: !hasSegments,
     });
     await readEveryOffset(log, 'PRD-009');
@@ -173,7 +173,7 @@ const withoutIndexes = largeLog(
   async (log) => {
     await flush(log);
     await crash(log);
-    const indexes = filesIn(log.stage.directory).filter((path) => /\b\d{20}\.(time)?index$/.test(path));
+    const indexes = filesIn(log.context.directory).filter((path) => /\b\d{20}\.(time)?index$/.test(path));
     if (indexes.length === 0)
       untestable(
         'capability',
@@ -198,20 +198,20 @@ const torn = largeLog(
     await flush(log);
     await crash(log);
     const last = log.batches.pop()!;
-    const path = fileEndingWith(log.stage.directory, last);
+    const path = fileEndingWith(log.context.directory, last);
     damageFile(path && isSegment(path) ? path : notStored(), damages.cut, last, 5);
-    log.stage.noteDamage(damages.cut.event);
+    log.context.noteDamage(damages.cut.event);
     await recover(log, 'RCV-002');
   },
 );
 
 /** Whether the log opens as if no batch were damaged. */
-async function trustsSegment({ stage }: State, offset: bigint): Promise<boolean> {
-  const { logEndOffset } = await stage.call('log.open', { directory: stage.directory, segmentBytes });
+async function trustsSegment({ context }: State, offset: bigint): Promise<boolean> {
+  const { logEndOffset } = await context.call('log.open', { directory: context.directory, segmentBytes });
   if (BigInt(logEndOffset) <= offset) return false;
   const read = { offset: String(offset), maxBytes: 0 };
-  if ((await stage.errorOf('log.read', read)) !== undefined) return true;
-  const { batches: bytes } = await stage.call('log.read', read);
+  if ((await context.errorOf('log.read', read)) !== undefined) return true;
+  const { batches: bytes } = await context.call('log.read', read);
   return readBatches(Buffer.from(bytes, 'base64')).batches[0]?.baseOffset === offset;
 }
 
@@ -229,11 +229,11 @@ const damaged = largeLog(
   async (log, { axis }) => {
     if (axis.segment === 'last') await fillLastSegment(log);
     // A flush may move the recovery point, so only a log that buffers gets one.
-    if (fileEndingWith(log.stage.directory, log.batches.at(-1)!) === undefined) await flush(log);
+    if (fileEndingWith(log.context.directory, log.batches.at(-1)!) === undefined) await flush(log);
     await crash(log);
     const batch = log.batches.splice(-44)[0]!;
-    const flip = flipBitOf(log.stage.directory, batch) ?? notStored();
-    log.stage.noteDamage(`a bit of the batch at offset ${batch.baseOffset} is flipped`);
+    const flip = flipBitOf(log.context.directory, batch) ?? notStored();
+    log.context.noteDamage(`a bit of the batch at offset ${batch.baseOffset} is flipped`);
     if (!flip.isInLastSegment && (await trustsSegment(log, batch.baseOffset)) && flip.remains())
       untestable(
         'declined',
@@ -335,8 +335,8 @@ const producedBatches = ({ int64, int16 }: Boundary): BatchSpec[] =>
  * throw or exit.
  */
 async function accepts(context: ModelContext, batch: BatchSpec): Promise<boolean> {
-  const { stage } = await newLog(logStage(context, checksOf(context, 'of a new log')), segmentBytes);
-  return await stage.call('log.append', { batch: buildBatch(batch).toBase64() }).then(
+  const log = await newLog(logContextOf(context, checksOf(context, 'of a new log')), segmentBytes);
+  return await log.context.call('log.append', { batch: buildBatch(batch).toBase64() }).then(
     () => true,
     () => false,
   );

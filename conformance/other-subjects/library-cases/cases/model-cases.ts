@@ -8,12 +8,12 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CaseEnded } from '../../../driver/endings.ts';
 import { comparisonsOf } from '../../../faults/workload/comparisons.ts';
-import type { Checks } from '../../../faults/workload/judge.ts';
-import type { LibraryModel, LibraryStage } from '../../../properties/library/library-model.ts';
+import type { Checks } from '../../../faults/workload/context.ts';
+import type { LibraryModel, LibraryScenarioContext } from '../../../properties/library/library-model.ts';
 import { libraryModels } from '../../../properties/library/library-models.ts';
 import { drawSteps } from '../../../properties/scenarios/draw.ts';
 import { hasFaults, type Scenario, type Step, stepsText } from '../../../properties/scenarios/model.ts';
-import { type Failure, type Play, playFrom } from '../../../properties/scenarios/play-steps.ts';
+import { type Failure, type Play, playFrom } from '../../../properties/scenarios/run-steps.ts';
 import {
   counts,
   judged,
@@ -21,7 +21,7 @@ import {
   playWritten,
   shrink,
   type Venue,
-} from '../../../properties/scenarios/plays.ts';
+} from '../../../properties/scenarios/scenario.ts';
 import { StepCoverage } from '../../../properties/scenarios/skipped-steps.ts';
 import { sorted } from '../decision-vectors.ts';
 import { directoryWith } from '../given-log.ts';
@@ -33,7 +33,7 @@ const mostAttempts = 2_000;
 const shrinkingMs = { withoutKills: 5_000, withKills: 45_000 };
 
 const asking =
-  ({ call, offers, noteGap }: ModelContext): LibraryStage['ask'] =>
+  ({ call, offers, noteGap }: ModelContext): LibraryScenarioContext['ask'] =>
   async (operation, args) => {
     if (!offers(operation))
       return void noteGap('not-offered', `${operation}, which the library does not offer`, []);
@@ -47,7 +47,7 @@ function withLargeNumbers(
   context: ModelContext,
   renumbering: Renumbering,
   { check, advise }: Checks,
-): Pick<LibraryStage, keyof Checks | 'renumber' | 'directoryWith'> {
+): Pick<LibraryScenarioContext, keyof Checks | 'renumber' | 'directoryWith'> {
   const labelled =
     (compare: Checks['check']): Checks['check'] =>
     (id, what, ...values) =>
@@ -86,7 +86,7 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
       const renumbering = new Renumbering(context);
       let hasAnswered = false;
       let refusal: CaseEnded | undefined;
-      const call: LibraryStage['call'] = async (operation, args) => {
+      const call: LibraryScenarioContext['call'] = async (operation, args) => {
         const answer = await renumbering.call(operation, args).catch((error: unknown) => {
           if (isUnsupported(error)) refusal = error;
           throw error;
@@ -95,10 +95,10 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
         return 'state' in answer ? (sorted(answer) as typeof answer) : answer;
       };
       const unproven = new Set(model.conditional);
-      const occurred: LibraryStage['occurred'] = (situations) => {
+      const occurred: LibraryScenarioContext['occurred'] = (situations) => {
         for (const id of unproven) if (situations[id]) unproven.delete(id);
       };
-      const stage = { directory, call, occurred, ask: asking({ ...context, call }) };
+      const ofRun = { directory, call, occurred, ask: asking({ ...context, call }) };
       const afterStep: Play['afterStep'] = (at, whySkipped) => {
         for (const coverage of coverages) coverage.note(how.steps[at]!, whySkipped);
         how.afterStep?.(at, whySkipped);
@@ -109,7 +109,7 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
         async ({ skipStep, ...checks }) =>
           await model.begin({
             ...context,
-            ...stage,
+            ...ofRun,
             skipStep,
             ...withLargeNumbers(context, renumbering, checks),
           }),

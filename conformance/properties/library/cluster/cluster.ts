@@ -7,15 +7,15 @@ import { type StepKind, stepKind } from '../../scenarios/model.ts';
 import { int32Boundary, int64Boundary, type LibraryModel, renumbering } from '../library-model.ts';
 import { nth, without } from '../lists.ts';
 import { delivering, fate, riskyFate } from '../network.ts';
+import { type Broker, brokerIds, FakeCluster, reliable } from './fake-cluster.ts';
 import { lagMs } from './leadership.ts';
-import { type Broker, brokerIds, PlayedCluster, reliable } from './played-cluster.ts';
 
 interface State {
-  cluster: PlayedCluster;
+  cluster: FakeCluster;
 }
 
 /** Wraps a step, so that the invariants are checked after it. */
-const verified = (kind: StepKind<PlayedCluster>): StepKind<State> => ({
+const verified = (kind: StepKind<FakeCluster>): StepKind<State> => ({
   ...kind,
   async perform({ cluster }, values) {
     await kind.perform(cluster, values);
@@ -24,14 +24,14 @@ const verified = (kind: StepKind<PlayedCluster>): StepKind<State> => ({
 });
 
 /** Defines a kind of step after which the invariants are checked. */
-const step = <Of extends Fields>(...kind: Parameters<typeof stepKind<PlayedCluster, Of>>): StepKind<State> =>
+const step = <Of extends Fields>(...kind: Parameters<typeof stepKind<FakeCluster, Of>>): StepKind<State> =>
   verified(stepKind(...kind));
 
 const broker = oneOf<number | 'leader'>(1, 2, 2, 3, 3, 4, 'leader', 'leader');
 const alterPartition = recordOf({ request: riskyFate, response: riskyFate });
 
 /** Returns the broker with this id, or the leader; the first broker if there is none. */
-const brokerOf = ({ brokers, controller }: PlayedCluster, which: number | 'leader'): Broker =>
+const brokerOf = ({ brokers, controller }: FakeCluster, which: number | 'leader'): Broker =>
   brokers[(which === 'leader' ? controller.partition.leader : which) - 1] ?? brokers[0]!;
 
 /** Leader 0 is the latest one. */
@@ -119,14 +119,14 @@ const zombieFetch = step(12, { broker, alterPartition }, async (cluster, values)
 
 /** What may happen while the AlterPartition that adds a follower, or its response, is on its way. */
 const meanwhile = {
-  async writes(cluster: PlayedCluster, follower: Broker) {
+  async writes(cluster: FakeCluster, follower: Broker) {
     await cluster.append(cluster.leaders[0]);
     await cluster.catchUp(without([...cluster.brokers, ...cluster.brokers], [follower]));
   },
-  expires: async ({ controller }: PlayedCluster, { id }: Broker) => await controller.expire(id),
-  'shuts-down': async ({ controller }: PlayedCluster, follower: Broker) =>
+  expires: async ({ controller }: FakeCluster, { id }: Broker) => await controller.expire(id),
+  'shuts-down': async ({ controller }: FakeCluster, follower: Broker) =>
     await controller.heartbeat(follower, 'shut-down'),
-  async restarts(cluster: PlayedCluster, follower: Broker) {
+  async restarts(cluster: FakeCluster, follower: Broker) {
     await cluster.controller.expire(follower.id);
     await cluster.restart(follower, 'wipe', 'sent');
     await cluster.controller.heartbeat(follower);
@@ -166,7 +166,7 @@ const moveLeader = step(
   20,
   { to: between(0, 1), writes: oneOf(true, true, false) },
   async (cluster, { to, writes }) => {
-    const { controller, stage } = cluster;
+    const { controller, context } = cluster;
     const { replicas, isr, leader, leaderEpoch } = controller.partition;
     const next = nth(
       isr.filter((id) => id !== leader && controller.stateOf(id) === 'UNFENCED'),
@@ -174,7 +174,7 @@ const moveLeader = step(
     );
     if (next === undefined) return;
     controller.edit({ replicas: [next, ...without(replicas, [next])] });
-    if (stage.offers('controller.electLeader')) await controller.elect('PREFERRED');
+    if (context.offers('controller.electLeader')) await controller.elect('PREFERRED');
     else controller.edit({ leader: next, leaderEpoch: leaderEpoch + 1 });
     cluster.verify();
     const elected = brokerOf(cluster, next);
@@ -199,9 +199,9 @@ const elect = step(
  * Begins to replace one replica by a broker that has none. The AlterPartition that adds it to the ISR
  * completes this.
  */
-const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, stage }, { replaced }) => {
+const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, context }, { replaced }) => {
   const { replicas, addingReplicas } = controller.partition;
-  if (addingReplicas.length > 0 || !stage.offers('controller.alterPartition')) return;
+  if (addingReplicas.length > 0 || !context.offers('controller.alterPartition')) return;
   const [removed, added] = [nth(replicas, replaced)!, brokerIds.find((id) => !replicas.includes(id))!];
   controller.edit({
     replicas: [...without(replicas, [removed]), added, removed],
@@ -246,7 +246,7 @@ function modelOf(
         uncleanLeaderElection,
         keepsEligibleLeaders,
       };
-      state.cluster = new PlayedCluster(state.cluster.stage, settings, brokerIds.slice(0, replicas));
+      state.cluster = new FakeCluster(state.cluster.context, settings, brokerIds.slice(0, replicas));
     },
   );
   const settings = {
@@ -283,7 +283,7 @@ function modelOf(
       renumber: verified(renumbering(24)),
       deliver: verified(delivering(36)),
     },
-    begin: async (stage) => ({ cluster: new PlayedCluster(stage, settings, [1, 2, 3]) }),
+    begin: async (context) => ({ cluster: new FakeCluster(context, settings, [1, 2, 3]) }),
     end: async ({ cluster }) => cluster.verify(),
   };
 }

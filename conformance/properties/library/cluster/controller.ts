@@ -7,7 +7,7 @@
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
-import { expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import { expectRefusal, firstError, type LibraryScenarioContext, type Refusal } from '../library-model.ts';
 import { ascending, without } from '../lists.ts';
 import {
   type Change,
@@ -58,15 +58,15 @@ export class Controller {
   eligible: readonly number[] = [];
   /** The leader epoch of the last unclean election. */
   uncleanEpoch = 0;
-  readonly #stage: LibraryStage;
+  readonly #context: LibraryScenarioContext;
   readonly #incarnations: Map<number, string>;
   readonly #sessions: Set<number>;
   #lastLeader: number;
   #nextOffset = 100;
 
-  constructor(stage: LibraryStage, settings: Settings, metadata: Metadata) {
+  constructor(context: LibraryScenarioContext, settings: Settings, metadata: Metadata) {
     // No plain rule keeps eligible leader replicas.
-    this.#stage = settings.keepsEligibleLeaders ? { ...stage, ask: stage.call } : stage;
+    this.#context = settings.keepsEligibleLeaders ? { ...context, ask: context.call } : context;
     this.settings = settings;
     this.metadata = metadata;
     this.#incarnations = new Map(metadata.brokers.map(({ id }) => [id, uuidOf('process', id)]));
@@ -112,7 +112,7 @@ export class Controller {
   /** Lets a broker's session expire, and checks that the controller fences it. */
   async expire(brokerId: number): Promise<void> {
     if (!this.#sessions.delete(brokerId)) return;
-    const answer = await this.#stage.ask('controller.expireSession', this.#request({ brokerId }));
+    const answer = await this.#context.ask('controller.expireSession', this.#request({ brokerId }));
     if (answer === undefined) return this.#setState(brokerId, 'FENCED');
     this.#expectBroker('REG-005', answer.state, brokerId, { state: 'FENCED' });
     this.#accept(this.#change(answer.state));
@@ -124,7 +124,7 @@ export class Controller {
     const [wantFence, wantShutDown] = [wants === 'fence', wants === 'shut-down'];
     const currentMetadataOffset = isCaughtUp ? brokerEpoch : String(Number(brokerEpoch) - 1);
     const input = [{ brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown }];
-    const { check, ask } = this.#stage;
+    const { check, ask } = this.#context;
     const isStale = brokerEpoch !== this.epochOf(brokerId);
     const refusals: Refusal[] = [['FEN-002', code.STALE_BROKER_EPOCH, isStale]];
     const before = this.stateOf(brokerId);
@@ -155,7 +155,7 @@ export class Controller {
     else if (before === 'UNFENCED' && this.partition.leader !== brokerId)
       check('REG-033', 'should_shut_down of a broker that leads nothing', shouldShutDown, true);
     if (before === 'UNFENCED' && isCaughtUp)
-      this.#stage.advise('RSP-014', 'is_caught_up', response.isCaughtUp, true);
+      this.#context.advise('RSP-014', 'is_caught_up', response.isCaughtUp, true);
     const change = this.#change(answer.state);
     if (shouldShutDown && candidatesOf(change).length > 0)
       check(
@@ -164,7 +164,7 @@ export class Controller {
         answer.state.partition.leader === brokerId,
         false,
       );
-    this.#stage.occurred({
+    this.#context.occurred({
       'REG-006': isStopping && this.partition.leader === brokerId,
       'REG-032': before === 'UNFENCED' && wantFence,
     });
@@ -178,7 +178,7 @@ export class Controller {
     incarnationId: string,
     previousBrokerEpoch: string,
   ): Promise<string | undefined> {
-    const { check, ask } = this.#stage;
+    const { check, ask } = this.#context;
     const isKnown = this.#incarnations.get(brokerId) === incarnationId;
     const { partition } = this;
     const lastEpoch = this.epochOf(brokerId);
@@ -210,7 +210,7 @@ export class Controller {
       const least = String(Math.max(Number(epoch), Number(lastEpoch ?? -1) + 1));
       check('REG-002', `the broker epoch of ${what}`, epoch, isKnown ? lastEpoch : least);
       this.#expectBroker(isKnown ? 'REG-031' : 'REG-004', after, brokerId, registration);
-      this.#stage.occurred({ 'ELE-015': hasCrashed && isEligible(this.metadata, brokerId) });
+      this.#context.occurred({ 'ELE-015': hasCrashed && isEligible(this.metadata, brokerId) });
       if (hasCrashed)
         check(
           'ELE-015',
@@ -228,7 +228,7 @@ export class Controller {
 
   /** Sends an AlterPartition proposal to the controller, checks its decision, and returns the response. */
   async alter(input: Proposal): Promise<Altered> {
-    const { check, ask } = this.#stage;
+    const { check, ask } = this.#context;
     const before = this.partition;
     const isr = ascending(input.newIsr.map(({ brokerId }) => brokerId));
     const refusals = this.#refusalsOf(input);
@@ -272,7 +272,7 @@ export class Controller {
 
   /** Asks the controller for an election, and checks its result. */
   async elect(electionType: 'PREFERRED' | 'UNCLEAN'): Promise<void> {
-    const { check, ask } = this.#stage;
+    const { check, ask } = this.#context;
     // After an unclean election of the new replica any change may end a reassignment, also an election
     // without a candidate.
     if (this.partition.addingReplicas.some((id) => this.partition.isr.includes(id))) return;
@@ -336,8 +336,8 @@ export class Controller {
    * Whether a reason for a refusal applies. It then checks the error code, and that the state is unchanged.
    */
   #isRefused(what: string, errorCode: number, refusals: readonly Refusal[], after: Metadata): boolean {
-    const { check } = this.#stage;
-    const requirement = expectRefusal(this.#stage, what, errorCode, refusals);
+    const { check } = this.#context;
+    const requirement = expectRefusal(this.#context, what, errorCode, refusals);
     if (requirement) check(requirement, `the state after the refusal of ${what}`, after, this.metadata);
     return requirement !== undefined;
   }
@@ -366,7 +366,7 @@ export class Controller {
 
   /** Checks that the brokers differ from the present ones by exactly this change. */
   #expectBroker(requirement: RequirementId, after: Metadata, id: number, change: BrokerChange): void {
-    this.#stage.check(requirement, 'the brokers', after.brokers, this.#withBroker(id, change).brokers);
+    this.#context.check(requirement, 'the brokers', after.brokers, this.#withBroker(id, change).brokers);
   }
 
   /**
@@ -389,7 +389,7 @@ export class Controller {
 
   /** Checks a change against the rules of elections, and then adopts it. */
   #accept(change: Change): void {
-    expectChange(this.#stage, change);
+    expectChange(this.#context, change);
     this.#keep(change);
   }
 

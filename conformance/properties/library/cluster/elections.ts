@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import type { Comparisons } from '../../../faults/workload/comparisons.ts';
-import type { LibraryStage } from '../library-model.ts';
+import type { LibraryScenarioContext } from '../library-model.ts';
 import { ascending, without } from '../lists.ts';
 
 export type Settings = LibraryArgs<'controller.expireSession'>['config'];
@@ -133,7 +133,7 @@ function expectEpochs({ check, advise }: Comparisons, change: Change): void {
 }
 
 /** Records which conditions of the requirements this change has exercised. */
-function noteSituations({ occurred }: LibraryStage, change: Change): void {
+function noteSituations({ occurred }: LibraryScenarioContext, change: Change): void {
   const { before, after } = change;
   const { replicas } = after.partition;
   const isElected = hasNewLeader(change);
@@ -152,7 +152,7 @@ function noteSituations({ occurred }: LibraryStage, change: Change): void {
  * Checks a change of the partition against all rules: leader, ISR, epochs, reassignment and eligible
  * replicas.
  */
-export function expectChange(checks: LibraryStage, change: Change): void {
+export function expectChange(checks: LibraryScenarioContext, change: Change): void {
   const { settings, before, after, isr, lastLeader } = change;
   const { check, advise } = checks;
   const { partition } = after;

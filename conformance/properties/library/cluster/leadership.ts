@@ -9,7 +9,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
-import { expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import { expectRefusal, firstError, type LibraryScenarioContext, type Refusal } from '../library-model.ts';
 import { ascending, without } from '../lists.ts';
 import type { Metadata } from './elections.ts';
 import { divergenceOf, epochsOf, type ReplicaLog } from './replica-log.ts';
@@ -59,7 +59,7 @@ export class Leadership {
   #hasLostTrack = false;
   /** Lets the open AlterPartition time out, and sends it again. It is set while a response is awaited. */
   timeOut: (() => Promise<void>) | undefined;
-  readonly #stage: LibraryStage;
+  readonly #context: LibraryScenarioContext;
   readonly #log: ReplicaLog;
   readonly #start: Args['state'];
   readonly #startOffset: number;
@@ -67,13 +67,13 @@ export class Leadership {
   #nowMs = 0;
 
   constructor(
-    stage: LibraryStage,
+    context: LibraryScenarioContext,
     log: ReplicaLog,
     { brokers, partition }: Metadata,
     minInsyncReplicas: number,
   ) {
     const { leader: brokerId, leaderEpoch, replicas, isr } = partition;
-    this.#stage = stage;
+    this.#context = context;
     this.#log = log;
     this.config = {
       brokerId,
@@ -106,7 +106,7 @@ export class Leadership {
 
   /** Gives the leader one more event, checks its decision, and returns the outcome. */
   async play(event: LeaderEvent): Promise<Outcome> {
-    const { ask, check } = this.#stage;
+    const { ask, check } = this.#context;
     this.#events.push(event);
     const demands = this.#note(event);
     const answer = await ask('leader.replicate', {
@@ -261,7 +261,7 @@ export class Leadership {
     const proposed = outcome.proposedIsr ?? this.isr;
     const isReady =
       fetcher !== undefined && !this.isr.includes(fetcher) && this.#hasCaughtUp(fetcher, before);
-    this.#stage.occurred({
+    this.#context.occurred({
       'FET-009': hasAdvanced,
       'ISR-001': proposed.length < this.isr.length,
       'ISR-003': proposed.length > this.isr.length,
@@ -283,11 +283,11 @@ export class Leadership {
     outcome: Outcome,
   ): void {
     if (event.event !== 'fetch' && event.event !== 'append') return;
-    const { check } = this.#stage;
+    const { check } = this.#context;
     const what = event.event === 'fetch' ? `a Fetch of broker ${event.replicaId}` : 'an append';
     // A diverging Fetch is not noted, so its broker epoch need not be checked.
     const isDiverging = divergingEpoch !== null && outcome.errorCode === 0;
-    if (!isDiverging && expectRefusal(this.#stage, what, outcome.errorCode, refusals)) return;
+    if (!isDiverging && expectRefusal(this.#context, what, outcome.errorCode, refusals)) return;
     check.errorCode(event.event === 'fetch' ? 'REP-009' : 'ISR-021', what, outcome.errorCode);
     if (event.event === 'fetch')
       check('REP-010', `the diverging epoch for ${what}`, outcome.divergingEpoch, divergingEpoch);
@@ -295,7 +295,7 @@ export class Leadership {
 
   /** Checks the ISR that the leader proposes after an event. */
   #expectProposal(event: LeaderEvent, demands: Demands, { proposedIsr, highWatermark }: Outcome): void {
-    const { check } = this.#stage;
+    const { check } = this.#context;
     if (proposedIsr && this.proposal)
       check('ISR-006', 'the proposed ISR, while another proposal is open,', proposedIsr, this.proposal);
     // A proposal whose fate is unknown may be sent again.
@@ -319,7 +319,7 @@ export class Leadership {
 
   /** Checks the high watermark after an event against its lower and upper bounds. */
   #expectHighWatermark(event: LeaderEvent, { hasMoved }: Demands, highWatermark: number): void {
-    const { check } = this.#stage;
+    const { check } = this.#context;
     const before = this.#log.highWatermark;
     const what = `the high watermark of broker ${this.config.brokerId}`;
     const counted = [...this.isr, ...this.#joining];
@@ -333,7 +333,7 @@ export class Leadership {
     const near = [...this.followers]
       .filter(([, { offset, possiblyMs }]) => offset >= 0 && this.#nowMs - possiblyMs <= lagMs)
       .map(([id]) => id);
-    this.#stage.advise.atLeast(
+    this.#context.advise.atLeast(
       isAccepted ? 'ISR-027' : 'REP-009',
       what,
       highWatermark,

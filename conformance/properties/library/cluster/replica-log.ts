@@ -3,7 +3,7 @@
  * offset identify a record.
  */
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
-import type { LibraryStage } from '../library-model.ts';
+import type { LibraryScenarioContext } from '../library-model.ts';
 
 type Args = LibraryArgs<'follower.applyFetch'>;
 
@@ -42,7 +42,7 @@ export function divergenceOf(
  * already appended.
  */
 export async function applyFetch(
-  { ask, check, occurred }: LibraryStage,
+  { ask, check, occurred }: LibraryScenarioContext,
   log: ReplicaLog,
   follower: Omit<Args['config'], 'epochs'>,
   input: Args['input'],

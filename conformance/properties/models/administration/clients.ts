@@ -13,30 +13,30 @@ import { commitRequest, offsetsOf } from '../../../testkit/groups/commits.ts';
 import { openFailoverProducer, writeToEach } from '../../../testkit/producers/failover-producer.ts';
 import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
 import { tryProducerId } from '../../../testkit/producers/producer-ids.ts';
-import type { Stage } from '../../scenarios/model.ts';
+import type { ScenarioContext } from '../../scenarios/model.ts';
 import { showSent } from './sent-step.ts';
 
-export class WalkClients {
+export class DataClients {
   /** It writes the first batch of every partition, always with sequence 0. */
   producer: ProducerId | undefined;
   group: Coordinator | undefined;
   /** The committed offset of partition 0 by topic, where it is known. */
   readonly offsets = new Map<string, bigint>();
   hasFailedTransaction = false;
-  readonly #stage: Stage;
+  readonly #context: ScenarioContext;
   readonly #brokers: Brokers;
   #hasTransactions = false;
   #count = 0;
 
-  constructor(stage: Stage, brokers: Brokers) {
-    this.#stage = stage;
+  constructor(context: ScenarioContext, brokers: Brokers) {
+    this.#context = context;
     this.#brokers = brokers;
   }
 
   /** Opens the group and the producers, as far as the subject serves them. */
   async open(): Promise<void> {
     const brokers = this.#brokers;
-    const { client, topicName, noteGap } = this.#stage;
+    const { client, topicName, noteGap } = this.#context;
     const offers = (...apis: string[]): boolean => apis.every((api) => client.versions(api));
     const coordinates = async (kind: 'group' | 'transaction'): Promise<boolean> =>
       offers('FindCoordinator') &&
@@ -55,7 +55,7 @@ export class WalkClients {
 
   /** Switches to a new group, after a request with an unknown result. */
   replaceGroup(): void {
-    this.group = new Coordinator(this.#brokers, 'group', this.#stage.topicName(`group${++this.#count}`));
+    this.group = new Coordinator(this.#brokers, 'group', this.#context.topicName(`group${++this.#count}`));
     this.offsets.clear();
   }
 
@@ -64,7 +64,7 @@ export class WalkClients {
     const { group } = this;
     if (group === undefined) return;
     const offset = BigInt(++this.#count);
-    showSent(this.#stage, 'OffsetCommit', { topic, offset });
+    showSent(this.#context, 'OffsetCommit', { topic, offset });
     const response = await group.tryAsk(commitRequest(this.#brokers, group.key, offsetsOf(topic, 0, offset)));
     if (response?.topics[0]?.partitions[0]?.errorCode === NONE) this.offsets.set(topic, offset);
     else this.replaceGroup();
@@ -76,7 +76,7 @@ export class WalkClients {
    */
   async transact(partition: Partition, value: string, end: 'commit' | 'abort' | 'open'): Promise<boolean> {
     if (!this.#hasTransactions) return false;
-    const id = this.#stage.topicName(end === 'open' ? `open${++this.#count}` : 'transactional');
+    const id = this.#context.topicName(end === 'open' ? `open${++this.#count}` : 'transactional');
     try {
       const producer = await openFailoverProducer(new Coordinator(this.#brokers, 'transaction', id));
       await writeToEach(producer, [partition], value);
@@ -86,7 +86,7 @@ export class WalkClients {
       if (!(error instanceof CaseEnded) || error.ending.kind !== 'inconclusive') throw error;
       this.#hasTransactions = false;
       this.hasFailedTransaction = true;
-      this.#stage.noteGap('not-occurred', `further transactions, because ${error.message}`, []);
+      this.#context.noteGap('not-occurred', `further transactions, because ${error.message}`, []);
       return false;
     }
   }

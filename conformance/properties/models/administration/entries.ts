@@ -11,37 +11,37 @@ import { allow, filterFor } from '../../../testkit/security/acls.ts';
 import { byName, component, set } from '../../../testkit/security/quotas.ts';
 import { deletion, upsertion } from '../../../testkit/security/scram-credentials.ts';
 import type { Api, RequestOf } from '../../../wire/messages.ts';
-import { isValid, type Manner, type Outcome, timeoutMs, type Walk } from './walk.ts';
+import { type AdminState, isValid, type Manner, type Outcome, timeoutMs } from './admin-state.ts';
 
 export interface Entry {
   /** Those that change it, and the one that describes it. */
   readonly apis: readonly Api[];
   readonly values: readonly number[];
-  send(walk: Walk, value: number | null, manner: Manner): Promise<Outcome>;
+  send(admin: AdminState, value: number | null, manner: Manner): Promise<Outcome>;
   /** `undefined` without a response. */
-  read(walk: Walk, node: number): Promise<number | null | undefined>;
+  read(admin: AdminState, node: number): Promise<number | null | undefined>;
 }
 
 /** A name that no client of the case uses. */
-const nameIn = ({ stage }: Walk): string => stage.topicName('nobody');
+const nameIn = ({ context }: AdminState): string => context.topicName('nobody');
 
 /** Defines how one client quota is changed and read. */
 function quota(key: string, type: 'client-id' | 'ip'): Entry {
-  const entityName = (walk: Walk): string => (type === 'ip' ? '127.0.0.9' : nameIn(walk));
+  const entityName = (admin: AdminState): string => (type === 'ip' ? '127.0.0.9' : nameIn(admin));
   return {
     apis: ['AlterClientQuotas', 'DescribeClientQuotas'],
     values: [1_000_000, 2_000_000],
-    async send(walk, value, manner) {
+    async send(admin, value, manner) {
       const values = { [key]: value, ...(manner === 'refused' && { no_such_quota: 1 }) };
       const body = {
-        entries: [set({ [type]: entityName(walk) }, values)],
+        entries: [set({ [type]: entityName(admin) }, values)],
         validateOnly: manner === 'validated',
       };
-      return await walk.send('AlterClientQuotas', body, { manner });
+      return await admin.send('AlterClientQuotas', body, { manner });
     },
-    async read(walk, node) {
-      const body = { components: [component(type, byName, entityName(walk))], strict: true };
-      const response = await walk.brokers.ask(node, 'DescribeClientQuotas', 0, body);
+    async read(admin, node) {
+      const body = { components: [component(type, byName, entityName(admin))], strict: true };
+      const response = await admin.brokers.ask(node, 'DescribeClientQuotas', 0, body);
       return response && (response.entries?.[0]?.values.find((each) => each.key === key)?.value ?? null);
     },
   };
@@ -57,42 +57,43 @@ const quotasOf = (scope: 'quotaUser' | 'quotaIp', type: 'client-id' | 'ip'): [st
 const credential: Entry = {
   apis: ['AlterUserScramCredentials', 'DescribeUserScramCredentials'],
   values: [4_096, 4_097],
-  async send(walk, value, manner) {
-    const [user, mechanism] = [nameIn(walk), 'SCRAM-SHA-256'] as const;
+  async send(admin, value, manner) {
+    const [user, mechanism] = [nameIn(admin), 'SCRAM-SHA-256'] as const;
     // A user may be named only once in a request.
     const deletions = value === null || !isValid(manner) ? [deletion(user, mechanism)] : [];
     const upsertions =
       value !== null || !isValid(manner) ? [upsertion(user, mechanism, 'secret', value ?? 4_096)] : [];
-    return await walk.send(
+    return await admin.send(
       'AlterUserScramCredentials',
       { upsertions, deletions },
       { manner: asFlaw(manner) },
     );
   },
-  async read(walk, node) {
-    const response = await walk.brokers.ask(node, 'DescribeUserScramCredentials', 0, {
-      users: [{ name: nameIn(walk) }],
+  async read(admin, node) {
+    const response = await admin.brokers.ask(node, 'DescribeUserScramCredentials', 0, {
+      users: [{ name: nameIn(admin) }],
     });
     return response && (response.results[0]?.credentialInfos[0]?.iterations ?? null);
   },
 };
 
 /** An ACL that affects no client of the case. */
-const aclIn = (walk: Walk) => allow({ principal: `User:${nameIn(walk)}` }, 'Read', 'Topic', nameIn(walk));
+const aclIn = (admin: AdminState) =>
+  allow({ principal: `User:${nameIn(admin)}` }, 'Read', 'Topic', nameIn(admin));
 
 const acl: Entry = {
   apis: ['CreateAcls', 'DeleteAcls', 'DescribeAcls'],
   values: [1],
-  async send(walk, value, manner) {
+  async send(admin, value, manner) {
     if (value === null && isValid(manner))
-      return await walk.send('DeleteAcls', { filters: [filterFor(aclIn(walk))] });
+      return await admin.send('DeleteAcls', { filters: [filterFor(aclIn(admin))] });
     // The operation 1, "any", is only for filters.
-    const creations = [{ ...aclIn(walk), ...(!isValid(manner) && { operation: 1 }) }];
-    return await walk.send('CreateAcls', { creations }, { manner: asFlaw(manner) });
+    const creations = [{ ...aclIn(admin), ...(!isValid(manner) && { operation: 1 }) }];
+    return await admin.send('CreateAcls', { creations }, { manner: asFlaw(manner) });
   },
-  async read(walk, node) {
-    const { brokers } = walk;
-    const response = await brokers.call(node, 'DescribeAcls', filterFor(aclIn(walk)));
+  async read(admin, node) {
+    const { brokers } = admin;
+    const response = await brokers.call(node, 'DescribeAcls', filterFor(aclIn(admin)));
     return response && (response.resources[0]?.acls.length || null);
   },
 };

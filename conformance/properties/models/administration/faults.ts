@@ -8,77 +8,81 @@ import { isListed, viewOf } from '../../../testkit/cluster/durable-topics.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';
 import { notePausesAsKills, servesStep } from '../../scenarios/served-steps.ts';
-import { checkLaws } from './laws.ts';
+import type { AdminState, Topic } from './admin-state.ts';
+import { checkInvariants } from './invariants.ts';
 import { elect, reassign } from './move-steps.ts';
 import { nextRecord, tryWrite } from './records.ts';
-import type { Topic, Walk } from './walk.ts';
 
 /** A cluster may elect whom it likes, so an election is given up after this time. */
 const electionMs = 5_000;
 
 /** Ends the current fault, if there is one. */
-export async function repair(walk: Walk): Promise<void> {
-  const { repair: action } = walk;
-  walk.repair = undefined;
+export async function repair(admin: AdminState): Promise<void> {
+  const { repair: action } = admin;
+  admin.repair = undefined;
   await action?.();
 }
 
 /** Repairs the previous fault, checks the laws if needed, and notes how to undo the next one. */
-async function beginFault(walk: Walk, undo: () => Promise<void>): Promise<void> {
-  await repair(walk);
+async function beginFault(admin: AdminState, undo: () => Promise<void>): Promise<void> {
+  await repair(admin);
   // The deletion of committed offsets must have ended too.
-  if (!walk.hasRecovered || walk.slots.some(({ topic, deletions }) => deletions > 0 && !topic?.isUsed)) {
-    await checkLaws(walk);
-    for (const { name, topic } of walk.slots) if (!topic) walk.clients.offsets.delete(name);
+  if (!admin.hasRecovered || admin.slots.some(({ topic, deletions }) => deletions > 0 && !topic?.isUsed)) {
+    await checkInvariants(admin);
+    for (const { name, topic } of admin.slots) if (!topic) admin.clients.offsets.delete(name);
   }
-  walk.repair = undo;
-  walk.hasHadFault = true;
-  walk.hasRecovered = false;
+  admin.repair = undo;
+  admin.hasHadFault = true;
+  admin.hasRecovered = false;
 }
 
 /** Kills, stops or pauses a broker until the next repair, and returns its id. */
-async function lose(walk: Walk, wanted: 'kill' | 'clean' | 'pause', broker: number): Promise<number> {
-  const { brokers, stage } = walk;
-  const node = stage.cluster.nodes[broker % stage.cluster.nodes.length]!;
-  const how = wanted === 'clean' ? 'stop' : wanted === 'pause' && stage.offers('pause') ? 'pause' : 'kill';
-  if (wanted === 'pause' && how === 'kill') notePausesAsKills(stage);
-  await beginFault(walk, async () => await (how === 'pause' ? brokers.resume(node) : brokers.start(node)));
+async function lose(admin: AdminState, wanted: 'kill' | 'clean' | 'pause', broker: number): Promise<number> {
+  const { brokers, context } = admin;
+  const node = context.cluster.nodes[broker % context.cluster.nodes.length]!;
+  const how = wanted === 'clean' ? 'stop' : wanted === 'pause' && context.offers('pause') ? 'pause' : 'kill';
+  if (wanted === 'pause' && how === 'kill') notePausesAsKills(context);
+  await beginFault(admin, async () => await (how === 'pause' ? brokers.resume(node) : brokers.start(node)));
   // Before 4.0, a coordinator of Apache Kafka does not wait until a deletion is replicated.
-  const { offsets } = walk.clients;
-  if (walk.hasReplicas) for (const [name, offset] of offsets) if (offset === -1n) offsets.delete(name);
+  const { offsets } = admin.clients;
+  if (admin.hasReplicas) for (const [name, offset] of offsets) if (offset === -1n) offsets.delete(name);
   await brokers[how](node);
   return node;
 }
 
-export const restartSteps: StepKinds<Walk> = {
-  restart: stepKind(2, { how: oneOf('clean', 'kill'), broker: between(0, 2) }, async (walk: Walk, step) => {
-    await lose(walk, step.how, step.broker);
-    await repair(walk);
-    await checkLaws(walk);
-  }),
+export const restartSteps: StepKinds<AdminState> = {
+  restart: stepKind(
+    2,
+    { how: oneOf('clean', 'kill'), broker: between(0, 2) },
+    async (admin: AdminState, step) => {
+      await lose(admin, step.how, step.broker);
+      await repair(admin);
+      await checkInvariants(admin);
+    },
+  ),
 };
 
 /**
  * Lets two replicas lead in turn, if possible without a link between them. Each partition has records in
  * other leader epochs, which only the leader gets.
  */
-async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Promise<void> {
-  const { brokers, stage } = walk;
-  const { cluster } = stage;
-  const topic = walk.bystanders[0]!.topic as Topic;
+async function alternateLeaders(admin: AdminState, epochs: number, pattern: number): Promise<void> {
+  const { brokers, context } = admin;
+  const { cluster } = context;
+  const topic = admin.bystanders[0]!.topic as Topic;
   if (
-    !walk.hasReplicas ||
-    !servesStep(stage, 'AlterPartitionReassignments') ||
-    !servesStep(stage, 'ElectLeaders')
+    !admin.hasReplicas ||
+    !servesStep(context, 'AlterPartitionReassignments') ||
+    !servesStep(context, 'ElectLeaders')
   )
     return;
-  const isCut = stage.offers('links') && !cluster.linksCarryMetadata;
+  const isCut = context.offers('links') && !cluster.linksCarryMetadata;
   let pair: number[] = [];
   const onBothLinks = async (action: 'cut' | 'mend'): Promise<void> => {
     for (const [from, to] of isCut && pair.length === 2 ? [pair, pair.toReversed()] : [])
       await cluster[action](from!, to!);
   };
-  await beginFault(walk, async () => await onBothLinks('mend'));
+  await beginFault(admin, async () => await onBothLinks('mend'));
   // The controller must reach both.
   const { controllerId, partitions } = await brokers.waitFor(brokers.topicChange('Metadata'), () =>
     viewOf(brokers, topic.settings.name),
@@ -89,9 +93,9 @@ async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Pr
   await onBothLinks('cut');
   for (let epoch = 0; epoch < epochs; epoch++) {
     const leader = pair[epoch % 2]!;
-    await reassign(walk, topic, [leader, pair[1 - (epoch % 2)]!, third]);
+    await reassign(admin, topic, [leader, pair[1 - (epoch % 2)]!, third]);
     const leads = await brokers.within(electionMs, async () => {
-      await elect(walk, topic);
+      await elect(admin, topic);
       const view = await viewOf(brokers, topic.settings.name, leader);
       return view?.partitions.every((each) => each.leader === leader) || undefined;
     });
@@ -102,33 +106,33 @@ async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Pr
         async () => (await tryWrite(log, await nextRecord(topic, log), { acks: 1 })) === 0 || undefined,
       );
   }
-  await repair(walk);
-  await checkLaws(walk);
+  await repair(admin);
+  await checkInvariants(admin);
 }
 
-export const clusterFaultSteps: StepKinds<Walk> = {
+export const clusterFaultSteps: StepKinds<AdminState> = {
   ...restartSteps,
   lose: stepKind(
     2,
     { how: oneOf('clean', 'kill', 'pause'), broker: between(0, 2) },
-    async (walk: Walk, step) => {
-      const { brokers } = walk;
-      const node = await lose(walk, step.how, step.broker);
+    async (admin: AdminState, step) => {
+      const { brokers } = admin;
+      const node = await lose(admin, step.how, step.broker);
       await brokers.within(brokers.failoverMs, async () => {
-        const view = await viewOf(brokers, walk.bystanders[0]!.name);
+        const view = await viewOf(brokers, admin.bystanders[0]!.name);
         return (view && !isListed(view, node)) || undefined;
       });
     },
   ),
-  repair: stepKind(1, { waits: oneOf(true, false) }, async (walk: Walk, { waits }) => {
-    await repair(walk);
-    if (waits) await checkLaws(walk);
+  repair: stepKind(1, { waits: oneOf(true, false) }, async (admin: AdminState, { waits }) => {
+    await repair(admin);
+    if (waits) await checkInvariants(admin);
   }),
   'alternate-leaders': stepKind(
     1,
     { epochs: between(3, 4), pattern: between(0, 15) },
-    async (walk: Walk, step) => {
-      await alternateLeaders(walk, step.epochs, step.pattern);
+    async (admin: AdminState, step) => {
+      await alternateLeaders(admin, step.epochs, step.pattern);
     },
   ),
 };

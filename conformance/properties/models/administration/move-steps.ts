@@ -3,14 +3,14 @@ import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { listsEveryNode } from '../../../testkit/cluster/listed-replicas.ts';
 import { between, listOf, oneOf } from '../../scenarios/fields.ts';
 import type { StepKinds } from '../../scenarios/model.ts';
+import { type AdminState, isValid, type Manner, type Topic, timeoutMs } from './admin-state.ts';
 import { asFlaw } from './entries.ts';
 import { operation } from './operation.ts';
 import { topicField } from './topic-steps.ts';
-import { isValid, type Manner, type Topic, timeoutMs, type Walk } from './walk.ts';
 
 /** Reassigns all partitions of the topic, and notes their targets. Null cancels. */
 export async function reassign(
-  walk: Walk,
+  admin: AdminState,
   topic: Topic,
   replicas: readonly number[] | null,
   manner: Manner = 'once',
@@ -21,8 +21,8 @@ export async function reassign(
     replicas: replicas && [...replicas],
   }));
   const body = { timeoutMs, topics: [{ name: settings.name, partitions }] };
-  const outcome = await walk.send('AlterPartitionReassignments', body, { manner: asFlaw(manner), upTo: 0 });
-  walk.hasMoved = true;
+  const outcome = await admin.send('AlterPartitionReassignments', body, { manner: asFlaw(manner), upTo: 0 });
+  admin.hasMoved = true;
   topic.mayBeMoving = true;
   // Each partition has its own result, so after an error some may have been changed.
   for (const log of outcome === 'refused' && !isValid(manner) ? [] : logs)
@@ -30,19 +30,19 @@ export async function reassign(
 }
 
 /** Sends ElectLeaders for all partitions of the topic. */
-export async function elect(walk: Walk, { settings, logs }: Topic): Promise<void> {
+export async function elect(admin: AdminState, { settings, logs }: Topic): Promise<void> {
   const topicPartitions = [{ topic: settings.name, partitions: [...logs.keys()] }];
-  await walk.send('ElectLeaders', { topicPartitions, timeoutMs });
+  await admin.send('ElectLeaders', { topicPartitions, timeoutMs });
 }
 
-export const directorySteps: StepKinds<Walk> = {
+export const directorySteps: StepKinds<AdminState> = {
   'move-to-directory': operation(
     'AlterReplicaLogDirs',
     3,
     { topic: topicField, broker: between(0, 2), directory: between(0, 1) },
-    async (walk, step) => {
-      const { brokers } = walk;
-      const { topic } = walk.slots[step.topic]!;
+    async (admin, step) => {
+      const { brokers } = admin;
+      const { topic } = admin.slots[step.topic]!;
       const node = brokers.running[step.broker % brokers.running.length]!;
       if (!topic?.isUsed || !brokers.client.versions('DescribeLogDirs')) return;
       const described = await brokers.call(node, 'DescribeLogDirs', { topics: [] });
@@ -50,22 +50,22 @@ export const directorySteps: StepKinds<Walk> = {
       const path = isValid(step.manner) ? paths[step.directory % paths.length] : '/no-such-directory';
       if (path === undefined) return;
       const topics = [{ name: topic.settings.name, partitions: [...topic.logs.keys()] }];
-      await walk.send('AlterReplicaLogDirs', { dirs: [{ path, topics }] }, { node });
-      walk.hasMoved = true;
+      await admin.send('AlterReplicaLogDirs', { dirs: [{ path, topics }] }, { node });
+      admin.hasMoved = true;
     },
   ),
 };
 
-export const replicaSteps: StepKinds<Walk> = {
+export const replicaSteps: StepKinds<AdminState> = {
   // Each target replaces the one before. On three brokers only the second can add a replica.
   reassign: operation(
     'AlterPartitionReassignments',
     5,
     { topic: topicField, first: between(0, 2), sizes: listOf(oneOf(2, 2, 2, 3, null), 1, 3) },
-    async (walk, { topic: at, first, sizes, manner }) => {
-      const { topic } = walk.slots[at]!;
-      const { nodes } = walk.stage.cluster;
-      if (topic === undefined || !walk.hasReplicas || (await listsEveryNode(walk.stage, walk.brokers)))
+    async (admin, { topic: at, first, sizes, manner }) => {
+      const { topic } = admin.slots[at]!;
+      const { nodes } = admin.context.cluster;
+      if (topic === undefined || !admin.hasReplicas || (await listsEveryNode(admin.context, admin.brokers)))
         return;
       for (const [turn, size] of sizes.entries()) {
         const chosen = [0, 1, 2]
@@ -73,14 +73,14 @@ export const replicaSteps: StepKinds<Walk> = {
           .map((next) => nodes[(first + turn + next) % nodes.length]!);
         const valid = size === null ? null : chosen;
         const mayReplace = topic.mayBeMoving && valid !== null && isValid(manner);
-        await reassign(walk, topic, isValid(manner) ? valid : [...chosen, noNode], manner);
+        await reassign(admin, topic, isValid(manner) ? valid : [...chosen, noNode], manner);
         // A reassignment that replaces another one need not end as requested (AMB-RAS-1, AMB-RAS-2).
-        for (const replicas of mayReplace ? [null, valid] : []) await reassign(walk, topic, replicas);
+        for (const replicas of mayReplace ? [null, valid] : []) await reassign(admin, topic, replicas);
       }
     },
   ),
-  elect: operation('ElectLeaders', 3, { topic: topicField }, async (walk, { topic: at }) => {
-    const { topic } = walk.slots[at]!;
-    if (topic) await elect(walk, topic);
+  elect: operation('ElectLeaders', 3, { topic: topicField }, async (admin, { topic: at }) => {
+    const { topic } = admin.slots[at]!;
+    if (topic) await elect(admin, topic);
   }),
 };

@@ -6,8 +6,8 @@ import type { Api } from '../../../wire/messages.ts';
 import { type Fields, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';
 import { servesStep } from '../../scenarios/served-steps.ts';
-import { checkLaws } from './laws.ts';
-import type { Manner, Walk } from './walk.ts';
+import type { AdminState, Manner } from './admin-state.ts';
+import { checkInvariants } from './invariants.ts';
 
 const common = {
   manner: oneOf<Manner>('once', 'once', 'once', 'twice', 'validated', 'refused'),
@@ -19,15 +19,15 @@ export function operation<Of extends Fields>(
   api: Api,
   count: number,
   fields: Of,
-  perform: (walk: Walk, step: ValuesOf<Of> & { readonly manner: Manner }) => Promise<void>,
-): StepKind<Walk> {
-  const kind = stepKind(count, { ...fields, ...common }, async (walk: Walk, values) => {
+  perform: (admin: AdminState, step: ValuesOf<Of> & { readonly manner: Manner }) => Promise<void>,
+): StepKind<AdminState> {
+  const kind = stepKind(count, { ...fields, ...common }, async (admin: AdminState, values) => {
     const step = values as ValuesOf<Of> & ValuesOf<typeof common>;
-    walk.stage.showAs();
-    if (!servesStep(walk.stage, api)) return;
-    await perform(walk, step);
-    if (step.manner === 'twice') await perform(walk, step);
-    if (step.waits) await checkLaws(walk);
+    admin.context.showAs();
+    if (!servesStep(admin.context, api)) return;
+    await perform(admin, step);
+    if (step.manner === 'twice') await perform(admin, step);
+    if (step.waits) await checkInvariants(admin);
   });
   return { ...kind, showsRequests: true };
 }

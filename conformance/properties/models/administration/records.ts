@@ -4,7 +4,7 @@ import { batchesOf, type Partition, succeeded } from '../../../testkit/cluster/p
 import { batch, type Content, contents } from '../../../testkit/records/batches.ts';
 import { isCommitted } from '../../../testkit/records/read-committed.ts';
 import { type BatchSpec, lastOffset, type RecordSpec } from '../../../wire/batch.ts';
-import type { Log, Topic } from './walk.ts';
+import type { Log, Topic } from './admin-state.ts';
 
 /** A write that waits for a lost replica must not hold up the walk. */
 const writeTimeoutMs = 1_000;

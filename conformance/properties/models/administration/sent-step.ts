@@ -2,7 +2,7 @@
  * A request of the walk as a step of a report: its values without their nesting, and without those that say
  * nothing.
  */
-import type { Stage } from '../../scenarios/model.ts';
+import type { ScenarioContext } from '../../scenarios/model.ts';
 
 const omitted: readonly string[] = ['timeoutMs', 'resourceType'];
 
@@ -17,7 +17,7 @@ function valuesIn(name: string, value: unknown): [string, unknown][] {
 }
 
 /** Shows a request in place of the current step in the report. */
-export function showSent({ showAs, topicName }: Stage, api: string, body: object): void {
+export function showSent({ showAs, topicName }: ScenarioContext, api: string, body: object): void {
   const values: Record<string, unknown> = {};
   for (const [name, value] of valuesIn('', body)) {
     const short = typeof value === 'string' ? value.replace(topicName(''), '…') : value;

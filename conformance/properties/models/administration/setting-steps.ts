@@ -3,13 +3,13 @@ import type { Api } from '../../../wire/messages.ts';
 import { between, distinct, listOf, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, type StepKinds, stepKind } from '../../scenarios/model.ts';
 import { servesStep } from '../../scenarios/served-steps.ts';
+import type { AdminState, Manner } from './admin-state.ts';
 import { effects } from './effects.ts';
 import { entries, refusedRequests } from './entries.ts';
-import { settingText } from './laws.ts';
+import { settingText } from './invariants.ts';
 import { operation } from './operation.ts';
 import type { Resource, Values } from './resource.ts';
 import { dynamicSettings, harmlessValue, isConstant, topicSettingOf } from './setting-values.ts';
-import type { Manner, Walk } from './walk.ts';
 
 /** `value` chooses one of two harmless values; null deletes the setting. */
 type Change = { readonly name: string; readonly value: number | null };
@@ -53,13 +53,13 @@ export function valuesOf({ scope, initial, own, needed }: Resource, changes: rea
 
 /** Changes the settings of a resource with this API, and updates the model by the outcome. */
 export async function configure(
-  walk: Walk,
+  admin: AdminState,
   resource: Resource,
   changes: Values,
   { api, manner }: { readonly api: Api; readonly manner: Manner },
 ): Promise<void> {
   const node = resource.scope === 'broker' && resource.name !== '' ? Number(resource.name) : undefined;
-  if (changes.size === 0 || (node !== undefined && !walk.brokers.running.includes(node))) return;
+  if (changes.size === 0 || (node !== undefined && !admin.brokers.running.includes(node))) return;
   // AlterConfigs deletes the settings that it does not name.
   const replaces = api === 'AlterConfigs';
   const all = new Map([...(replaces ? resource.own : []), ...changes]);
@@ -68,13 +68,13 @@ export async function configure(
     .map(([name, value]) => ({ name, value, ...(!replaces && { configOperation: value === null ? 1 : 0 }) }));
   const resources = [{ resourceType: resource.type, resourceName: resource.name, configs }];
   const body = { resources, validateOnly: manner === 'validated' };
-  const outcome = await walk.send(replaces ? 'AlterConfigs' : 'IncrementalAlterConfigs', body, {
+  const outcome = await admin.send(replaces ? 'AlterConfigs' : 'IncrementalAlterConfigs', body, {
     manner,
     node,
   });
   if (outcome === 'accepted') resource.apply(changes);
   if (outcome === 'refused')
-    for (const [name, value] of changes) walk.refused.add(`${settingText(name)}=${value}`);
+    for (const [name, value] of changes) admin.refused.add(`${settingText(name)}=${value}`);
   if (outcome !== 'unknown') return;
   for (const name of replaces ? resource.initial.keys() : [...all.keys(), flaws[resource.scope][0]])
     resource.unknown.add(name);
@@ -85,18 +85,18 @@ function changing(
   name: string,
   [incremental, replacing]: readonly [number, number],
   changes: ReturnType<typeof changesOf>,
-  resourceOf: (walk: Walk, target: number) => Resource | undefined,
-): StepKinds<Walk> {
-  const kind = (api: Api, count: number): StepKind<Walk> =>
+  resourceOf: (admin: AdminState, target: number) => Resource | undefined,
+): StepKinds<AdminState> {
+  const kind = (api: Api, count: number): StepKind<AdminState> =>
     operation(
       api,
       count,
       { target: between(0, 2), changes },
-      async (walk, { target, changes: drawn, manner }) => {
-        const resource = resourceOf(walk, target);
+      async (admin, { target, changes: drawn, manner }) => {
+        const resource = resourceOf(admin, target);
         if (resource === undefined) return;
-        await configure(walk, resource, valuesOf(resource, drawn), { api, manner });
-        const slot = walk.slots.find(({ topic }) => topic?.settings === resource);
+        await configure(admin, resource, valuesOf(resource, drawn), { api, manner });
+        const slot = admin.slots.find(({ topic }) => topic?.settings === resource);
         for (const [key, value] of valuesOf(resource, drawn)) slot?.everSet.add(`${key}=${value}`);
       },
     );
@@ -106,7 +106,7 @@ function changing(
   };
 }
 
-export const topicSettingSteps: StepKinds<Walk> = changing(
+export const topicSettingSteps: StepKinds<AdminState> = changing(
   'topic',
   [6, 2],
   topicChanges,
@@ -114,7 +114,7 @@ export const topicSettingSteps: StepKinds<Walk> = changing(
 );
 
 /** They change what all cases on a cluster would share. */
-export const clusterSettingSteps: StepKinds<Walk> = {
+export const clusterSettingSteps: StepKinds<AdminState> = {
   ...changing('defaults', [4, 1], changesOf(defaultsWithEffect), ({ defaults }) => defaults),
   ...changing(
     'brokers',
@@ -141,22 +141,22 @@ export const clusterSettingSteps: StepKinds<Walk> = {
     'Metadata',
     4,
     { entry: oneOf(...Object.keys(entries)), value: oneOf(0, 1, null) },
-    async (walk, { entry, value: which, manner }) => {
+    async (admin, { entry, value: which, manner }) => {
       const { apis, values, send } = entries[entry]!;
-      if (!apis.every((api) => servesStep(walk.stage, api))) return;
+      if (!apis.every((api) => servesStep(admin.context, api))) return;
       const value = which === null ? null : values[which % values.length]!;
-      const before = walk.entries.has(entry) ? walk.entries.get(entry) : null;
-      const outcome = await send(walk, value, manner);
-      if (outcome === 'refused') walk.refused.add(`${entry}=${value}`);
+      const before = admin.entries.has(entry) ? admin.entries.get(entry) : null;
+      const outcome = await send(admin, value, manner);
+      if (outcome === 'refused') admin.refused.add(`${entry}=${value}`);
       const after = { accepted: value, refused: before, unknown: undefined }[outcome];
-      walk.entries.set(entry, before === undefined ? undefined : after);
+      admin.entries.set(entry, before === undefined ? undefined : after);
     },
   ),
   'send-refused': stepKind(
     2,
     { api: oneOf(...(Object.keys(refusedRequests) as Api[])) },
-    async (walk: Walk, { api }) => {
-      if (servesStep(walk.stage, api)) await walk.send(api, refusedRequests[api]!);
+    async (admin: AdminState, { api }) => {
+      if (servesStep(admin.context, api)) await admin.send(api, refusedRequests[api]!);
     },
   ),
 };

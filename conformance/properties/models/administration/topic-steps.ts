@@ -3,14 +3,14 @@ import type { Tree } from '../../../wire/tree.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';
 import { serves } from '../../scenarios/served-steps.ts';
+import { type AdminState, isValid, type Manner, outcomeOf, timeoutMs } from './admin-state.ts';
 import { asFlaw } from './entries.ts';
-import { checkLaws, offsetText, partitionsText, settingText } from './laws.ts';
+import { checkInvariants, offsetText, partitionsText, settingText } from './invariants.ts';
 import { operation } from './operation.ts';
 import { nextRecord, tryWrite } from './records.ts';
 import type { Values } from './resource.ts';
 import { showSent } from './sent-step.ts';
 import { flaws, topicChanges, valuesOf } from './setting-steps.ts';
-import { isValid, type Manner, outcomeOf, timeoutMs, type Walk } from './walk.ts';
 
 export const topicField = between(0, 1);
 const mostPartitions = 3;
@@ -29,11 +29,16 @@ interface Creation {
 }
 
 /** Sends CreateTopics for a slot, perhaps with a flaw, and updates the model by the outcome. */
-export async function create(walk: Walk, at: number, settings: Values, how: Creation = {}): Promise<void> {
+export async function create(
+  admin: AdminState,
+  at: number,
+  settings: Values,
+  how: Creation = {},
+): Promise<void> {
   const { partitions = 1, manner = 'once', flaw = 'no-partitions' } = how;
-  const slot = walk.slots[at]!;
+  const slot = admin.slots[at]!;
   const all = new Map([
-    ...Object.entries(walk.neededSettings),
+    ...Object.entries(admin.neededSettings),
     ...[...settings].filter(([, value]) => value !== null),
   ]);
   const isFlawed = manner === 'refused';
@@ -41,35 +46,35 @@ export async function create(walk: Walk, at: number, settings: Values, how: Crea
   const topic = {
     name: slot.name,
     numPartitions: partitions,
-    replicationFactor: walk.replicationFactor,
+    replicationFactor: admin.replicationFactor,
     configs: configs.map(([name, value]) => ({ name, value })),
     ...(isFlawed && creationFlaws[flaw]),
   };
   const body = { topics: [topic], timeoutMs, validateOnly: manner === 'validated' };
-  const outcome = await walk.send('CreateTopics', body, { manner });
-  if (outcome === 'unknown' || (outcome === 'accepted' && slot.topic)) return walk.abandon(at);
-  if (outcome === 'accepted') return void walk.noteCreation(slot, partitions, all);
-  walk.refused.add(`${partitionsText(slot)}=${partitions}`);
-  for (const [name, value] of settings) walk.refused.add(`${settingText(name)}=${value}`);
+  const outcome = await admin.send('CreateTopics', body, { manner });
+  if (outcome === 'unknown' || (outcome === 'accepted' && slot.topic)) return admin.abandon(at);
+  if (outcome === 'accepted') return void admin.noteCreation(slot, partitions, all);
+  admin.refused.add(`${partitionsText(slot)}=${partitions}`);
+  for (const [name, value] of settings) admin.refused.add(`${settingText(name)}=${value}`);
 }
 
 const leftovers = oneOf('nothing', 'open', 'abort');
 
 /** Deletes the topic of a slot, perhaps with an open or aborted transaction in it, and updates the model. */
-async function remove(walk: Walk, at: number, leaves: 'nothing' | 'open' | 'abort'): Promise<void> {
-  const { clients } = walk;
-  const slot = walk.slots[at]!;
-  const isHealthy = walk.repair === undefined && walk.hasRecovered;
+async function remove(admin: AdminState, at: number, leaves: 'nothing' | 'open' | 'abort'): Promise<void> {
+  const { clients } = admin;
+  const slot = admin.slots[at]!;
+  const isHealthy = admin.repair === undefined && admin.hasRecovered;
   if (slot.topic?.isUsed && isHealthy && leaves !== 'nothing') {
     slot.topic.mayHaveOpenTransaction = true;
-    showSent(walk.stage, 'transaction', { topic: slot.name, end: leaves });
+    showSent(admin.context, 'transaction', { topic: slot.name, end: leaves });
     await clients.transact(slot.topic.logs[0]!.partition, `${slot.topic.prefix}${leaves}`, leaves);
   }
   // The commit may be a part of the preparation, which a report does not show.
   const offset = clients.offsets.get(slot.name) ?? -1n;
-  if (offset >= 0n) showSent(walk.stage, 'an earlier OffsetCommit', { topic: slot.name, offset });
-  const outcome = await walk.send('DeleteTopics', { topicNames: [slot.name], timeoutMs }, { upTo: 5 });
-  if (outcome === 'unknown') return walk.abandon(at);
+  if (offset >= 0n) showSent(admin.context, 'an earlier OffsetCommit', { topic: slot.name, offset });
+  const outcome = await admin.send('DeleteTopics', { topicNames: [slot.name], timeoutMs }, { upTo: 5 });
+  if (outcome === 'unknown') return admin.abandon(at);
   if (outcome === 'refused' || slot.topic === undefined) return;
   slot.topic = undefined;
   slot.deletions++;
@@ -87,38 +92,38 @@ const creation = {
 };
 
 /** Converts drawn changes into the settings of a new topic. */
-const newSettings = (walk: Walk, drawn: Parameters<typeof valuesOf>[1]): Values =>
-  valuesOf(walk.settingsOfNewTopic(), drawn);
+const newSettings = (admin: AdminState, drawn: Parameters<typeof valuesOf>[1]): Values =>
+  valuesOf(admin.settingsOfNewTopic(), drawn);
 
-export const topicSteps: StepKinds<Walk> = {
-  create: operation('CreateTopics', 3, creation, async (walk, step) => {
-    await create(walk, step.topic, newSettings(walk, step.settings), step);
+export const topicSteps: StepKinds<AdminState> = {
+  create: operation('CreateTopics', 3, creation, async (admin, step) => {
+    await create(admin, step.topic, newSettings(admin, step.settings), step);
   }),
-  delete: operation('DeleteTopics', 2, { topic: topicField, leaves: leftovers }, async (walk, step) => {
-    if (isValid(step.manner)) await remove(walk, step.topic, step.leaves);
+  delete: operation('DeleteTopics', 2, { topic: topicField, leaves: leftovers }, async (admin, step) => {
+    if (isValid(step.manner)) await remove(admin, step.topic, step.leaves);
   }),
   // The name is first taken by a request that has no effect.
   recreate: stepKind(
     4,
     { ...creation, leaves: leftovers, first: oneOf<Manner>('refused', 'refused', 'validated', 'once') },
-    async (walk: Walk, step) => {
-      if (walk.slots[step.topic]!.topic && serves(walk.stage, 'DeleteTopics'))
-        await remove(walk, step.topic, step.leaves);
+    async (admin: AdminState, step) => {
+      if (admin.slots[step.topic]!.topic && serves(admin.context, 'DeleteTopics'))
+        await remove(admin, step.topic, step.leaves);
       // A broker finds each flaw at another stage of the creation.
       for (const flaw of new Set([step.flaw, ...(step.first === 'refused' ? flawNames : [])]))
-        await create(walk, step.topic, newSettings(walk, step.settings), {
+        await create(admin, step.topic, newSettings(admin, step.settings), {
           ...step,
           flaw,
           manner: step.first,
         });
-      if (!walk.slots[step.topic]!.topic)
-        await create(walk, step.topic, new Map(), { partitions: step.partitions });
+      if (!admin.slots[step.topic]!.topic)
+        await create(admin, step.topic, new Map(), { partitions: step.partitions });
       // The next deletion would remove what the first request has left.
-      if (step.first !== 'once') await checkLaws(walk);
+      if (step.first !== 'once') await checkInvariants(admin);
     },
   ),
-  grow: operation('CreatePartitions', 2, { topic: topicField }, async (walk, { topic: at, manner }) => {
-    const slot = walk.slots[at]!;
+  grow: operation('CreatePartitions', 2, { topic: topicField }, async (admin, { topic: at, manner }) => {
+    const slot = admin.slots[at]!;
     if (slot.topic === undefined) return;
     const count = Math.min(slot.topic.logs.length + 1, mostPartitions);
     const assignments = manner === 'refused' ? [{ brokerIds: [] }] : null;
@@ -127,19 +132,19 @@ export const topicSteps: StepKinds<Walk> = {
       timeoutMs,
       validateOnly: manner === 'validated',
     };
-    const outcome = await walk.send('CreatePartitions', body, { manner });
-    if (outcome === 'accepted') walk.notePartitions(slot.topic, count);
-    else if (outcome === 'refused') walk.refused.add(`${partitionsText(slot)}=${count}`);
-    else walk.abandon(at);
+    const outcome = await admin.send('CreatePartitions', body, { manner });
+    if (outcome === 'accepted') admin.notePartitions(slot.topic, count);
+    else if (outcome === 'refused') admin.refused.add(`${partitionsText(slot)}=${count}`);
+    else admin.abandon(at);
   }),
   write: stepKind(
     6,
     { topic: topicField, acks: oneOf(-1, -1, 1) },
-    async (walk: Walk, { topic: at, acks }) => {
-      const { topic, name } = walk.slots[at]!;
+    async (admin: AdminState, { topic: at, acks }) => {
+      const { topic, name } = admin.slots[at]!;
       const logs = topic?.logs.filter(({ acknowledged }) => acknowledged.length > 0) ?? [];
-      if (logs.length === 0) return walk.stage.showAs();
-      showSent(walk.stage, 'Produce', { topic: name, acks });
+      if (logs.length === 0) return admin.context.showAs();
+      showSent(admin.context, 'Produce', { topic: name, acks });
       for (const log of logs) await tryWrite(log, await nextRecord(topic!, log), { acks });
     },
   ),
@@ -147,55 +152,55 @@ export const topicSteps: StepKinds<Walk> = {
     'DeleteRecords',
     2,
     { topic: topicField },
-    async (walk, { topic: at, manner }) => {
-      const { name, label, topic } = walk.slots[at]!;
+    async (admin, { topic: at, manner }) => {
+      const { name, label, topic } = admin.slots[at]!;
       const log = topic?.logs[0];
       const leader = (await log?.partition.led())?.leader;
       const last = log?.acknowledged.findLast(({ offset }) => offset > log.start)?.offset;
       if (log === undefined || leader === undefined || last === undefined) return;
       const partitions = [{ partitionIndex: 0, offset: isValid(manner) ? last : last + 1_000_000n }];
       const body = { topics: [{ name, partitions }], timeoutMs: 1_000 };
-      const outcome = await walk.send('DeleteRecords', body, { manner: asFlaw(manner), node: leader });
-      if (outcome === 'refused') walk.refused.add(`the records of ${label}=deleted`);
+      const outcome = await admin.send('DeleteRecords', body, { manner: asFlaw(manner), node: leader });
+      if (outcome === 'refused') admin.refused.add(`the records of ${label}=deleted`);
       else if (isValid(manner)) log.start = last;
-      else walk.abandon(at);
+      else admin.abandon(at);
     },
   ),
-  commit: stepKind(2, { topic: topicField }, async (walk: Walk, { topic: at }) => {
-    const { topic } = walk.slots[at]!;
-    walk.stage.showAs();
-    if (topic?.isUsed && walk.repair === undefined) await walk.clients.commit(topic.logs[0]!.partition);
+  commit: stepKind(2, { topic: topicField }, async (admin: AdminState, { topic: at }) => {
+    const { topic } = admin.slots[at]!;
+    admin.context.showAs();
+    if (topic?.isUsed && admin.repair === undefined) await admin.clients.commit(topic.logs[0]!.partition);
   }),
   'delete-offset': operation(
     'OffsetDelete',
     1,
     { topic: topicField },
-    async (walk, { topic: at, manner }) => {
-      const slot = walk.slots[at]!;
+    async (admin, { topic: at, manner }) => {
+      const slot = admin.slots[at]!;
       const topics = [{ name: slot.name, partitions: [{ partitionIndex: isValid(manner) ? 0 : 99 }] }];
-      const isDeleted = await deleteOffsets(walk, 'OffsetDelete', (groupId) => ({ groupId, topics }));
-      if (isDeleted && isValid(manner) && slot.topic?.isUsed) walk.clients.offsets.set(slot.name, -1n);
-      else walk.refused.add(`${offsetText(slot)}=-1`);
+      const isDeleted = await deleteOffsets(admin, 'OffsetDelete', (groupId) => ({ groupId, topics }));
+      if (isDeleted && isValid(manner) && slot.topic?.isUsed) admin.clients.offsets.set(slot.name, -1n);
+      else admin.refused.add(`${offsetText(slot)}=-1`);
     },
   ),
-  'delete-group': operation('DeleteGroups', 1, {}, async (walk, { manner }) => {
-    const { offsets } = walk.clients;
+  'delete-group': operation('DeleteGroups', 1, {}, async (admin, { manner }) => {
+    const { offsets } = admin.clients;
     const names = (groupId: string) => ({ groupsNames: [isValid(manner) ? groupId : `${groupId}-unknown`] });
-    if ((await deleteOffsets(walk, 'DeleteGroups', names)) && isValid(manner))
+    if ((await deleteOffsets(admin, 'DeleteGroups', names)) && isValid(manner))
       for (const name of offsets.keys()) offsets.set(name, -1n);
   }),
 };
 
 /** Returns whether the request was accepted. */
 async function deleteOffsets(
-  { clients, brokers, repair, stage }: Walk,
+  { clients, brokers, repair, context }: AdminState,
   api: 'OffsetDelete' | 'DeleteGroups',
   bodyOf: (groupId: string) => object,
 ): Promise<boolean> {
   const { group } = clients;
   const node = repair === undefined ? await group?.find() : undefined;
   if (node === undefined) return false;
-  showSent(stage, api, bodyOf(group!.key));
+  showSent(context, api, bodyOf(group!.key));
   const response = await brokers.call(node, api, bodyOf(group!.key));
   const outcome = outcomeOf(response as Tree | undefined);
   if (outcome === 'unknown') clients.replaceGroup();

@@ -2,10 +2,11 @@
  * The situations as steps of the mixed models. One that the subject does not offer becomes a kill, or is left
  * out.
  */
-import { play, throwFirstEnding } from '../../../faults/play.ts';
-import { questions } from '../../../faults/questions.ts';
-import { Scene, type SceneOptions, type Situation } from '../../../faults/scene.ts';
-import { situations } from '../../../faults/situations.ts';
+
+import { questions } from '../../../faults/question-table.ts';
+import { runSituation, throwFirstEnding } from '../../../faults/run-situation.ts';
+import { Situation, type SituationDefinition, type SituationOptions } from '../../../faults/situation.ts';
+import { situations } from '../../../faults/situation-table.ts';
 import type { Workload } from '../../../faults/workload/workload.ts';
 import { between, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
 import { delayField } from '../../scenarios/interruptions.ts';
@@ -20,61 +21,61 @@ const preparation = {
 };
 
 /** Only the questions. */
-export const noSituation: Situation = { needs: [], make: async () => undefined };
+export const noSituation: SituationDefinition = { needs: [], inject: async () => undefined };
 
 /** Plays a fault with its questions on the leader of a log, unless the options name another broker. */
-export async function playAt(
+export async function runAtLeader(
   workload: Workload,
-  situation: Situation,
-  { log = 0, ...options }: Partial<SceneOptions & ValuesOf<typeof preparation>> = {},
+  definition: SituationDefinition,
+  { log = 0, ...options }: Partial<SituationOptions & ValuesOf<typeof preparation>> = {},
 ): Promise<void> {
   const { leader } = await workload.logs[log]!.partition.untilLed();
-  await play(
-    new Scene(workload, {
+  await runSituation(
+    new Situation(workload, {
       victim: leader,
       other: leader,
       open: 0,
-      asksBefore: situation.needs.length > 0,
+      asksBefore: definition.needs.length > 0,
       ...options,
     }),
     questions,
-    situation,
+    definition,
   );
   throwFirstEnding(workload);
 }
 
 /** Whether the subject offers all that this fault needs. */
-const isOffered = ({ judge }: Workload, { needs }: Situation): boolean =>
-  needs.every((need) => judge.offers(need) || (need === 'links' && judge.offers('isolate')));
+const isOffered = ({ context }: Workload, { needs }: SituationDefinition): boolean =>
+  needs.every((need) => context.offers(need) || (need === 'links' && context.offers('isolate')));
 
 /** Defines the step that plays this fault, if the subject offers it. */
-const fault = (count: number, situation: Situation): StepKind<Workload> =>
+const fault = (count: number, definition: SituationDefinition): StepKind<Workload> =>
   stepKind(count, preparation, async (workload: Workload, step) => {
-    if (isOffered(workload, situation)) await playAt(workload, situation, step);
-    else skipStep(workload, `the subject does not offer ${situation.needs.join(' and ')}`);
+    if (isOffered(workload, definition)) await runAtLeader(workload, definition, step);
+    else skipStep(workload, `the subject does not offer ${definition.needs.join(' and ')}`);
   });
 
 /** `nothing`: the broker returns at once. */
 const meanwhile = oneOf('nothing', 'writes', 'everything', 'everything');
 
 /** Defines the step that loses a broker, with or without requests meanwhile. It falls back to a kill. */
-const loss = (count: number, held: Situation, atOnce = held): StepKind<Workload> =>
+const loss = (count: number, held: SituationDefinition, atOnce = held): StepKind<Workload> =>
   stepKind(count, { ...preparation, meanwhile }, async (workload: Workload, step) => {
     const wanted = step.meanwhile === 'nothing' ? atOnce : held;
-    const situation = isOffered(workload, wanted) ? wanted : situations.killed;
-    if (situation !== wanted)
-      workload.judge.noteGap(
+    const definition = isOffered(workload, wanted) ? wanted : situations.killed;
+    if (definition !== wanted)
+      workload.context.noteGap(
         'not-offered',
         `the faults that need ${wanted.needs.join(' and ')}, which became kills`,
         [],
       );
-    await playAt(workload, situation, { ...step, isShort: step.meanwhile !== 'everything' });
+    await runAtLeader(workload, definition, { ...step, isShort: step.meanwhile !== 'everything' });
   });
 
 /** Defines the step that loses all brokers. */
-const lossOfAll = (situation: Situation): StepKind<Workload> =>
+const lossOfAll = (definition: SituationDefinition): StepKind<Workload> =>
   stepKind(1, { ...preparation, lagging: oneOf(false, true) }, async (workload: Workload, step) => {
-    await playAt(workload, situation, { ...step, isShort: !step.lagging });
+    await runAtLeader(workload, definition, { ...step, isShort: !step.lagging });
   });
 
 export const clusterFaults: StepKinds<Workload> = {
@@ -89,9 +90,9 @@ export const clusterFaults: StepKinds<Workload> = {
     async (workload: Workload, step) => {
       const { leader, replicas } = await workload.logs[step.log]!.partition.untilLed();
       const victim = replicas.filter((node) => node !== leader)[step.follower];
-      if (!workload.judge.offers('pause')) skipStep(workload, 'the subject does not offer pause');
+      if (!workload.context.offers('pause')) skipStep(workload, 'the subject does not offer pause');
       else if (victim === undefined) skipStep(workload, 'the partition has no such follower');
-      else await playAt(workload, situations['stalled-follower'], { ...step, victim });
+      else await runAtLeader(workload, situations['stalled-follower'], { ...step, victim });
     },
   ),
   'strand-leader': fault(1, situations['truncated-at-start']),

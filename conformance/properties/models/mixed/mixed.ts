@@ -5,17 +5,17 @@
  * Shape   `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
  */
 
-import { situations } from '../../../faults/situations.ts';
-import { onOneBroker, states } from '../../../faults/states.ts';
-import { moveLeaders, toNext } from '../../../faults/steps/moves.ts';
-import { brokerChecks, faultChecks, frequentWork, workloadChecks } from '../../../faults/table.ts';
+import { moveLeaders, toNext } from '../../../faults/injection/moves.ts';
+import { brokerChecks, faultChecks, frequentWork, workloadChecks } from '../../../faults/situation-cases.ts';
+import { situations } from '../../../faults/situation-table.ts';
+import { onOneBroker, states } from '../../../faults/state-table.ts';
 import { afterRestart, idsOf, mayViolate } from '../../../faults/workload/rules.ts';
 import type { State } from '../../../faults/workload/state.ts';
 import { Workload } from '../../../faults/workload/workload.ts';
 import { partitionApis } from '../../../testkit/cluster/partition-requests.ts';
 import { between } from '../../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../../scenarios/model.ts';
-import { brokerFaults, clusterFaults, noSituation, playAt } from './faults.ts';
+import { type Model, type ScenarioContext, stepKind } from '../../scenarios/model.ts';
+import { brokerFaults, clusterFaults, noSituation, runAtLeader } from './faults.ts';
 import { workloadSteps } from './workload-steps.ts';
 
 /** Steps name a log by its place in this list. */
@@ -24,10 +24,14 @@ const mixedStates = ['transactions', 'trimmed', 'compacted', 'limited'].map(
 );
 
 /** Creates the topics and opens the clients of the mixed workload. */
-async function begin(stage: Stage, wanted: readonly State[], replicationFactor: number): Promise<Workload> {
-  const workload = new Workload(stage);
+async function begin(
+  context: ScenarioContext,
+  wanted: readonly State[],
+  replicationFactor: number,
+): Promise<Workload> {
+  const workload = new Workload(context);
   const topics = await workload.topics.create(wanted, () => ({ partitions: 1, replicationFactor }));
-  if (topics.length < wanted.length) stage.untestable('the subject refuses a topic of the mixed workload');
+  if (topics.length < wanted.length) context.untestable('the subject refuses a topic of the mixed workload');
   for (const topic of topics) workload.add(topic, topic.partitions[0]!);
   await workload.openClients(topics[0]!.partitions[0]!.leader);
   return workload;
@@ -39,7 +43,7 @@ const common = {
   mayViolate,
   limits: { attempts: 24, newStarts: 1, lastStepMs: 40_000 },
   async end(workload: Workload): Promise<void> {
-    await playAt(workload, workload.movesLeaders ? situations['moved-leader'] : noSituation, {
+    await runAtLeader(workload, workload.movesLeaders ? situations['moved-leader'] : noSituation, {
       isShort: true,
     });
   },
@@ -57,11 +61,11 @@ export const mixed: Model<Workload> = {
     ...workloadSteps,
     'move-leaders': stepKind(2, {}, async (workload: Workload) => void (await moveLeaders(workload, toNext))),
     'replace-replicas': stepKind(1, { broker: between(0, 2) }, async (workload: Workload, { broker }) => {
-      await playAt(workload, situations['added-replica'], { victim: workload.brokers.running[broker]! });
+      await runAtLeader(workload, situations['added-replica'], { victim: workload.brokers.running[broker]! });
     }),
   },
   faults: { checks: faultChecks, steps: clusterFaults, inShortForm: 2, optionalConfig: frequentWork },
-  begin: async (stage) => await begin(stage, mixedStates, 3),
+  begin: async (context) => await begin(context, mixedStates, 3),
 };
 
 export const mixedOnOneBroker: Model<Workload> = {
@@ -71,7 +75,7 @@ export const mixedOnOneBroker: Model<Workload> = {
   checks: [...brokerChecks, 'MARK-023'],
   steps: {
     ...workloadSteps,
-    audit: stepKind(1, {}, async (workload: Workload) => await playAt(workload, noSituation)),
+    audit: stepKind(1, {}, async (workload: Workload) => await runAtLeader(workload, noSituation)),
   },
   faults: {
     checks: idsOf(afterRestart('RCV-001'), afterRestart('LOG-012')).filter(
@@ -82,9 +86,9 @@ export const mixedOnOneBroker: Model<Workload> = {
     inShortForm: 2,
     optionalConfig: frequentWork,
   },
-  async begin(stage) {
-    const single = mixedStates.map((state) => onOneBroker(state, stage.durable));
-    const workload = await begin(stage, single, stage.client.replicationFactor);
+  async begin(context) {
+    const single = mixedStates.map((state) => onOneBroker(state, context.durable));
+    const workload = await begin(context, single, context.client.replicationFactor);
     workload.movesLeaders = false;
     return workload;
   },

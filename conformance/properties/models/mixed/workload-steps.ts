@@ -1,9 +1,9 @@
 import { ofWaitingFetch, readDuring } from '../../../faults/questions/open-requests.ts';
-import { deleteRecords } from '../../../faults/workload/progress.ts';
+import { deleteRecords } from '../../../faults/workload/client-work.ts';
 import type { Workload } from '../../../faults/workload/workload.ts';
 import { succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
-import { type Stage, type StepKinds, stepKind } from '../../scenarios/model.ts';
+import { type ScenarioContext, type StepKinds, stepKind } from '../../scenarios/model.ts';
 
 export const logField = between(0, 3);
 /** The last log takes no transactions and no acks=1. */
@@ -12,7 +12,8 @@ const producer = between(0, 1);
 const size = between(1, 4);
 
 /** Says that the current step cannot be performed. The judge of a model's workload is its stage. */
-export const skipStep = ({ judge }: Workload, why: string): void => (judge as Stage).skipStep(why);
+export const skipStep = ({ context }: Workload, why: string): void =>
+  (context as ScenarioContext).skipStep(why);
 
 const withoutTransactions = 'the subject does not serve transactions';
 
@@ -59,7 +60,7 @@ const quickAborts = stepKind(
           'whether a marker ends the wait of a Fetch',
           isWoken,
           true,
-          ofWaitingFetch(workload.judge),
+          ofWaitingFetch(workload.context),
         );
     }
   },
@@ -71,7 +72,7 @@ const waitingRead = stepKind(2, { log: logField, producer }, async (workload: Wo
   const isWoken = await readDuring(log, 0, write);
   if (isWoken !== undefined)
     log.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true, {
-      ...ofWaitingFetch(workload.judge),
+      ...ofWaitingFetch(workload.context),
       compares: 'records',
     });
 });

@@ -1,0 +1,51 @@
+/**
+ * The cycle of a transactional id whose first producer is fenced, and then tries to get a new epoch.
+ *
+ * Shape   it has no transactions, because Apache Kafka aborts an open one before it compares the epoch.
+ */
+import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
+import type { RoundSession } from '../session.ts';
+import { acceptance, type Question, question, type Script, type ScriptKind } from './script.ts';
+
+/** From this version on, InitProducerId can name a producer id and an epoch. */
+const firstWithEpoch = 3;
+
+function fencedProducer(session: RoundSession, key: string): Script {
+  const at = { keyType: 'transaction', key } as const;
+  const { client } = session.context;
+  const version = client.version('InitProducerId', 4);
+  const producer = new TransactionalProducer(client, key, {});
+  const questions: Question[] = [];
+
+  const fence = async (node: number): Promise<boolean> => {
+    const first = await session.succeed(node, producer.initRequest(version));
+    if (!first || !(await session.succeed(node, producer.initRequest(version)))) return false;
+    if (version < firstWithEpoch) return true;
+
+    const what = 'InitProducerId with the epoch of a fenced producer';
+    const request = producer.initRequest(version, first);
+    questions.push(
+      question({
+        requirement: 'TXN-014',
+        what,
+        at,
+        request,
+        read: acceptance,
+        expected: 'refused',
+        isFencedWrite: true,
+      }),
+    );
+    return true;
+  };
+  return { steps: [{ at, send: fence, growsOld: true }], questions: () => questions };
+}
+
+export const fencedProducers: ScriptKind = {
+  name: 'fenced producers',
+  needs: 'transactions',
+  clients: 1,
+  newClient:
+    ({ session, newName }) =>
+    () =>
+      fencedProducer(session, newName()),
+};

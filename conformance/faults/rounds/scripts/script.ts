@@ -1,0 +1,89 @@
+/**
+ * The form of a client that takes one step in each round, and knows after each step what the cluster must
+ * answer.
+ *
+ * Shape   a step without a clear success may take effect at any later time. Its client then begins a new
+ *         cycle, with new names or a new epoch, so a cycle never has to consider a late request.
+ */
+import { errorName } from '../../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import { firstErrorOf } from '../../../driver/responses/wrong-response.ts';
+import type { Partition } from '../../../testkit/cluster/partition-requests.ts';
+import type { Api, Request, ResponseOf } from '../../../wire/messages.ts';
+import type { Tree } from '../../../wire/tree.ts';
+import type { RoundSession } from '../session.ts';
+
+/** Who answers a request: the leader of a partition, a coordinator, the controller, or each broker. */
+export type Role =
+  Partition | { readonly keyType: 'group' | 'transaction'; readonly key: string } | 'controller' | 'broker';
+
+export interface ScriptStep {
+  readonly at: Role;
+  /** Returns a truthy value if the node has acknowledged the step. */
+  send(node: number): Promise<unknown>;
+  /** The step is skipped unless the subject has each of these APIs, in this version or an older one. */
+  readonly apis?: Readonly<Record<string, number>>;
+  /** A further client stops after this step, so that its state gets older than any snapshot. */
+  readonly growsOld?: true;
+}
+
+/** A request that changes nothing on a correct cluster, with its right answer. */
+export interface Question<Name extends Api = Api> {
+  readonly requirement: RequirementId;
+  /** The requirement that applies before the first fault, if it is another one. */
+  readonly withoutFault?: RequirementId;
+  /** A noun phrase that is the same for all clients. */
+  readonly what: string;
+  readonly at: Role;
+  readonly request: Request<Name>;
+  /**
+   * Extracts the answer. Unless the question is for each broker, it gets no response with a retriable error.
+   */
+  read(response: ResponseOf<Name>): unknown;
+  readonly expected: unknown;
+  /** The cluster may acknowledge the step before this answer is right; `briefly` means a few seconds. */
+  readonly mayLag?: true | 'briefly';
+  /** It must be refused, and a node has to store it to accept it. So no old state explains a success. */
+  readonly isFencedWrite?: true;
+}
+
+/** Infers the type of the response from the request. */
+export const question = <Name extends Api>(asked: Question<Name>): Question => asked as unknown as Question;
+
+/** Reads a response as `accepted`, or as a refusal with its error. */
+export function outcome(response: object): string {
+  const code = firstErrorOf(response as Tree);
+  return code ? `refused with ${errorName(Number(code)) ?? code}` : 'accepted';
+}
+
+/** Reads a response whose error code other cases check. */
+export const acceptance = (response: object): string =>
+  firstErrorOf(response as Tree) ? 'refused' : 'accepted';
+
+export interface Script {
+  readonly steps: readonly ScriptStep[];
+  /** Returns the questions about the state that the steps so far have made. */
+  questions(): Question[];
+  /** Without a request for so long, the cluster may drop the state. */
+  readonly expiresAfterMs?: number;
+}
+
+interface ClientContext {
+  readonly session: RoundSession;
+  /** Returns a name for a topic, a group or a transactional id that was not used before. */
+  newName(): string;
+}
+
+export interface ScriptKind {
+  /** A plural noun, for the result of a case that has left the kind out. */
+  readonly name: string;
+  /** The feature that must have worked before the first fault. */
+  readonly needs?: 'commits' | 'producers' | 'transactions';
+  readonly apis?: ScriptStep['apis'];
+  /** The kind is left out on the releases of Apache Kafka that have this bug. */
+  readonly knownBug?: `FAULT-${number}`;
+  /** The number of clients that go on stepping. By default each step has one. */
+  readonly clients?: number;
+  /** Makes a client, as the function that begins its next cycle. */
+  newClient(context: ClientContext): () => Script;
+}

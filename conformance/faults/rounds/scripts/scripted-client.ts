@@ -1,0 +1,141 @@
+/** One client that goes through its cycles. Its steps and its questions never overlap. */
+import { isDeepStrictEqual } from 'node:util';
+import { UNKNOWN_SERVER_ERROR } from '../../../../spec/protocol/generated/error-codes.ts';
+import { protocolRetriableErrors } from '../../../driver/client/retriable-errors.ts';
+import type { RecentExchanges } from '../../../driver/client/transcript.ts';
+import { firstErrorOf } from '../../../driver/responses/wrong-response.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
+import type { Tree } from '../../../wire/tree.ts';
+import type { RoundSession } from '../session.ts';
+import type { Routes } from './routes.ts';
+import type { Question, Script, ScriptStep } from './script.ts';
+
+export interface Answer {
+  readonly client: ScriptedClient;
+  readonly question: Question;
+  /** Absent if no node has served the question. */
+  readonly node?: number;
+  readonly actual?: unknown;
+  /** At most a brief lag explains a wrong answer: every serving node names this one for the role. */
+  readonly isFinal?: boolean;
+  /** The question was repeated, and its node has not answered it again. */
+  readonly isUnconfirmed?: boolean;
+  /** Its node has still given it after the usual lag. */
+  readonly hasLasted?: boolean;
+  readonly after?: RecentExchanges;
+}
+
+export const isRight = ({ actual, question }: Answer): boolean =>
+  isDeepStrictEqual(actual, question.expected);
+
+/** Whether no lag explains this answer, if it is wrong and its node has the role. */
+export const isProvable = ({ isFinal, question }: Answer): boolean => isFinal === true && !question.mayLag;
+
+export const isAcceptedFencedWrite = ({ question, actual }: Answer): boolean =>
+  question.isFencedWrite === true && actual === 'accepted';
+
+export class ScriptedClient {
+  /** The number of steps of its cycle that it has taken, and the number that it should have. */
+  taken = 0;
+  due = 0;
+  /** The rounds in a row after which no node has served one of its questions. */
+  unservedRounds = 0;
+  /** The name of its group, topic or transactional id. */
+  name = '';
+  readonly #session: RoundSession;
+  readonly #nextScript: () => Script;
+  #script: Script;
+  #isBusy = false;
+  #heardMs = 0;
+
+  constructor(session: RoundSession, newClient: (client: ScriptedClient) => () => Script) {
+    this.#session = session;
+    this.#nextScript = newClient(this);
+    this.#script = this.#nextScript();
+  }
+
+  get steps(): ScriptStep[] {
+    return this.#script.steps.filter(({ apis = {} }) => this.#session.offers(apis));
+  }
+
+  /** Makes one more step due, unless the client is behind or its state could not be compared. */
+  scheduleStep(): void {
+    if (this.#isBusy || this.taken < this.due || this.unservedRounds > 0) return;
+    if (this.taken === this.steps.length) this.#beginScript();
+    this.due = this.taken + 1;
+  }
+
+  /** Takes the steps that are due, and returns whether all have succeeded. */
+  async catchUp(routes: Routes): Promise<boolean> {
+    await this.#exclusively(async () => {
+      while (this.taken < this.due) {
+        const step = this.steps[this.taken]!;
+        const { nodes } = await routes.holdersOf(step.at);
+        if (nodes.length === 0) return;
+
+        this.#heardMs = await this.#session.nowMs();
+        if (!(await step.send(nodes[this.taken % nodes.length]!))) return this.#beginScript();
+        this.taken++;
+      }
+    });
+    return this.taken === this.due;
+  }
+
+  /** Asks its questions at each node that has their role. It has no answers while a step is under way. */
+  async ask(routes: Routes, skipped: ReadonlySet<string>): Promise<Answer[]> {
+    const answers: Answer[] = [];
+    await this.#exclusively(async () => {
+      const nowMs = await this.#session.nowMs();
+      const mayHaveExpired = nowMs - this.#heardMs > (this.#script.expiresAfterMs ?? Infinity);
+      if (this.taken > 0 && mayHaveExpired) this.#beginScript();
+
+      const questions = this.#script
+        .questions()
+        .filter(({ what, requirement }) => !skipped.has(what) && this.#session.context.enforces(requirement));
+      for (const question of questions) answers.push(...(await this.#answersTo(question, routes)));
+      // A wrong description does not keep a heartbeat from extending the session.
+      const isHeard = (answer: Answer): boolean =>
+        isRight(answer) || (answer.node !== undefined && answer.question.mayLag === 'briefly');
+      if (answers.length > 0 && answers.every(isHeard)) this.#heardMs = nowMs;
+    });
+    return answers;
+  }
+
+  /**
+   * Asks each holder of the role, and returns the answers without a passing error, or one entry without a
+   * node.
+   */
+  async #answersTo(question: Question, routes: Routes): Promise<Answer[]> {
+    const { at, request, mayLag } = question;
+    const { nodes, isAgreed } = await routes.holdersOf(at);
+    const askNode = async (node: number): Promise<Answer[]> => {
+      const response = await this.#session.ask(node, request, thresholds.stallMs);
+      const error = response && firstErrorOf(response as Tree);
+      const mayPass =
+        protocolRetriableErrors.has(error) || (error && this.#session.storage.excusesError(node));
+      if (!response || (at !== 'broker' && mayPass)) return [];
+
+      // The rule for retries would take an error in the exchange for a passing one, although it has lasted.
+      const after = error ? [] : this.#session.exchangeOf(node, request[0]);
+      const actual = question.read(response);
+      const isFinal = isAgreed && mayLag !== true && error !== UNKNOWN_SERVER_ERROR;
+      return actual === undefined ? [] : [{ client: this, question, node, actual, isFinal, after }];
+    };
+
+    const answers = (await Promise.all(nodes.map(askNode))).flat();
+    return answers.length > 0 ? answers : [{ client: this, question }];
+  }
+
+  #beginScript(): void {
+    this.#script = this.#nextScript();
+    this.taken = 0;
+  }
+
+  /** Runs the work, or skips it if other work of this client is under way. */
+  async #exclusively(work: () => Promise<void>): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    await work();
+    this.#isBusy = false;
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * The situations. Each is about one broker, which leads one partition of each state and follows another.
+ *
+ * Shape   a row runs in the case `situations/*` that has its needs, and can be either half of a pair.
+ */
+
+import type { Client } from '../driver/client/client.ts';
+import { isolate } from './injection/isolation.ts';
+import { holdDuring, moveBetweenDirectories, restartVictim } from './injection/late-messages.ts';
+import * as fault from './injection/node-faults.ts';
+import type { SituationDefinition } from './situation.ts';
+
+/** A kill also makes the broker the leader afterwards, where no request can do that. */
+export const needsOf = {
+  admin: [],
+  kill: ['crash'],
+  stop: ['crash', 'lifecycle'],
+  pause: ['crash', 'pause'],
+  wipe: ['crash', 'pause', 'lifecycle', 'wipe'],
+  power: ['crash', 'powerLoss'],
+  controllers: ['crash', 'pause', 'controllers'],
+  links: ['crash', 'links'],
+  late: ['crash', 'links', 'controllers'],
+} as const satisfies Record<string, SituationDefinition['needs']>;
+
+const { admin, kill, stop, pause, wipe, power, controllers, links, late } = needsOf;
+
+const moves = ['AlterPartitionReassignments', 'ElectLeaders'];
+const logDirs = ['DescribeLogDirs', 'AlterReplicaLogDirs'];
+
+export const situations = {
+  'moved-leader': { needs: admin, apis: moves, isBrief: true, inject: fault.moveAllLeaders },
+  'added-replica': { needs: admin, apis: moves, inject: fault.replaceReplicas },
+  killed: { needs: kill, inject: (situation) => fault.keepAway(situation, 'kill') },
+  restarted: { needs: kill, inject: (situation) => fault.restart(situation, 'kill') },
+  'killed-with-controller': { needs: kill, inject: fault.killWithController },
+  'all-killed': { needs: kill, inject: (situation) => fault.loseAll(situation, 'kill') },
+  stopped: { needs: stop, inject: (situation) => fault.keepAway(situation, 'stop') },
+  'restarted-cleanly': { needs: stop, inject: (situation) => fault.restart(situation, 'stop') },
+  'all-stopped': { needs: stop, inject: (situation) => fault.loseAll(situation, 'stop') },
+  'truncated-at-start': {
+    needs: pause,
+    inject: (situation) => fault.diverge(situation, 'kill', situation.victim),
+  },
+  truncated: { needs: pause, inject: (situation) => fault.diverge(situation, 'pause', situation.victim) },
+  'follower-ahead': {
+    needs: pause,
+    inject(situation) {
+      const { brokers, victim, other } = situation;
+      return fault.diverge(
+        situation,
+        'pause',
+        other,
+        brokers.others(other).filter((node) => node !== victim),
+      );
+    },
+  },
+  paused: { needs: pause, inject: (situation) => fault.keepAway(situation, 'pause') },
+  'interrupted-catch-up': { needs: pause, inject: fault.interruptCatchUp },
+  'stalled-follower': { needs: pause, inject: fault.stallFollower },
+  'stale-last-replica': {
+    needs: pause,
+    inject: (situation) =>
+      fault.keepAway(situation, 'pause').then(() => fault.returnAsLastReplica(situation)),
+  },
+  'controller-away': { needs: pause, isBrief: true, inject: fault.loseController },
+  'late-metadata': { needs: pause, apis: moves, inject: fault.delayMetadata },
+  'wiped-last-replica': {
+    needs: wipe,
+    inject: (situation) => fault.wipe(situation, 'stop').then(() => fault.returnAsLastReplica(situation)),
+  },
+  wiped: { needs: wipe, inject: (situation) => fault.wipe(situation, 'kill') },
+  'lost-power': { needs: power, inject: (situation) => fault.losePower(situation, 'after the failover') },
+  'lost-power-briefly': { needs: power, inject: (situation) => fault.losePower(situation, 'at once') },
+  'new-controller': { needs: controllers, isBrief: true, inject: fault.replaceController },
+  isolated: { needs: links, inject: isolate },
+  'slow-link': { needs: links, inject: (situation) => fault.disturbLink(situation, 'slow') },
+  'cut-link': { needs: links, inject: (situation) => fault.disturbLink(situation, 'cut') },
+  'late-after-restart': {
+    needs: late,
+    inject: (situation) => holdDuring(situation, 'to-peer', restartVictim),
+  },
+  'late-move-request': {
+    needs: late,
+    apis: logDirs,
+    inject: (situation) => holdDuring(situation, 'to-controller', moveBetweenDirectories),
+  },
+  'late-move-response': {
+    needs: late,
+    apis: logDirs,
+    inject: (situation) => holdDuring(situation, 'from-controller', moveBetweenDirectories),
+  },
+} as const satisfies Record<string, SituationDefinition>;
+
+export type SituationName = keyof typeof situations;
+
+export const situationNames = Object.keys(situations) as SituationName[];
+
+export const missingApis = (client: Client, { apis = [] }: SituationDefinition): string[] =>
+  apis.filter((api) => !client.versions(api));
+
+/** The pairs of a default run. `ktck fuzz` draws the others. */
+export const pairs: readonly `${SituationName}+${SituationName}`[] = [
+  'truncated+restarted',
+  'truncated+moved-leader',
+  'stalled-follower+moved-leader',
+  'paused+restarted-cleanly',
+  'restarted+controller-away',
+];
