@@ -39,18 +39,12 @@ export type {
   LibraryOperationName,
 } from './conformance/driver/library/operations.ts';
 export type { LibrarySubject } from './conformance/driver/library/subject.ts';
-export {
-  type Adapter,
-  type AdapterOptions,
-  type Answer,
-  type Capability,
-  type NodeAddress,
-  type NodeDescription,
-  type OperationName,
-  type Operations,
-  type Subject,
-  SubjectUnavailable,
-  type Waits,
+export type { Capability } from './conformance/driver/subject/capabilities.ts';
+export type {
+  Answer,
+  NodeAddress,
+  OperationName,
+  Operations,
 } from './conformance/driver/subject/operations.ts';
 export {
   adapterVersion,
@@ -62,6 +56,14 @@ export {
   LibraryUnsupported,
   type PlugIn,
 } from './conformance/driver/subject/plug-in.ts';
+export {
+  type Adapter,
+  type AdapterOptions,
+  type NodeDescription,
+  type Subject,
+  SubjectUnavailable,
+  type Waits,
+} from './conformance/driver/subject/subject.ts';
 export { preparation, promised } from './conformance/driver/waits.ts';
 /** The parts of your own cases for a client library. */
 export * as clientKit from './conformance/other-subjects/client-cases/kit.ts';

@@ -13,7 +13,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { resolveToolchain } from '../adapters/apache-kafka/toolchain.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import { buildBatch } from '../conformance/wire/batch.ts';
 import { joinBytes } from '../conformance/wire/bytes.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';

@@ -7,7 +7,7 @@
 import { inspect } from 'node:util';
 import { getHeapStatistics } from 'node:v8';
 import { withoutSecrets } from '../conformance/driver/security/secrets.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 
 export const exitCodes = { usage: 64, badData: 65, unavailable: 69, kitBug: 70, interrupted: 130 } as const;
 

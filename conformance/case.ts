@@ -17,9 +17,8 @@ import type { Client } from './driver/client/client.ts';
 import type { RecentExchanges } from './driver/client/transcript.ts';
 import type { NoteGap } from './driver/gaps.ts';
 import type { Security } from './driver/security/security.ts';
-import { type ControlName, capabilityNamed } from './driver/subject/capability-names.ts';
+import { type Capability, currentNameOf } from './driver/subject/capabilities.ts';
 import type { Cluster } from './driver/subject/cluster.ts';
-import type { Capability } from './driver/subject/operations.ts';
 
 /** A list of values, or all common versions of an API. */
 export type Axis =
@@ -66,12 +65,12 @@ export interface CaseFacts<Id = RequirementId> {
 /**
  * A case for brokers: the requirements that it checks, what it needs of the subject, and its function `run`.
  */
-export interface CaseDefinition<Id = RequirementId, Need = Capability> extends CaseFacts<Id> {
+export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
   /**
    * Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs
    * on a secured cluster. With `remote` it waits for `tiering`.
    */
-  readonly needs?: readonly Exclude<Need, 'wire'>[];
+  readonly needs?: readonly Exclude<Capability, 'wire'>[];
   /** The lowest version of each API that the subject must support. */
   readonly apis?: Readonly<Record<string, number>>;
   /** The case runs once for each combination of values, for example of versions, codecs and sizes. */
@@ -133,7 +132,7 @@ export interface CaseDefinition<Id = RequirementId, Need = Capability> extends C
    */
   readonly mayLoseData?: string;
   /** Runs under the same id on a subject that lacks something above. It states all its needs itself. */
-  readonly fallback?: Fallback<Id, Need>;
+  readonly fallback?: Fallback<Id>;
   /** Sends the requests of the case, and checks the results with `expect`. */
   run(context: CaseContext<Id>): Promise<void>;
 }
@@ -148,8 +147,8 @@ export interface CaseOutline extends Omit<CaseDefinition, 'run' | 'fallback'> {
 /**
  * A case with fewer means. By default it has the same `run` and `checks`; it may check fewer requirements.
  */
-export type Fallback<Id = RequirementId, Need = Capability> = Partial<
-  Omit<CaseDefinition<Id, Need>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
+export type Fallback<Id = RequirementId> = Partial<
+  Omit<CaseDefinition<Id>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
 > & {
   /** Requirements whose mutants pass this form. It can only violate them. */
   readonly cannotMeet?: readonly Id[];
@@ -280,18 +279,16 @@ export interface CaseContext<Id = RequirementId> {
  * });
  * ```
  */
-export function defineCase(
-  definition: CaseDefinition<RequirementId | OwnRequirementId, Capability | ControlName>,
-): CaseDefinition {
+export function defineCase(definition: CaseDefinition<RequirementId | OwnRequirementId>): CaseDefinition {
   const { fallback } = definition;
   return {
-    ...withCapabilities(definition),
-    ...(fallback && { fallback: withCapabilities(fallback) }),
+    ...withCurrentNames(definition),
+    ...(fallback && { fallback: withCurrentNames(fallback) }),
   } as CaseDefinition;
 }
 
-const withCapabilities = <Form extends { readonly needs?: unknown }>(form: Form): Form =>
-  Array.isArray(form.needs) ? { ...form, needs: form.needs.map(capabilityNamed) } : form;
+const withCurrentNames = <Form extends { readonly needs?: unknown }>(form: Form): Form =>
+  Array.isArray(form.needs) ? { ...form, needs: form.needs.map(currentNameOf) } : form;
 
 /** The default export of a file of `--cases`. */
 export interface OwnCases {

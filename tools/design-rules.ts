@@ -22,7 +22,13 @@ const mostTests = 3;
 const knownBugs = bugsOfList('known');
 
 /** What a cluster of equal nodes lacks if it has its own protocol and files. */
-const ofApacheKafka: ReadonlySet<string> = new Set(['listen', 'disk', 'zookeeper', 'links', 'controllers']);
+const ofApacheKafka: ReadonlySet<string> = new Set([
+  'listen',
+  'dataDir',
+  'zookeeper',
+  'partition',
+  'controllers',
+]);
 
 /** Whether the case or its fallback checks the requirement on such a cluster. */
 function checksOnAnyCluster(definition: CaseOutline, id: string): boolean {

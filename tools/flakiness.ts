@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import type { Report } from '../conformance/judging/report.ts';
 import type { CaseResult } from '../conformance/judging/result.ts';
 import { caseName } from '../conformance/judging/result.ts';

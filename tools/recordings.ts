@@ -10,7 +10,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
 import { withSubject } from '../cli/subjects/own-subject.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import { currentCommit } from '../conformance/reports/traceability/measured-commit.ts';
 import { canonical } from '../conformance/runner/canonical.ts';
 import { differencesOf, type Recorded, reasonFor } from '../conformance/runner/node-traffic/compare.ts';

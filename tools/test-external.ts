@@ -20,7 +20,7 @@ import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../conformance/case.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import { isClaimed } from '../conformance/judging/claims.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import {

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
 import { runOnly } from '../cli/run/soak-passes.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { type MixedCluster, type Mode, mixedClusters } from './mixed/clusters.ts';
 import { MixedResult, mixedCase } from './mixed/mixed-case.ts';

@@ -14,7 +14,7 @@ import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
-import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import { withKnownBugs } from '../conformance/judging/verdict/known-bugs.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { isApacheKafka } from '../conformance/reports/traceability/matrix.ts';

@@ -11,15 +11,15 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { securityCapabilities } from '../../conformance/driver/subject/capabilities.ts';
+import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import {
   type Adapter,
   type AdapterOptions,
   type NodeDescription,
   type Subject,
   SubjectUnavailable,
-  securityCapabilities,
-} from '../../conformance/driver/subject/operations.ts';
-import { appliesTo } from '../../conformance/driver/subject/releases.ts';
+} from '../../conformance/driver/subject/subject.ts';
 import { fileHandlers } from '../common/files.ts';
 import { ignoresLetterCase } from '../common/letter-case.ts';
 import type { Links } from '../common/links.ts';
@@ -160,7 +160,7 @@ export function openSubject(parts: SubjectParts): Subject {
     version: release,
     address,
     capabilities: [
-      ...(['wire', 'lifecycle', 'config', 'disk', 'time', 'crash', 'nodes', 'pause', 'links'] as const),
+      ...(['wire', 'restart', 'config', 'dataDir', 'time', 'kill', 'nodes', 'pause', 'partition'] as const),
       'listen',
       'wipe',
       isKraft ? 'controllers' : 'zookeeper',

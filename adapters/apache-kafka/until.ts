@@ -1,7 +1,7 @@
 /** Waits for a condition of a starting cluster. */
 
 import { pollInRealTime } from '../../conformance/driver/real-time-waits.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 
 const timeoutMs = 120_000;
 

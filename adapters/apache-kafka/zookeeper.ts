@@ -10,7 +10,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
 import { Refused } from '../common/subject.ts';

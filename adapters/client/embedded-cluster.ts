@@ -1,8 +1,10 @@
 /**
  * The brokers behind the proxy of a client under test: the reference, inside this process, on real sockets.
  */
-import type { Adapter, NodeAddress } from '../../conformance/driver/subject/operations.ts';
+
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { type StartedCluster, startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { subjectOf } from '../common/subject.ts';

@@ -9,7 +9,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { intercepting } from '../../conformance/driver/subject/intercepting.ts';
-import type { OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { OperationName } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 
 /** ApiVersions v0 as a whole frame: key 18, version 0, correlation id 1, client id "ktck". */
 const question = Buffer.from('0000000e001200000000000100046b74636b', 'hex').toString('base64');

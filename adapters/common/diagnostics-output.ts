@@ -2,7 +2,7 @@
  * Gives `outputs` to a subject that has only `diagnostics`. It is read between operations, so its times are
  * approximate.
  */
-import { type Subject, wholeSubject } from '../../conformance/driver/subject/operations.ts';
+import { type Subject, wholeSubject } from '../../conformance/driver/subject/subject.ts';
 import { OutputLog } from './output-log.ts';
 
 const intervalMs = 100;

@@ -7,8 +7,8 @@
  * Errors  none. Whatever keeps the check from its end makes the content unknown.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { versionUpTo } from '../../conformance/driver/subject/ranges.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { errorText } from '../../spec/protocol/errors.ts';

@@ -6,7 +6,7 @@
  *         names them, so cases delete theirs.
  */
 import { asList } from '../../conformance/driver/client/destinations.ts';
-import { type Limits, type Subject, topicLimit } from '../../conformance/driver/subject/operations.ts';
+import { type Limits, type Subject, topicLimit } from '../../conformance/driver/subject/subject.ts';
 import { decodeRequest, decodeResponse } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { keepSecret } from '../../conformance/driver/security/secrets.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { withDiagnosticsAsOutput } from './diagnostics-output.ts';
 import { OutputLog } from './output-log.ts';
 

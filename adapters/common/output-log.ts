@@ -10,7 +10,7 @@ import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
-import type { OutputLine } from '../../conformance/driver/subject/operations.ts';
+import type { OutputLine } from '../../conformance/driver/subject/subject.ts';
 import type { WholeOutput } from './whole-output.ts';
 
 interface Chunk {

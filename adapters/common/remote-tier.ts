@@ -14,7 +14,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
-import { type RemoteObject, remoteTierSetting } from '../../conformance/driver/subject/operations.ts';
+import type { RemoteObject } from '../../conformance/driver/subject/operations.ts';
+import { remoteTierSetting } from '../../conformance/driver/subject/subject.ts';
 import { told } from './files.ts';
 import { type Handlers, Refused, Unsupported } from './subject.ts';
 

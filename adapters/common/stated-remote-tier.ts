@@ -1,5 +1,5 @@
 /** Gives a subject the remote tier that its subject file describes. */
-import type { RemoteTier, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { RemoteTier, Subject } from '../../conformance/driver/subject/subject.ts';
 import { endOutage, remoteHandlers } from './remote-tier.ts';
 import { subjectOf } from './subject.ts';
 

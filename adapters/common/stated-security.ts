@@ -10,12 +10,8 @@ import {
   type SecuredProtocol,
   type StatedSecurity,
 } from '../../conformance/driver/security/access.ts';
-import type {
-  Capability,
-  ListenerChoice,
-  NodeAddress,
-  Operations,
-} from '../../conformance/driver/subject/operations.ts';
+import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
+import type { ListenerChoice, NodeAddress, Operations } from '../../conformance/driver/subject/operations.ts';
 import { type Authority, makeAuthority } from './certificates.ts';
 import type { Endpoint } from './endpoint.ts';
 import { tlsFor } from './secured-cluster.ts';

@@ -6,14 +6,9 @@
  *         error of the adapter.
  */
 
-import {
-  type Answer,
-  type Capability,
-  type OperationName,
-  type Operations,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
+import type { Answer, OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { unknownOperation } from '../../spec/protocol/similar-name.ts';
 import answers from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 

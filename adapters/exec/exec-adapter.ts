@@ -6,7 +6,7 @@
  */
 import { fullAddress, publicAddress } from '../../conformance/driver/security/public-address.ts';
 import { programOf } from '../../conformance/driver/security/shown-commands.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { defaultControl, type LaunchOptions, type NodeSettings } from '../launch/launch-options.ts';
 import { openLaunched } from '../launch/launched-subject.ts';
 

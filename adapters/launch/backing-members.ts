@@ -6,7 +6,7 @@
  * Errors  `START_REFUSED` for one that ends before it answers, `SubjectUnavailable` for one that is not ready
  *         in time.
  */
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { Links } from '../common/links.ts';
 import { isListening } from '../tcp/discover.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';

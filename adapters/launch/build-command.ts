@@ -5,7 +5,7 @@
  * Errors  `SubjectUnavailable` with the last output of the command.
  */
 import { programOf, shownCommand } from '../../conformance/driver/security/shown-commands.ts';
-import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { WholeOutput } from '../common/whole-output.ts';
 import type { NodeSettings } from './launch-options.ts';
 import { nodeEnvironment } from './node-environment.ts';

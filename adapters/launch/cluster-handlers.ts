@@ -2,7 +2,8 @@
  * The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount
  * to.
  */
-import type { Capability, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { fileHandlers } from '../common/files.ts';
 import { remoteHandlers } from '../common/remote-tier.ts';
 import { type Handlers, Unsupported } from '../common/subject.ts';
@@ -35,12 +36,12 @@ export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): C
   const hasControllers = controllerCounts(options).length > 0;
   const offered: Partial<Record<Capability, boolean>> = {
     config: takesConfig(options),
-    disk: options.control.includes('dataDir'),
-    crash: options.control.includes('kill'),
+    dataDir: options.control.includes('dataDir'),
+    kill: options.control.includes('kill'),
     pause: has('pause'),
     wipe: has('wipe'),
     powerLoss: has('powerLoss'),
-    links: has('partition') && hasSeveralNodes(options),
+    partition: has('partition') && hasSeveralNodes(options),
     controllers: hasControllers && !isZk,
     zookeeper: isZk,
     migration: hasControllers && isZk,
@@ -51,7 +52,7 @@ export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): C
   };
 
   const optional = (Object.keys(offered) as Capability[]).filter((name) => offered[name]);
-  return ['wire', 'time', 'lifecycle', 'nodes', ...optional];
+  return ['wire', 'time', 'restart', 'nodes', ...optional];
 }
 
 type Topology = Pick<
@@ -145,11 +146,11 @@ export function nodeHandlers(
     'link.set': async ({ from, to, ...state }) => {
       const cluster = clusterAllowing('partition');
       const { links } = cluster;
-      if (!links) throw new Unsupported('links', 'the cluster has one node');
+      if (!links) throw new Unsupported('partition', 'the cluster has one node');
       // Kafka's clients for single requests, such as AddPartitionsToTxn, do not name their node; no case cuts
       // them.
       const fault = hasKafkaPeers(options) ? undefined : links.whyIneffective();
-      if (fault !== undefined) throw new Unsupported('links', fault);
+      if (fault !== undefined) throw new Unsupported('partition', fault);
       links.set(cluster.member(from).plan.nodeId, cluster.member(to).plan.nodeId, state);
       return {};
     },

@@ -4,14 +4,8 @@
  */
 import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type {
-  AdapterOptions,
-  NodeAddress,
-  NodeDescription,
-  NodeExit,
-  Operations,
-  PowerLoss,
-} from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress, Operations, PowerLoss } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions, NodeDescription, NodeExit } from '../../conformance/driver/subject/subject.ts';
 import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
 import { directoryNames } from '../common/files.ts';
 import { Refused } from '../common/subject.ts';

@@ -6,8 +6,8 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { CaseSubject } from '../../conformance/runner/execution/case-subject.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { smallNode, watchedCommands } from '../../tests/support/small-node.ts';
@@ -45,13 +45,13 @@ async function open(options: LaunchOptions): Promise<Subject> {
 test('starts one process for each node, disturbs one, and keeps a cluster that can be healed', async () => {
   const control = ['kill', 'pause', 'wipe', 'partition'] as const;
   const subject = await open({ launch: { argv, cwd, ports: ['own'] }, control, sizes: [3], reuse: true });
-  expect([...subject.capabilities]).toEqual(expect.arrayContaining(['crash', 'pause', 'wipe', 'links']));
+  expect([...subject.capabilities]).toEqual(expect.arrayContaining(['kill', 'pause', 'wipe', 'partition']));
   const { nodes } = await perform(subject, 'cluster.start', { config: {} });
   expect(nodes.map(({ id }) => id)).toEqual([0, 1, 2]);
   expect(JSON.parse(envOf(2).KTCK_PEERS)).toMatchObject([{ nodeId: 1 }, { nodeId: 3 }]);
   expect(new Set([1, 2, 3].map((nodeId) => envOf(nodeId).KTCK_CLUSTER_ID)).size).toBe(1);
   expect(await subject.call('link.set', { from: 0, to: 1 })).toMatchObject({
-    unsupported: { feature: 'links' },
+    unsupported: { feature: 'partition' },
   });
 
   // Node 1 sends bytes that are no Kafka frames to node 2.

@@ -119,7 +119,7 @@ test.each([
       'cluster.start': async ({ config }) => calls.push(config) && { nodes: [node] },
       'cluster.stop': async () => calls.push('stop') && {},
     };
-    const subject = subjectOf({ capabilities: ['wire', 'lifecycle'], clock: 'real', handlers });
+    const subject = subjectOf({ capabilities: ['wire', 'restart'], clock: 'real', handlers });
     const started = withEmptyCluster(subject, {}).call('cluster.start', { config: { a: '1' } });
     expect(await started.then(() => 'started', String)).toMatch(outcome);
     expect(calls).toEqual(expectedCalls);

@@ -7,7 +7,7 @@
  * Errors  `SubjectUnavailable` when the first start fails.
  */
 import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { targetOf } from '../tcp/address-mapping.ts';
 import { isListening } from '../tcp/discover.ts';
 import { permittedAddresses, tcpAdapter } from '../tcp/tcp-adapter.ts';

@@ -8,8 +8,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { livingStates } from '../common/process-states.ts';
 import { freePorts } from '../common/processes.ts';
 import { CommandedNode } from './commanded-node.ts';
@@ -100,7 +100,7 @@ test('refuses what the subject file does not list under "control"', async () => 
   const subject = await open(behindShell, ['restart']);
   const killed = await subject.call('node.stop', { node: 7, how: 'kill' });
   expect(killed).toMatchObject({ unsupported: { feature: 'kill' } });
-  expect(subject.capabilities.has('disk')).toBe(false);
+  expect(subject.capabilities.has('dataDir')).toBe(false);
   await subject.stop();
 });
 

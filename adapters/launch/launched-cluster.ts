@@ -9,13 +9,8 @@
  */
 import { mkdirSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/security/access.ts';
-import {
-  type NodeAddress,
-  type NodeExit,
-  type Operations,
-  type PowerLoss,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress, Operations, PowerLoss } from '../../conformance/driver/subject/operations.ts';
+import { type NodeExit, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
 import { type CheckOptions, contentOf, refusalText } from '../common/foreign-topics.ts';
 import { Links } from '../common/links.ts';

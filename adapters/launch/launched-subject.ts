@@ -10,16 +10,15 @@
 import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { boundaryFaults, type OfferedFault } from '../../conformance/driver/subject/boundary-faults.ts';
+import type { NodeAddress, Operations } from '../../conformance/driver/subject/operations.ts';
 import {
   type AdapterOptions,
   type ExitReports,
-  type NodeAddress,
   type NodeOutput,
-  type Operations,
   type Subject,
   SubjectUnavailable,
   wholeSubject,
-} from '../../conformance/driver/subject/operations.ts';
+} from '../../conformance/driver/subject/subject.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { ignoresLetterCase } from '../common/letter-case.ts';
 import { StatedAccess } from '../common/stated-security.ts';

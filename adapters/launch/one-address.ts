@@ -9,19 +9,15 @@ import {
   boundaryFaults,
   type OfferedFault,
 } from '../../conformance/driver/subject/boundary-faults.ts';
-import type {
-  Answer,
-  Capability,
-  NodeOutput,
-  OperationName,
-  Subject,
-} from '../../conformance/driver/subject/operations.ts';
+import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
+import type { Answer, OperationName } from '../../conformance/driver/subject/operations.ts';
+import type { NodeOutput, Subject } from '../../conformance/driver/subject/subject.ts';
 import type { LaunchedCluster } from './launched-cluster.ts';
 
 type AnyAnswer = Answer<OperationName>;
 
 /** They need brokers that a case can tell apart. */
-const ofSingleNodes: readonly Capability[] = ['links', 'isolate', 'wipe', 'powerLoss', 'disk'];
+const ofSingleNodes: readonly Capability[] = ['partition', 'isolate', 'wipe', 'powerLoss', 'dataDir'];
 
 /** Whether the operation has succeeded and does not report a dead node. */
 const isSuccess = (answer: AnyAnswer): boolean =>
@@ -123,7 +119,7 @@ export function behindOneAddress(subject: Subject, cluster: () => LaunchedCluste
   const address = new OneAddress(subject, cluster);
   const { capabilities, offeredFaults = [] } = subject;
   const faults: OfferedFault[] = offeredFaults.filter(({ service }) => service !== undefined);
-  if (capabilities.has('crash')) faults.push({ kind: 'hidden-kill' });
+  if (capabilities.has('kill')) faults.push({ kind: 'hidden-kill' });
   if (capabilities.has('pause')) faults.push({ kind: 'hidden-pause' });
 
   return {

@@ -10,13 +10,8 @@
 
 import { pollInRealTime } from '../../conformance/driver/real-time-waits.ts';
 import type { Login } from '../../conformance/driver/security/access.ts';
-import {
-  type NodeAddress,
-  type OperationName,
-  type Operations,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress, OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { Refused, Unsupported } from '../common/subject.ts';
 import { brokersIn, isListening, metadataAt } from '../tcp/discover.ts';

@@ -9,7 +9,7 @@ import {
   type NodeOutput,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+} from '../../conformance/driver/subject/subject.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { ignoresLetterCase } from '../common/letter-case.ts';
 import { StatedAccess } from '../common/stated-security.ts';

@@ -1,13 +1,8 @@
 /** The cluster behind a proxy: always three brokers, which apply retention and compaction without delay. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import type {
-  Adapter,
-  AdapterOptions,
-  Answer,
-  Subject,
-  Waits,
-} from '../../conformance/driver/subject/operations.ts';
+import type { Answer } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, AdapterOptions, Subject, Waits } from '../../conformance/driver/subject/subject.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { becomesHealthy } from './readiness.ts';
 

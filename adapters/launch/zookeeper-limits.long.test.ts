@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { AdapterError } from '../../conformance/driver/library/subject.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { greeting } from '../../reference/testing/zookeeper-rig.ts';
 import { frameOf } from '../../reference/zookeeper/client/client-codec.ts';
 import { opCodes } from '../../reference/zookeeper/wire/messages.ts';

@@ -8,7 +8,7 @@
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AdapterError } from '../../conformance/driver/library/subject.ts';
-import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { LACKED_FEATURES_VARIABLE } from '../../reference/hosts/node/launch/lacked-features.ts';
 import type { LaunchOptions } from './launch-options.ts';
 

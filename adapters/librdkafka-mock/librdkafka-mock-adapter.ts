@@ -4,12 +4,8 @@
  * Shape   the cluster can be started and stopped. Restarts, disk access and configurations are not supported.
  */
 
-import {
-  type Adapter,
-  type NodeAddress,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
+import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { ManagedProcess } from '../common/processes.ts';
 import { socketOperations } from '../common/sockets.ts';
@@ -38,7 +34,7 @@ export const librdkafkaMockAdapter: Adapter = {
       name: "librdkafka's mock",
       version,
       address,
-      capabilities: ['wire', 'time', 'lifecycle'],
+      capabilities: ['wire', 'time', 'restart'],
       clock: 'real',
       handlers: {
         ...sockets.handlers,

@@ -5,11 +5,9 @@
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
-import {
-  capabilities,
-  type OperationName,
-  type Subject,
-} from '../../conformance/driver/subject/operations.ts';
+import { capabilities, currentNameOf } from '../../conformance/driver/subject/capabilities.ts';
+import type { OperationName } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { didYouMean, similarName } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 
@@ -73,7 +71,7 @@ export function subjectFault(subject: unknown): string | undefined {
   const offered = found[set];
   if (!(offered instanceof Set)) return `"${set}" must be a Set, not ${shown(offered)}`;
   if (set === 'operations') return undefined;
-  const unknown = [...offered].find((name) => !capabilities.includes(name));
+  const unknown = [...offered].find((name) => !capabilities.includes(currentNameOf(name)));
   if (unknown !== undefined)
     return `"capabilities" has the unknown value ${unknown}${didYouMean(String(unknown), capabilities)}`;
   // An instance of a class has properties of its own.

@@ -4,8 +4,8 @@
  * Errors  `cluster.start` throws `SubjectUnavailable` until the cluster is proven empty.
  */
 import { intercepting } from '../../conformance/driver/subject/intercepting.ts';
-import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { type CheckOptions, contentOf, refusalText } from '../common/foreign-topics.ts';
 import { answerTo, type Question } from '../common/question.ts';

@@ -11,13 +11,14 @@ import { existsSync } from 'node:fs';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { AdapterError } from '../../conformance/driver/library/subject.ts';
 import { keepInheritedPasswords, withoutPasswords } from '../../conformance/driver/security/passwords.ts';
+import { currentNameOf } from '../../conformance/driver/subject/capabilities.ts';
+import { adapterVersion, type PlugIn } from '../../conformance/driver/subject/plug-in.ts';
 import {
   type Adapter,
   type AdapterOptions,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
-import { adapterVersion, type PlugIn } from '../../conformance/driver/subject/plug-in.ts';
+} from '../../conformance/driver/subject/subject.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { withDiagnosticsAsOutput } from '../common/diagnostics-output.ts';
 import { withLimits } from '../common/limits.ts';
@@ -71,7 +72,7 @@ const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubjec
     if ('operations' in subject) return { ...watchedLibrary(file, subject, scale), source: file };
 
     const broker = watchedBroker(file, subject, options);
-    const mayHaveData = broker.capabilities.has('lifecycle') && broker.clock === 'real';
+    const mayHaveData = broker.capabilities.has('restart') && broker.clock === 'real';
     return mayHaveData ? withEmptyCluster(broker, options) : broker;
   },
 });
@@ -105,7 +106,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
   const unlimited: Subject = {
     ...shownNamesOf(subject),
     version: subject.version,
-    capabilities: new Set(subject.capabilities),
+    capabilities: new Set(subject.capabilities.values().map(currentNameOf)),
     clock: subject.clock,
     ...optionalPartsOf(subject),
     call,

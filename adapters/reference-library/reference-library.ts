@@ -6,8 +6,8 @@
  * Errors  an exception of the reference, such as a broken invariant, is the answer `error`.
  */
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { defineLibrary } from '../../conformance/driver/subject/plug-in.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { compacted, lookedUp, truncatedWhileCompacted } from './compaction.ts';
 import { decisions } from './decisions.ts';
 import { groupOperations } from './groups.ts';

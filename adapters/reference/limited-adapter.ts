@@ -5,11 +5,7 @@
  *
  * Errors  an unknown name is `SubjectUnavailable`.
  */
-import {
-  type Adapter,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import {
   drawLimitations,
   limitationForms,

@@ -4,9 +4,10 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { framed } from '../../conformance/driver/subject/session.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { type Limitation, withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

@@ -5,14 +5,8 @@
  * Errors  an unknown mutant, or one whose text does not occur exactly once, is `SubjectUnavailable`.
  */
 
-import {
-  type Adapter,
-  type Answer,
-  type OperationName,
-  type Operations,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import type { Answer, OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
+import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { readBugs, readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { type Bug, type Mutant, origins } from '../../conformance/mutants/source/format.ts';
 import { lostWriteResponses } from '../common/lost-writes.ts';

@@ -5,12 +5,8 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import {
-  type Answer,
-  type OperationName,
-  type Operations,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import type { Answer, OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { Bug } from '../../conformance/mutants/source/format.ts';
 
 const hungAfterMs = 20_000;

@@ -7,7 +7,8 @@
  * Errors  if the text does not occur exactly once, the thread ends with a message.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Adapter, OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { OperationName } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Bug } from '../../conformance/mutants/source/format.ts';
 import { changedProject } from './changed-project.ts';
 import { queryOfMode } from './reference-address.ts';

@@ -4,8 +4,10 @@
  * brokers at least, with `?combined` on brokers that are controllers too. Operations and results are
  * converted to JSON and back, except for frames, which are base64 already.
  */
-import type { Adapter, Capability, Subject } from '../../conformance/driver/subject/operations.ts';
+
+import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/subject.ts';
 import { lostWriteResponses } from '../common/lost-writes.ts';
 import { subjectOf } from '../common/subject.ts';
 import { queryOfMode, type ReferenceAddress, referenceAddress } from './reference-address.ts';
@@ -14,16 +16,16 @@ import { simHandlers } from './sim-handlers.ts';
 /** What a simulated node can do in both modes. */
 const simCapabilities = [
   'wire',
-  'lifecycle',
+  'restart',
   'config',
-  'disk',
+  'dataDir',
   'time',
-  'crash',
+  'kill',
   'nodes',
   'pause',
   'wipe',
   'powerLoss',
-  'links',
+  'partition',
   'listen',
   'accounts',
   'acls',

@@ -8,7 +8,7 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/subject.ts';
 import { directoryNames, fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
 import { directoryTierSettings, objectsBelow, remoteHandlers } from '../common/remote-tier.ts';

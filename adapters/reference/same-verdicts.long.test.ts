@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { firstOfEachAxis } from '../../conformance/runner/parameters.ts';
 import { runCases } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';

@@ -15,7 +15,7 @@ async function operationsOfSoak(tickMs) {
     operations.push(`${inner.virtualMs()} ${name} ${JSON.stringify(args)}`);
     return inner.call(name, args);
   };
-  const capabilities = new Set(['wire', 'time', 'lifecycle', 'crash']);
+  const capabilities = new Set(['wire', 'time', 'restart', 'kill']);
   const soak = killsCase(1, { faults: 1, records: 50 });
   const { results } = await simRun({ ...inner, capabilities, call }, [soak]);
   vi.restoreAllMocks();

@@ -16,7 +16,7 @@ import {
 import { inSchemaOrder } from '../../conformance/driver/library/shapes.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { fullAddress, publicAddress } from '../../conformance/driver/security/public-address.ts';
-import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import { StdioCommand } from './stdio-command.ts';
 
 /** Starts the command and asks what it offers. */

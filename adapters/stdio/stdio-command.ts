@@ -14,7 +14,7 @@ import { keepInheritedPasswords } from '../../conformance/driver/security/passwo
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 import { shownCommand } from '../../conformance/driver/security/shown-commands.ts';
 import type { clientHello } from '../../conformance/driver/subject/client-adapter.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { allowedValues } from '../../spec/protocol/similar-name.ts';
 import { LineExchange, type Request } from './line-exchange.ts';
 

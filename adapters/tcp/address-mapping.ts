@@ -4,7 +4,7 @@
  *
  * Shape   pure functions. Only the socket goes elsewhere: cases and TLS still see the advertised address.
  */
-import type { AdapterOptions, AddressMapping } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions, AddressMapping } from '../../conformance/driver/subject/subject.ts';
 import type { Endpoint } from '../common/endpoint.ts';
 import { hostAndPort, parseTcpAddress, type TcpAddress } from './tcp-address.ts';
 

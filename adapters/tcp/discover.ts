@@ -7,8 +7,9 @@
  * Source  KIP-35.
  */
 
-import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { flexibleApiVersions } from '../../conformance/driver/subject/session.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
 import { featureTexts } from '../../spec/features/features.ts';

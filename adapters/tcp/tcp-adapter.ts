@@ -5,13 +5,14 @@
  * Errors  remote hosts need `--allow-remote`; a broker whose advertised listeners cannot be reached is
  *         refused with the listener.
  */
+
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import {
   type Adapter,
   type AdapterOptions,
-  type NodeAddress,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+} from '../../conformance/driver/subject/subject.ts';
 import type { Endpoint } from '../common/endpoint.ts';
 import { type SocketOperations, socketOperations } from '../common/sockets.ts';
 import { type PlacedNode, StatedAccess } from '../common/stated-security.ts';

@@ -5,7 +5,7 @@
  * Errors  exit code 64 for an unknown part, 69 for a missing tool, with a message; other errors are thrown.
  */
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { refuse } from '../../tools/flags.ts';
 
 /** Whether a part shall run: all do unless `--only` names some. */

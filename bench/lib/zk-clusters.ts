@@ -11,8 +11,9 @@ import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapte
 import { ManagedProcess } from '../../adapters/common/processes.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
 import { waitInRealTime } from '../../conformance/driver/real-time-waits.ts';
-import type { LinkFrame, NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { LinkFrame, NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { referenceCommand } from './brokers.ts';
 
 export interface ZkBenchCluster {

@@ -11,7 +11,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { median } from '../lib/measure.ts';
 import { snapshotId, writeSnapshot } from './snapshot-files.ts';

@@ -9,7 +9,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { BenchBroker } from '../lib/brokers.ts';
 import { type Clients, raw } from '../lib/clients.ts';

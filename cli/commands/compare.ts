@@ -6,7 +6,7 @@
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { digest } from '../../conformance/driver/chance.ts';
-import { prefixOf } from '../../conformance/driver/subject/operations.ts';
+import { prefixOf } from '../../conformance/driver/subject/subject.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
 import {
   Comparison,
@@ -224,7 +224,7 @@ async function addSequences(
   { sessions }: Pair,
   { selected, sequences, seed }: Plan,
 ): Promise<void> {
-  const ownsClusters = sessions.every(({ subject }) => subject.capabilities.has('lifecycle'));
+  const ownsClusters = sessions.every(({ subject }) => subject.capabilities.has('restart'));
   const allowed = selected.filter(({ needsOwnCluster }) => ownsClusters || !needsOwnCluster);
   for (const { name } of selected.filter((lane) => !allowed.includes(lane)))
     progress(`properties/${name} is left out: it needs clusters that ktck has started.`);

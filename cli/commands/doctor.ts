@@ -11,8 +11,8 @@ import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
 import { AdapterError, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
-import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/subject/subject.ts';
 import { type Claims, isClaimed } from '../../conformance/judging/claims.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
@@ -203,7 +203,7 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   const probe = new VersionProbe({ began: describeCluster, found: (line) => row('wrong', line) });
   const session = await startCluster(subject, { config: {}, brokers: 1, release, probe });
   if (probe.loss) row('wrong', `${probe.loss}. The case ${probingCase} repeats this.`);
-  if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))
+  if (probe.leftovers.length > 0 && !subject.capabilities.has('restart'))
     row('left', `topics that could not be deleted: ${probe.leftovers.join(', ')}`);
   for (const advice of faultAdvice(subject)) row('faults', advice);
   for (const advice of await timerAdvice(session, isClaimed('isr', stated.claims))) row('timers', advice);

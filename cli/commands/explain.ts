@@ -12,7 +12,6 @@ import { Command } from 'commander';
 import type { CaseOutline } from '../../conformance/case.ts';
 import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { isLibraryOperation, libraryOperations } from '../../conformance/driver/library/operations.ts';
-import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { restartTest } from '../../conformance/judging/result.ts';
 import { knownBugs } from '../../conformance/judging/verdict/known-bugs.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
@@ -250,7 +249,7 @@ function explainCase(definition: Explained): string {
       ]),
     ),
     ...section('Operations', definition.operations ?? []),
-    ...section('Needs', (definition.needs ?? []).map(nameOfCapability)),
+    ...section('Needs', definition.needs ?? []),
     ...section('Waits for', definition.waitsFor ?? []),
     ...section('Configuration', settingsOf(definition.config)),
     ...section('Optional configuration', settingsOf(definition.optionalConfig)),

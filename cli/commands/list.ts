@@ -4,7 +4,6 @@
  * report.
  */
 import { Argument, Command } from 'commander';
-import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { caseIndex, type OperationsOutline } from '../../conformance/runner/case-index.ts';
 import { BadSelection, levelOf, selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
@@ -95,7 +94,7 @@ async function listCases(flags: ListFlags): Promise<void> {
   if (flags.json) return void process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
   for (const row of rows) {
     const notes = [
-      ...row.needs.map(nameOfCapability),
+      ...row.needs,
       ...row.axes.map((axis) => `×${axis}`),
       ...(row.destructive ? ['destructive'] : []),
     ];

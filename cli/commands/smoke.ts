@@ -1,7 +1,7 @@
 /** `ktck smoke`: five verdicts and the table of clients, to see within seconds what works. */
 
 import { Command } from 'commander';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';

@@ -6,7 +6,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
 import { asTyped } from '../../conformance/driver/as-typed.ts';
-import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { lackOf } from '../../conformance/runner/case-needs.ts';
 import { fewestForFailover } from '../../conformance/soak/load.ts';
@@ -160,7 +160,7 @@ function planFor(subject: Subject, flags: SoakFlags): SoakPlan {
   const brokers = brokersOf(subject, flags.brokers);
   const roundsByDefault = flags.kills === undefined ? defaultRounds : 0;
   const rounds = flags.rounds ?? (budgetMs === undefined ? roundsByDefault : Infinity);
-  const hasRounds = brokers !== undefined && subject.capabilities.has('crash');
+  const hasRounds = brokers !== undefined && subject.capabilities.has('kill');
   if (!hasRounds && flags.rounds !== undefined)
     process.stderr.write('--rounds is left out, because ktck cannot kill the nodes of this subject.\n');
 
@@ -187,9 +187,11 @@ function brokersOf(subject: Subject, wanted: number): number | undefined {
     throw new SubjectUnavailable(
       `${name} cannot be used for a soak test: it has a simulated clock. Use reference-process, or ktck sim.`,
     );
-  if (!capabilities.has('lifecycle')) return undefined;
+  if (!capabilities.has('restart')) return undefined;
 
-  const hasFault = (['crash', 'pause', 'links', 'isolate'] as const).some((each) => capabilities.has(each));
+  const hasFault = (['kill', 'pause', 'partition', 'isolate'] as const).some((each) =>
+    capabilities.has(each),
+  );
   if (!hasFault && refusesRestart)
     throw new CommandError(
       exitCodes.usage,

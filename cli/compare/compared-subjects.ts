@@ -1,7 +1,8 @@
 /** Starts or reaches the two subjects of `ktck compare`. */
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { needsProbe, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import type { MachineWatch } from '../run/machine-watch.ts';

@@ -12,9 +12,10 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
 import type { NodeDisk, RemoteObjects } from '../../conformance/driver/subject/cluster.ts';
 import { makeCluster } from '../../conformance/driver/subject/node-control.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { adapterFor } from '../subjects/subjects.ts';
 

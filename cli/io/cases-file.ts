@@ -8,8 +8,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
 import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
 import { type CaseDefinition, type CaseFacts, defineCase, type OwnCases } from '../../conformance/case.ts';
-import { capabilityNamed, nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
-import { capabilities } from '../../conformance/driver/subject/operations.ts';
+import { capabilities } from '../../conformance/driver/subject/capabilities.ts';
 import type { ClientCase } from '../../conformance/other-subjects/client-cases/client-case.ts';
 import {
   addOwnClientCases,
@@ -140,6 +139,6 @@ function faultOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, '
   const unknown = checks.find((id) => !Object.hasOwn(requirements, id));
   if (unknown !== undefined)
     return `checks ${unknown}, which is neither in the specification nor under \`requirements\``;
-  const lacking = needs.find((need) => !capabilities.includes(capabilityNamed(need)));
-  return lacking && `needs ${lacking}, which is not one of ${capabilities.map(nameOfCapability).join(', ')}`;
+  const lacking = needs.find((need) => !capabilities.includes(need));
+  return lacking && `needs ${lacking}, which is not one of ${capabilities.join(', ')}`;
 }

@@ -5,6 +5,7 @@
  * Shape   pure functions. The file stays as it is.
  */
 
+import { currentNameOf } from '../../conformance/driver/subject/capabilities.ts';
 import type { Shown } from '../../conformance/judging/acknowledged/state/effects.ts';
 import {
   isCutShort,
@@ -32,7 +33,7 @@ interface EarlierResult extends CaseResult {
  * of the cases and the exit code stay.
  */
 export function upgraded(earlier: Report): Report {
-  const report = withoutDerivedFields({ ...earlier, header: withNpmStart(earlier.header) });
+  const report = withoutDerivedFields({ ...earlier, header: withCapabilities(withNpmStart(earlier.header)) });
   const stored = new Set(report.summary.requirements.map(({ id }) => id));
   const cases = report.cases
     .map((result) => (stored.has(readableResponse) ? result : withEnding(withOwnRequirement(result))))
@@ -52,6 +53,13 @@ export function upgraded(earlier: Report): Report {
 function withNpmStart(header: Header): Header {
   const { quickRun, ...invocation }: Header['invocation'] & { quickRun?: NpmStart } = header.invocation;
   return quickRun ? { ...header, invocation: { ...invocation, npmStart: quickRun } } : header;
+}
+
+/** Renames the capabilities that had other names in earlier releases. */
+function withCapabilities(header: Header): Header {
+  const { subject } = header;
+  const capabilities = subject.claims.capabilities.map(currentNameOf).sort();
+  return { ...header, subject: { ...subject, claims: { ...subject.claims, capabilities } } };
 }
 
 /**

@@ -11,7 +11,7 @@ import {
   type StatedAccount,
   type StatedSecurity,
 } from '../../conformance/driver/security/access.ts';
-import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import { readKeyStore } from '../../reference/hosts/node/formats/key-stores.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readBytes } from '../io/text-input.ts';

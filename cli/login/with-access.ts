@@ -3,7 +3,7 @@
  * only then.
  */
 import { Option } from 'commander';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import type { AccessChoice } from './stated-access.ts';
 

@@ -9,7 +9,7 @@ import { copyFileSync, readdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { ClientKey } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { cached, runTool } from './tool-cache.ts';
 

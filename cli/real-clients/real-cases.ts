@@ -7,7 +7,7 @@
  */
 import { isPermitted } from '../../adapters/tcp/tcp-address.ts';
 import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import {
   clientFeatureCase,
   reporting,

@@ -24,7 +24,7 @@ const emptySegment = defineCase({
   why: 'A power loss just after a roll can leave an empty segment before a later one.',
   checks: ['GUA-085'],
   nodes: 3,
-  needs: ['disk', 'lifecycle', 'crash'],
+  needs: ['dataDir', 'restart', 'kill'],
   apis: electingApis,
   // The recovery point on the disk must not say that the segments were flushed.
   config: { 'log.initial.task.delay.ms': '3600000' },
@@ -72,7 +72,7 @@ const loadingCoordinator = defineCase({
   id: 'known-bugs/loading-coordinator',
   why: 'A coordinator with many offsets loads long enough for a SyncGroup request to arrive meanwhile.',
   checks: ['GUA-094'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { ...offsetApis, SyncGroup: 0 },
   destructive: true,
 

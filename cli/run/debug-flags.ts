@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Command } from 'commander';
 import { flushAllOutput } from '../../adapters/common/whole-output.ts';
-import type { NodeDescription, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeDescription, Subject } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { makeDirectories } from './report-folder.ts';
 import { whileInterruptible } from './stop-signal.ts';

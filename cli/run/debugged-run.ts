@@ -5,7 +5,7 @@
  *         and ends at its first failed check; the run then writes its report without touching the cluster.
  */
 
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { requirementsOf } from '../../conformance/judging/baseline.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { judge } from '../../conformance/judging/verdict/attempt.ts';

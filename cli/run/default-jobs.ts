@@ -5,7 +5,7 @@
  * Units   bytes.
  */
 import { availableBytes, usableProcessors } from '../../adapters/common/machine-share.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 
 /** Memory of one broker that a case may need for itself. */
 const brokerBytes = 512 * 1024 * 1024;

@@ -8,7 +8,7 @@
 
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { explains, type Trouble } from '../../conformance/judging/verdict/machine-trouble.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -48,7 +48,7 @@ export async function watchingMachine<Result>(
   work: (machine: MachineWatch) => Promise<Result>,
 ): Promise<Result> {
   const time = clock === 'real';
-  const disk = time && capabilities.has('lifecycle');
+  const disk = time && capabilities.has('restart');
   if (disk) requireTemporarySpace();
   const machine = new MachineWatch({ time, disk }, note);
   const timer = setInterval(() => machine.sample(), sampleMs).unref();

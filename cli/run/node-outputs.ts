@@ -8,7 +8,7 @@
  */
 import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import { claimFolder, makeDirectories } from './report-folder.ts';
 
 const mark = '[ktck: the output of ';

@@ -7,9 +7,9 @@
  */
 import { capabilitiesOf, referenceAdapter } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { commonRange, specifiedRange } from '../../conformance/driver/subject/ranges.ts';
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import { type CaseResult, restartTest } from '../../conformance/judging/result.ts';
 import { withOneRestart } from '../../conformance/judging/verdict/restart-result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';

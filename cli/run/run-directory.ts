@@ -29,7 +29,7 @@ export function runOnDirectory(request: ReportRequest, claims: Claims, seed: num
   const { cases, facts: choice } = chosenCases(all, request);
   const report = new RunReport(request);
   const facts = { name: path, version: 'unknown', address: request.address, kind: 'directory' };
-  report.opened({ ...facts, capabilities: ['disk'] }, all, claims, { seed, jobs: 1, ...choice });
+  report.opened({ ...facts, capabilities: ['dataDir'] }, all, claims, { seed, jobs: 1, ...choice });
   const run = { subject: { address: `dir:${resolve(path)}` }, seed, claims };
   const files = filesIn(tree, '', deepest);
   const evidence = (finding: Finding): Evidence | undefined => bytesOf(tree, finding, report);

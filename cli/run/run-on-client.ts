@@ -9,7 +9,7 @@
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import { embeddedCluster } from '../../adapters/client/embedded-cluster.ts';
 import { usableProcessors } from '../../adapters/common/machine-share.ts';
-import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';

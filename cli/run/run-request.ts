@@ -1,5 +1,5 @@
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import type { Evidence } from '../../conformance/judging/result.ts';
 import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
 import type { JudgedRun, RunOptions } from '../../conformance/runner/execution/run-options.ts';

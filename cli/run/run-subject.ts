@@ -11,7 +11,7 @@
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition, CaseOutline } from '../../conformance/case.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';

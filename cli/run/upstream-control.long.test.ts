@@ -66,7 +66,7 @@ test.each([
 
 test('doctor suggests nothing for a proxy that its subject file refuses', async () => {
   const cases = await loadCases(['guarantees/lost-power']);
-  const broker = { capabilities: new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash']) };
+  const broker = { capabilities: new Set(['wire', 'time', 'restart', 'nodes', 'kill']) };
   const adviceFor = (subject) =>
     stepsFor(cases, subject, { profiles: ['protocol'], release: '4.3.1' })
       .map(({ text }) => text)

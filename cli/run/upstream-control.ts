@@ -6,7 +6,7 @@
  *         results at the end.
  */
 
-import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { hasFailed, isGone } from '../../conformance/judging/attempts.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult } from '../../conformance/judging/result.ts';

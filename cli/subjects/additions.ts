@@ -7,7 +7,8 @@
 
 import type { CaseOutline } from '../../conformance/case.ts';
 import { boundaryFaults } from '../../conformance/driver/subject/boundary-faults.ts';
-import type { Capability, Subject, Waits } from '../../conformance/driver/subject/operations.ts';
+import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
+import type { Subject, Waits } from '../../conformance/driver/subject/subject.ts';
 import { type Claims, isEnforced } from '../../conformance/judging/claims.ts';
 import { isAboutDurability } from '../../conformance/reports/durability.ts';
 import { lackOfEveryForm, refusalOf } from '../../conformance/runner/case-needs.ts';
@@ -42,28 +43,28 @@ const statements: readonly Addition[] = [
   {
     text: 'control: [kill]: a killed node keeps its data',
     withCommands: 'commands: {kill: …}: kills a node, which keeps its data',
-    capabilities: ['crash'],
-    after: 'lifecycle',
+    capabilities: ['kill'],
+    after: 'restart',
   },
   {
     text: 'control: [pause]: a node may be frozen',
     withCommands: 'commands: {pause: …, resume: …}: freezes a node',
     capabilities: ['pause'],
-    after: 'lifecycle',
+    after: 'restart',
   },
   {
     text: 'control: [wipe]: a node may return with an empty disk',
     withCommands: 'commands: {wipe: …, hasData: …}: a node may return with an empty disk and the same id',
     capabilities: ['wipe'],
     needsDisks: true,
-    after: 'lifecycle',
+    after: 'restart',
   },
   {
     text: 'control: [powerLoss], with launch on ext4: a node may lose its unsynced data',
     withCommands: false,
     capabilities: ['powerLoss'],
     needsDisks: true,
-    after: 'crash',
+    after: 'kill',
   },
   {
     text: 'claims: {profiles: [protocol, isr]}: it replicates with in-sync replicas',
@@ -80,12 +81,12 @@ const statements: readonly Addition[] = [
 
 /** They need a start script, or another set-up of the broker. */
 const setUps: readonly Addition[] = [
-  { text: 'launch or commands: how to start, stop and kill a node', capabilities: ['lifecycle', 'crash'] },
+  { text: 'launch or commands: how to start, stop and kill a node', capabilities: ['restart', 'kill'] },
   {
     text: 'topology: {nodes: [3]}: the broker runs as a cluster',
     capabilities: ['nodes'],
     facts: { mostBrokers: 3 },
-    after: 'lifecycle',
+    after: 'restart',
   },
   {
     text: 'commands: {isolate: …, rejoin: …}: cuts a node off from the other nodes',
@@ -96,7 +97,7 @@ const setUps: readonly Addition[] = [
   {
     text: 'control: [partition]: ktck may cut the network, as the nodes reach each other only at the ports that it passes',
     withCommands: false,
-    capabilities: ['links'],
+    capabilities: ['partition'],
     after: 'nodes',
   },
   {
@@ -139,23 +140,23 @@ const features: readonly Addition[] = [
     text: "control: [config]: it applies Kafka's broker settings in KTCK_CONFIG",
     capabilities: ['config'],
     facts: { configFault: () => undefined },
-    after: 'lifecycle',
+    after: 'restart',
   },
   {
     text: "control: [dataDir]: its files in KTCK_DATA_DIR have Kafka's layout",
-    capabilities: ['disk'],
+    capabilities: ['dataDir'],
     needsDisks: true,
-    after: 'lifecycle',
+    after: 'restart',
   },
   {
     text: 'topology: {controllers: [1, 3], kraft: true}: its controllers serve the APIs of KRaft',
     capabilities: ['controllers', 'listen'],
     facts: { linksCarryMetadata: false, controllerCounts: [1, 3], hasOwnControllers: false },
-    after: 'lifecycle',
+    after: 'restart',
   },
 ];
 
-const ofProxies: readonly Capability[] = ['crash', 'pause', 'wipe', 'sasl', 'tls', 'accounts'];
+const ofProxies: readonly Capability[] = ['kill', 'pause', 'wipe', 'sasl', 'tls', 'accounts'];
 
 /** Whether an addition is possible for a proxy, whose subject file cannot change the brokers behind it. */
 const suitsProxy = ({ capabilities = [], facts }: Addition): boolean =>

@@ -8,9 +8,9 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
 import { releaseAdvertising, statedRelease } from '../../conformance/driver/subject/apache-release.ts';
-import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/subject/subject.ts';
 import { maxWaitText } from '../../conformance/runner/background-work.ts';
 import { describedWaits } from '../../conformance/runner/described-waits.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -77,7 +77,7 @@ export async function completedBroker(
 ): Promise<CompletedBroker> {
   const subject = derivedFrom === undefined ? opened : withKnownAs(opened, knownAsOf(derivedFrom));
   const stated = statedRelease(subject);
-  if (!subject.address.startsWith('tcp:') || subject.capabilities.has('lifecycle')) {
+  if (!subject.address.startsWith('tcp:') || subject.capabilities.has('restart')) {
     refuseBrokerFlags({ maxWait });
     return { subject, release: stated };
   }

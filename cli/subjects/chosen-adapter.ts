@@ -6,7 +6,7 @@
  * Errors  `BadAdapter` for a file that is no adapter; `CommandError` 64 if nothing names the subject.
  */
 import { fullAddress } from '../../conformance/driver/security/public-address.ts';
-import type { Adapter, AddressMapping } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, AddressMapping } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
 import { withMappings } from './connect-to.ts';

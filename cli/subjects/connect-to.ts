@@ -5,7 +5,7 @@
  */
 import { InvalidArgumentError, Option } from 'commander';
 import { parseMapping } from '../../adapters/tcp/address-mapping.ts';
-import type { Adapter, AddressMapping } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, AddressMapping } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
 /** Defines the flag `--connect-to`, or another one with the same syntax. */

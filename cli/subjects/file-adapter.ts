@@ -4,7 +4,7 @@
  * Errors  those of reading the file; `CommandError` 64 if it does not say how the broker starts.
  */
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
 import { fileScheme } from './file-scheme.ts';

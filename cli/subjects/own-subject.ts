@@ -7,11 +7,7 @@
  */
 
 import { CaseEnded } from '../../conformance/driver/endings.ts';
-import {
-  type Adapter,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/subject/operations.ts';
+import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { exitCodes } from '../exit.ts';
 import { type MachineWatch, watchingMachine } from '../run/machine-watch.ts';

@@ -8,7 +8,7 @@ import { withRemoteTier } from '../../adapters/common/stated-remote-tier.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { intercepting } from '../../conformance/driver/subject/intercepting.ts';
-import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/subject.ts';
 import { knownAsOf } from './releases.ts';
 import type { SubjectFile } from './subject-keys.ts';
 

@@ -1,7 +1,7 @@
 /** What `ktck doctor` says about the services of a cluster, and about nodes without state. */
 import { existsSync, readdirSync } from 'node:fs';
 import type { BoundaryKind } from '../../conformance/driver/subject/boundary-faults.ts';
-import type { NodeDescription, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeDescription, Subject } from '../../conformance/driver/subject/subject.ts';
 
 const isService = ({ name }: NodeDescription): boolean => name.startsWith('service-');
 

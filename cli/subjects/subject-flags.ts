@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { fullAddress } from '../../conformance/driver/security/public-address.ts';
-import type { AddressMapping } from '../../conformance/driver/subject/operations.ts';
+import type { AddressMapping } from '../../conformance/driver/subject/subject.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { commandConfigOption, refuseLoginFor } from '../login/with-access.ts';
 import type { Choice } from './chosen-adapter.ts';

@@ -8,7 +8,7 @@ import type {
 } from '../../adapters/launch/launch-options.ts';
 import type { MechanismName } from '../../conformance/driver/sasl/mechanism.ts';
 import type { StatedSecurity } from '../../conformance/driver/security/access.ts';
-import type { Limits, RemoteTier, Waits } from '../../conformance/driver/subject/operations.ts';
+import type { Limits, RemoteTier, Waits } from '../../conformance/driver/subject/subject.ts';
 import type { FeatureId } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 

@@ -9,7 +9,7 @@
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/subject.ts';
 import type { OpenReference } from '../../conformance/runner/execution/unusable-answers.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -18,7 +18,7 @@ const longestQuickMs = 10_000;
  */
 export async function timerAdvice(session: Session, hasIsr: boolean): Promise<string[]> {
   const { subject, nodes } = session;
-  if (nodes.length < 2 || !subject.capabilities.has('lifecycle')) return [];
+  if (nodes.length < 2 || !subject.capabilities.has('restart')) return [];
 
   const settings = await describedSettings(session, nodes[0]!.id, [lagTime, sessionTimeout]);
   const [lagMs, sessionMs] = [lagTime, sessionTimeout].map((name) => Number(settings?.[name]) || undefined);

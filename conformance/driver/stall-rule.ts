@@ -5,7 +5,7 @@
  *
  * Units   milliseconds, before `--timeout-scale`.
  */
-import type { Waits } from './subject/operations.ts';
+import type { Waits } from './subject/subject.ts';
 import { thresholds } from './thresholds.ts';
 
 /** Returns the time of "eventually": a minute, or twice the stated time of a failover if that is longer. */

@@ -14,8 +14,8 @@ import type { Meaning } from './checks/meaning.ts';
 import { show } from './checks/values.ts';
 import { CaseEnded, type Ending } from './endings.ts';
 import { moreTimeText, Promptness, type StallRule } from './stall-rule.ts';
-import type { Subject } from './subject/operations.ts';
 import { perform } from './subject/perform.ts';
+import type { Subject } from './subject/subject.ts';
 import { thresholds } from './thresholds.ts';
 
 /** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */

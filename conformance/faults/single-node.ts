@@ -37,7 +37,7 @@ export function onSingleNode(name: 'restarted' | 'restarted-cleanly'): Fallback 
   return {
     ...situationFacts,
     nodes: 1,
-    needs: [isKill ? 'crash' : 'lifecycle'],
+    needs: [isKill ? 'kill' : 'restart'],
     checks: [...new Set([...brokerChecks, ...idsOf(afterRestart(isKill ? 'RCV-001' : 'LOG-012'))])],
     axes: { situation: [name] },
     async run(context) {

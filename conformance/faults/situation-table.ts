@@ -13,14 +13,14 @@ import type { SituationDefinition } from './situation.ts';
 /** A kill also makes the broker the leader afterwards, where no request can do that. */
 export const needsOf = {
   admin: [],
-  kill: ['crash'],
-  stop: ['crash', 'lifecycle'],
-  pause: ['crash', 'pause'],
-  wipe: ['crash', 'pause', 'lifecycle', 'wipe'],
-  power: ['crash', 'powerLoss'],
-  controllers: ['crash', 'pause', 'controllers'],
-  links: ['crash', 'links'],
-  late: ['crash', 'links', 'controllers'],
+  kill: ['kill'],
+  stop: ['kill', 'restart'],
+  pause: ['kill', 'pause'],
+  wipe: ['kill', 'pause', 'restart', 'wipe'],
+  power: ['kill', 'powerLoss'],
+  controllers: ['kill', 'pause', 'controllers'],
+  links: ['kill', 'partition'],
+  late: ['kill', 'partition', 'controllers'],
 } as const satisfies Record<string, SituationDefinition['needs']>;
 
 const { admin, kill, stop, pause, wipe, power, controllers, links, late } = needsOf;

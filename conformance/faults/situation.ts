@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause, type WithClause } from '../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { Capability } from '../driver/subject/operations.ts';
+import type { Capability } from '../driver/subject/capabilities.ts';
 import type { Brokers } from '../testkit/cluster/brokers.ts';
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
 import { askLeader, auditLog } from './questions/audit.ts';

@@ -6,7 +6,7 @@ export const situationPairs: CaseDefinition = defineCase({
   ...situationFacts,
   id: 'properties/situations',
   why: 'Any two faults can coincide. Each seed draws a pair of those that the subject offers.',
-  needs: ['crash'],
+  needs: ['kill'],
   optionalAxes: { first: situationNames, second: situationNames, ...situationFacts.optionalAxes },
 
   async run(context) {

@@ -93,7 +93,7 @@ function coreFaultLines({ coreFaults }: Assessment, { header, summary }: Report)
       .map(({ name }) => name)
       .join(', ')}`;
 
-  const lacksTime = summary.leftOut && header.subject.claims.capabilities.includes('lifecycle');
+  const lacksTime = summary.leftOut && header.subject.claims.capabilities.includes('restart');
   return [
     lineOf('passed', 'passed'),
     lineOf('failed', 'failed'),

@@ -6,7 +6,7 @@
  */
 
 import type { BackgroundWork, CaseOutline } from '../case.ts';
-import { remoteTierSetting, type Subject, type Waits } from '../driver/subject/operations.ts';
+import { remoteTierSetting, type Subject, type Waits } from '../driver/subject/subject.ts';
 import { thresholds } from '../driver/thresholds.ts';
 import type { Durations } from './durations.ts';
 

@@ -1,5 +1,6 @@
 import type { CaseDefinition, CaseOutline } from '../case.ts';
-import { type Subject, securityCapabilities } from '../driver/subject/operations.ts';
+import { securityCapabilities } from '../driver/subject/capabilities.ts';
+import type { Subject } from '../driver/subject/subject.ts';
 import { acceptsSetting, configOf } from './background-work.ts';
 import { brokersFor } from './case-needs.ts';
 import { kindOf } from './cluster-kinds.ts';

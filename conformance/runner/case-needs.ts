@@ -10,9 +10,9 @@ import type { Profile } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
 import type { UntestableCause } from '../driver/endings.ts';
-import { nameOfCapability } from '../driver/subject/capability-names.ts';
-import type { Capability, Subject } from '../driver/subject/operations.ts';
+import type { Capability } from '../driver/subject/capabilities.ts';
 import { appliesTo } from '../driver/subject/releases.ts';
+import type { Subject } from '../driver/subject/subject.ts';
 import { isClaimed } from '../judging/claims.ts';
 import { missingWaits, neededMaxWait, workOf } from './background-work.ts';
 
@@ -20,7 +20,7 @@ import { missingWaits, neededMaxWait, workOf } from './background-work.ts';
 type Lack = (definition: CaseOutline, subject: Subject) => string | undefined;
 
 /** What a broker has as soon as ktck starts it. */
-const ofStartedBrokers: readonly Capability[] = ['lifecycle', 'crash', 'pause'];
+const ofStartedBrokers: readonly Capability[] = ['restart', 'kill', 'pause'];
 const outsideMetadata = 'add topology.controllers or topology.externalMetadata to the subject file';
 
 /**
@@ -68,24 +68,24 @@ const lackOfControllers: Lack = ({ controllers: count, needs = [] }, subject) =>
 /** Whether the subject has the capability or an equivalent, or would have it if ktck had started it. */
 function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability): boolean {
   if (capabilities.has(need)) return true;
-  if (need === 'isolate') return capabilities.has('links');
+  if (need === 'isolate') return capabilities.has('partition');
   // Under `needs`, `controllers` only asks that no broker is the controller.
   if (need === 'controllers') return linksCarryMetadata === false && !capabilities.has('zookeeper');
-  return !capabilities.has('lifecycle') && ofStartedBrokers.includes(need);
+  return !capabilities.has('restart') && ofStartedBrokers.includes(need);
 }
 
 const lackOfCapabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
   const lacking = [...wanted].filter((need) => !offers(subject, need));
   // Either will do.
-  const named = lacking.map((need) => nameOfCapability(need === 'isolate' ? 'links' : need));
+  const named = lacking.map((need) => (need === 'isolate' ? 'partition' : need));
   const hint = named.includes('partition') ? ' (under control, partition cuts the network)' : '';
   return lacking.length > 0 ? `the subject does not support ${named.join(', ')}${hint}` : undefined;
 };
 
 /** Refuses a case that cuts replication links if the subject's links also carry its metadata. */
 const lackOfLinks: Lack = ({ needs = [] }, { linksCarryMetadata }) =>
-  needs.includes('links') && linksCarryMetadata
+  needs.includes('partition') && linksCarryMetadata
     ? `the case cuts a link that must carry only replication; if the metadata is kept outside the brokers, ${outsideMetadata}`
     : undefined;
 
@@ -101,7 +101,7 @@ const lackOfWaits: Lack = (definition, subject) => {
   const maxWait = neededMaxWait(definition, subject);
   if (maxWait)
     return `${waiting}, which takes up to ${maxWait} by the broker's settings; add --max-wait ${maxWait}`;
-  const file = subject.capabilities.has('lifecycle') ? 'the subject file' : 'a subject file (--subject FILE)';
+  const file = subject.capabilities.has('restart') ? 'the subject file' : 'a subject file (--subject FILE)';
   return `${waiting}; add ${unstated.join(' and ')} to ${file}`;
 };
 
@@ -111,7 +111,7 @@ const lackOfLifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabili
     destructive ||
     mayCrash ||
     needs.some((need) => ofStartedBrokers.includes(need) && !capabilities.has(need));
-  return mayStopNodes && !capabilities.has('lifecycle')
+  return mayStopNodes && !capabilities.has('restart')
     ? 'the case may stop nodes, and ktck stops only brokers that it has started'
     : undefined;
 };

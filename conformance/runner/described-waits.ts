@@ -4,8 +4,9 @@
  * Units   milliseconds.
  * Errors  a broker that refuses DescribeConfigs, or does not have a setting, gives no wait.
  */
-import type { Waits } from '../driver/subject/operations.ts';
+
 import { askOnce, type Session } from '../driver/subject/session.ts';
+import type { Waits } from '../driver/subject/subject.ts';
 import { decodeResponse } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
-import type { Subject } from '../driver/subject/operations.ts';
+import type { Subject } from '../driver/subject/subject.ts';
 import { groupCases } from './case-groups.ts';
 import { refusalOf } from './case-needs.ts';
 import { BadSelection, mayLackValues, parsePattern, selectCases, wantsAxis } from './selection.ts';
@@ -158,7 +158,7 @@ describe('a case that waits for background work', () => {
 test('a case without a requirement of a claimed profile is inapplicable, whatever it needs', () => {
   const subject = { capabilities: new Set() } as unknown as Subject;
   const verdictOf = (checks: CaseDefinition['checks']) =>
-    refusalOf(make('a/files', { checks, needs: ['disk'] }), subject, {
+    refusalOf(make('a/files', { checks, needs: ['dataDir'] }), subject, {
       release: '4.3.1',
       allowCrash: true,
       profiles: ['protocol'],
@@ -169,7 +169,7 @@ test('a case without a requirement of a claimed profile is inapplicable, whateve
 
 test('a subject that stops all brokers at once gets only the destructive cases for one broker', () => {
   const subject = {
-    capabilities: new Set(['lifecycle', 'nodes']),
+    capabilities: new Set(['restart', 'nodes']),
     stopsAllNodes: true,
   } as unknown as Subject;
   const verdictWith = (nodes: number) =>
@@ -186,7 +186,7 @@ describe('what a case needs', () => {
 
   test('brokers that are their own controllers must keep a majority', () => {
     const definition = make('a/two-down', { nodes: 3, down: 2, destructive: true });
-    const on = (facts: Partial<Subject>) => reasonOn(definition, 'lifecycle nodes', facts);
+    const on = (facts: Partial<Subject>) => reasonOn(definition, 'restart nodes', facts);
     expect(on({ linksCarryMetadata: true, mostBrokers: 3 })).toContain('add 5 to topology.nodes');
     expect(on({ linksCarryMetadata: true, mostBrokers: 5 })).toBeUndefined();
     expect(on({ linksCarryMetadata: false, mostBrokers: 3 })).toBeUndefined();
@@ -199,21 +199,21 @@ describe('what a case needs', () => {
 
   test('external metadata takes the place of a controller that the case does not use', () => {
     const definition = make('a/apart', { needs: ['controllers'] });
-    expect(reasonOn(definition, 'lifecycle', { linksCarryMetadata: false })).toBeUndefined();
-    expect(reasonOn(definition, 'lifecycle', { linksCarryMetadata: true })).toContain(
+    expect(reasonOn(definition, 'restart', { linksCarryMetadata: false })).toBeUndefined();
+    expect(reasonOn(definition, 'restart', { linksCarryMetadata: true })).toContain(
       'does not support controllers',
     );
   });
 
   test('a cluster in ZooKeeper mode is not told to add a controller, except for a migration', () => {
     const on = (extra: Partial<CaseDefinition>) =>
-      reasonOn(make('a/b', { controllers: 1, ...extra }), 'lifecycle zookeeper');
+      reasonOn(make('a/b', { controllers: 1, ...extra }), 'restart zookeeper');
     expect(on({})).toContain('in ZooKeeper mode a broker is the controller');
     expect(on({ needs: ['migration'] })).toContain('add 1 to topology.controllers');
   });
 
   test('a running broker gets the reason that starting it would not remove', () => {
-    const killing = { needs: ['crash'], destructive: true } as const;
+    const killing = { needs: ['kill'], destructive: true } as const;
     const on = (extra: Partial<CaseDefinition>) => reasonOn(make('a/b', extra), 'nodes', { mostBrokers: 1 });
     expect(on({ ...killing, nodes: 3 })).toBe('the case needs 3 brokers; the cluster has 1');
     expect(on({ ...killing, config: { a: '1' } })).toBe('the subject does not support config');

@@ -7,7 +7,7 @@
 
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { type CaseOutline, zooKeeperFormOf } from '../case.ts';
-import type { Subject } from '../driver/subject/operations.ts';
+import type { Subject } from '../driver/subject/subject.ts';
 import { type Claims, isEnforced } from '../judging/claims.ts';
 import { decidingCases } from '../judging/verdict/deciding-cases.ts';
 import { lackOf, outlineFor } from './case-needs.ts';

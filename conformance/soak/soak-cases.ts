@@ -71,9 +71,9 @@ async function runPlan(
 
 /** Returns the hardest fault that the subject offers. */
 function outageOf({ offers }: CaseContext): Outage {
-  if (offers('crash')) return 'kill';
+  if (offers('kill')) return 'kill';
   if (offers('pause')) return 'pause';
-  return offers('isolate') || offers('links') ? 'isolate' : 'stop';
+  return offers('isolate') || offers('partition') ? 'isolate' : 'stop';
 }
 
 /** Defines the case that kills nodes under load: a leader, and every second time the active controller. */

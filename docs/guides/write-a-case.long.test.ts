@@ -49,7 +49,7 @@ test.each([
   ["'OWN-001': {", "'PRD-002': {", 'must be OWN- and three digits, such as OWN-001'],
   [
     "checks: ['OWN-001']",
-    "checks: ['OWN-002'], needs: ['crash']",
+    "checks: ['OWN-002'], needs: ['kill']",
     'own/large-value checks OWN-002, which is neither',
   ],
 ])('a file in which %s is changed is refused', (from, to, sentence) => {
@@ -58,14 +58,14 @@ test.each([
   expect([status, stderr]).toEqual([65, expect.stringContaining(sentence)]);
 });
 
-test('needs takes both names of a fault, and the list shows that of the subject file', () => {
+test('needs takes the names that capabilities had in earlier releases', () => {
   writeFileSync(
     join(folder, 'needs.mjs'),
-    example.replace("checks: ['OWN-001']", "$&, needs: ['kill', 'disk']"),
+    example.replace("checks: ['OWN-001']", "$&, needs: ['kill', 'dataDir']"),
   );
   const list = 'list --cases needs.mjs --select own/large-value';
   expect(ktck(list).stdout).toContain('(kill, dataDir');
-  expect(JSON.parse(ktck(`${list} --json`).stdout)[0].needs).toEqual(['crash', 'disk']);
+  expect(JSON.parse(ktck(`${list} --json`).stdout)[0].needs).toEqual(['kill', 'dataDir']);
 });
 
 test.each([

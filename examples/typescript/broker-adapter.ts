@@ -4,7 +4,7 @@
  *
  *     ktck run my-broker:9092 --adapter ./broker-adapter.ts
  *
- * This example connects to a running broker. Start yours in `cluster.start`, and add 'lifecycle' to the
+ * This example connects to a running broker. Start yours in `cluster.start`, and add 'restart' to the
  * capabilities; with handlers for `node.stop` and `node.start` ktck also tests what it keeps after a kill.
  */
 import { defineAdapter, socketOperations, subjectOf } from 'kafka-tck';

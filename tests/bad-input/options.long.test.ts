@@ -27,7 +27,7 @@ test.each<[string, () => unknown]>([
     () => defineLibrary({ name: 'a', version: '1', operations: { 'checksum.crc32': 0 } } as never),
   ],
   ['node.stop', () => opened({ handlers: { 'node.stpo': 0 } })],
-  ['lifecycle', () => opened({ capabilities: ['lifecycel'] })],
+  ['restart', () => opened({ capabilities: ['restrat'] })],
   ['keepsTopics', () => opened({ keepTopics: true })],
   ['producerId', () => batch([], { producerID: 1n } as never)],
   ['mode=zk', () => adapterFor('builtin:reference?mod=zk')],

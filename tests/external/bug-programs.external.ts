@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import { type JavaProgram, javaProgram, programReleases, runProgram } from '../../cli/repro/java-program.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { bugEntries } from '../../conformance/reports/bug-entries.ts';
 
 /** Returns the values that the arguments name, or all if they name none. */

@@ -10,7 +10,7 @@ import { appendFileSync, cpSync, mkdtempDisposableSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { ownCommand } from '../../adapters/common/own-command.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { faultyBroker, shellIn } from '../package/unpacked-archive.ts';
 import { conclude } from '../support/external-session.ts';
 

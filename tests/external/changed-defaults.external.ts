@@ -12,7 +12,7 @@ import { exitCodes } from '../../cli/exit.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { unknownRelease } from '../../cli/subjects/releases.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { CaseResult, Verdict } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';

@@ -4,7 +4,7 @@
  * Method  it reads the source jars. It cannot tell whether the code does what the requirement says.
  */
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { citedCode, declares, parseCitation } from '../../tools/citations/citation.ts';
 import { citedText } from '../../tools/citations/source-jars.ts';

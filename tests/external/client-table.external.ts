@@ -11,7 +11,7 @@
 import { parseArgs } from 'node:util';
 import { claimsOf } from '../../cli/run/run-subject.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { type ClientCell, clientFeatures } from '../../conformance/judging/report.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';

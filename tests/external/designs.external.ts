@@ -5,7 +5,8 @@
  *         if a tool is missing.
  */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';

@@ -11,7 +11,7 @@ import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';
 import type { Cell } from '../../cli/exchange/exchanged-topic.ts';
 import { findingsOf } from '../../cli/exchange/report.ts';
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { checkedCopy } from '../support/check-copy.ts';
 import { endAll } from '../support/children.ts';
 import { writeMore } from './more-writing.ts';

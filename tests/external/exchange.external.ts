@@ -9,7 +9,7 @@ import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';
 import { findingsOf } from '../../cli/exchange/report.ts';
 import { exchangeWhole } from '../../cli/exchange/whole.ts';
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 const products = ['reference-process', `apache-kafka@${newestRelease}`, 'apache-kafka@3.9.2'];

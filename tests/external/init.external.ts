@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { initCommand } from '../../cli/commands/init.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { packClone, run } from '../package/installed-package.ts';
 import { conclude } from '../support/external-session.ts';

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs';
 import { unsecuredToken } from '../../conformance/driver/sasl/oauth-bearer.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { type ClusterOptions, type StartedCluster, startCluster } from '../../index.ts';
 import { javaTools } from '../group-clients/clients.ts';
 import { conclude } from '../support/external-session.ts';

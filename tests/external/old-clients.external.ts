@@ -6,7 +6,7 @@
  *         different, 69 a tool is missing.
  */
 
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { hasKcat } from '../real-clients/kcat.ts';
 import { ages, oldKcatScript } from '../real-clients/old-kcat.ts';
 import type { ClientResult } from '../real-clients/script.ts';

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { exitCodes } from '../../cli/exit.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { parsePattern } from '../../conformance/runner/selection.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';

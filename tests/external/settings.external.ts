@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { Partner } from '../../cli/exchange/partner.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { configDefinitions } from '../../spec/protocol/configs.ts';
 import { newestRelease, type ReleaseName } from '../../spec/protocol/releases.ts';
 import { boundaryValues, type Setting } from '../bad-input/boundary-values.ts';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Partner, Stop } from '../../cli/exchange/partner.ts';
 import { exitCodes, exitWhenInterrupted } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { memoryTree } from '../../conformance/inspect/source.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

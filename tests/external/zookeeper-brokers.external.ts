@@ -16,7 +16,7 @@ import { resolveToolchain, type Toolchain } from '../../adapters/apache-kafka/to
 import { until } from '../../adapters/apache-kafka/until.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 
 const releases = ['3.9.2', '2.8.2'];
 const host = '127.0.0.1';

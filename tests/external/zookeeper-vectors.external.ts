@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { ZooKeeperServer } from '../../adapters/apache-kafka/zookeeper.ts';
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { CONTAINER_CHECK_MS, playsOf } from '../vectors/zookeeper-vectors.ts';
 
 const release = '3.9.2';

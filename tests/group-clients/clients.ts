@@ -10,7 +10,7 @@ import { renameSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { cached, runTool } from '../../cli/real-clients/tool-cache.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { Feature } from './features.ts';
 import type { MemberProgram } from './running-member.ts';
 

@@ -52,7 +52,7 @@ writeFileSync(
   import { batch } from '${new URL('../../conformance/testkit/records/batches.ts', import.meta.url)}';
   export default { cases: [
     writing('own/writes', []),
-    writing('own/restarts', ['lifecycle'], (cluster) => cluster.restart(1, 'clean')),
+    writing('own/restarts', ['restart'], (cluster) => cluster.restart(1, 'clean')),
   ] };`,
 );
 

@@ -168,7 +168,7 @@ test.each([
 );
 
 test('a subject without restart and kill is not stopped', async () => {
-  const capabilities = new Set(['wire', 'time', 'lifecycle']);
+  const capabilities = new Set(['wire', 'time', 'restart']);
   expect(
     (await run([writing('a/one')], { afterStop: wipe, refusesRestart: true, capabilities })).verdicts,
   ).toEqual(['pass']);

@@ -135,7 +135,7 @@ test('an empty expression that matches all topics fails one case, which shows th
 });
 
 test('a restart that the subject does not support is no fault', async () => {
-  const subject = { capabilities: new Set(), call: async () => ({ unsupported: { feature: 'lifecycle' } }) };
+  const subject = { capabilities: new Set(), call: async () => ({ unsupported: { feature: 'restart' } }) };
   const watch = new ClusterWatch(subject);
   const { calls } = watch;
   await watch.subject.call('node.stop', { node: 1, how: 'clean' });

@@ -29,7 +29,7 @@ const cases = new Map((await loadSuite()).map((each) => [each.id, each]));
 /** A random history is too long, and the other cases need a cluster of another form. */
 const fits = ({ requirement, killedBy, release, mode }) => {
   const { isDrawn, controllers, needs = [] } = cases.get(killedBy) ?? { isDrawn: true };
-  const isOrdinary = needs.every((each) => ['nodes', 'time', 'crash', 'pause', 'lifecycle'].includes(each));
+  const isOrdinary = needs.every((each) => ['nodes', 'time', 'kill', 'pause', 'restart'].includes(each));
   return (
     requirements[requirement].level === 'MUST' && !release && !mode && !isDrawn && !controllers && isOrdinary
   );

@@ -26,7 +26,7 @@ test('a node is isolated by the command of a subject without proxies', async () 
     }
     return { ok: {} };
   };
-  const capabilities = new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash', 'isolate']);
+  const capabilities = new Set(['wire', 'time', 'restart', 'nodes', 'kill', 'isolate']);
   expect(await isolatedOn({ ...inner, capabilities, call }), command).toMatchObject([
     { verdict: 'pass', axes: { situation: 'isolated' } },
   ]);

@@ -7,7 +7,7 @@ import { readBaseline } from '../../cli/io/baseline-file.ts';
 import { readReport } from '../../cli/io/read-report.ts';
 import { main } from '../../cli/ktck.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';

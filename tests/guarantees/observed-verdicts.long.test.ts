@@ -7,7 +7,7 @@
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { promised } from '../../conformance/driver/waits.ts';
 import { attemptsOf } from '../../conformance/judging/attempts.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { limitedAdapter } from '../../adapters/reference/limited-adapter.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { lineOf, seed, simRun } from '../support/sim-run.ts';

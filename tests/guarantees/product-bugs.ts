@@ -2,7 +2,7 @@
 
 import { asList } from '../../conformance/driver/client/destinations.ts';
 import type { Sent } from '../../conformance/driver/security/refusals.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { nameOfCall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';

@@ -1,7 +1,7 @@
 /** Plays given rounds of faults on three simulated brokers whose responses a test can change. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { roundValues } from '../../conformance/faults/rounds/round.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';

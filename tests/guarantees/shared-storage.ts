@@ -5,8 +5,9 @@
  */
 import { type Handlers, Refused, subjectOf } from '../../adapters/common/subject.ts';
 import { asList } from '../../conformance/driver/client/destinations.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { type Limitation, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { LimitedConnection } from '../../conformance/mutants/messages/limited-connection.ts';
@@ -209,7 +210,7 @@ export function onSharedStorage(storage: Subject, variant: Variant = {}): Subjec
     name: 'brokers on shared storage',
     version: '1',
     address: 'shared-storage',
-    capabilities: ['wire', 'time', 'lifecycle', 'nodes', 'crash', 'pause', 'wipe'],
+    capabilities: ['wire', 'time', 'restart', 'nodes', 'kill', 'pause', 'wipe'],
     clock: 'virtual',
     handlers,
     diagnostics: () => '',

@@ -33,7 +33,7 @@ import { onSharedStorage } from './shared-storage.ts';
 const cases = (await loadSuite()).filter(({ id }) => id.startsWith('situations/'));
 const command = repeating('tests/guarantees/situations.long.test.ts');
 const withLeastMeans = cases.filter(
-  ({ needs }) => !needs.includes('links') && !needs.includes('controllers'),
+  ({ needs }) => !needs.includes('partition') && !needs.includes('controllers'),
 );
 
 test.each([

@@ -182,7 +182,7 @@ test('a wrong answer that no selected test checks is the reason of an undecided 
 });
 
 test('a run that --strict leaves undecided does not say that it has passed', async () => {
-  const limitations = [{ lacks: ['crash'] }];
+  const limitations = [{ lacks: ['kill'] }];
   const strict = await run(['produce/read-your-write', 'log/killed'], { limitations, strict: true });
   expectReadable(strict, /^Undecided \(exit code 2\)/);
 });

@@ -2,7 +2,7 @@
 
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { nameOfCall, withLatency, withStall } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { smallFaults } from '../../conformance/mutants/messages/faults.ts';

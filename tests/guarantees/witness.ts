@@ -9,9 +9,10 @@
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { apiNameOf } from '../../conformance/driver/subject/ranges.ts';
 import { openSession } from '../../conformance/driver/subject/session.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';
 import type { RequestOf, ResponseOf } from '../../conformance/wire/messages.ts';

@@ -1,8 +1,9 @@
 /** Opens the reference with freedoms, in the simulator or as processes. */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import type { SourceChange } from '../../conformance/mutants/source/format.ts';

@@ -5,7 +5,7 @@
 import { referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
 import type { LibraryOperationName } from '../../conformance/driver/library/operations.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 
 /** Each bug replaces a part of the JSON of a request or of an answer. */
 type Bug = Partial<Record<'args' | 'answer', readonly [RegExp, string]>>;

@@ -124,6 +124,7 @@ test.each(globSync('report-*.json.gz', { cwd: here }))(
     const path = join(folder, file.replace('.gz', ''));
     writeFileSync(path, gunzipSync(readFileSync(join(here, file))));
     const report = readReport(path);
+    expect(report.header.subject.claims.capabilities).toContain('restart');
     const { cases: results } = report;
     const baseline = changed(emptyBaseline, { results, exists: () => true, reason: 'known' });
     expect(entriesOf(report).length > 0).toBe(report.summary.exitCode === 1);

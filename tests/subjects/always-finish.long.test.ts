@@ -22,7 +22,7 @@ async function ignoring(ignores, { lifecycle = true } = {}) {
     if (name === 'wire.receive' && ignored.has(args.connection)) return { ok: { timedOut: true } };
     return await inner.call(name, args);
   };
-  const capabilities = new Set([...inner.capabilities].filter((name) => lifecycle || name !== 'lifecycle'));
+  const capabilities = new Set([...inner.capabilities].filter((name) => lifecycle || name !== 'restart'));
   return { ...inner, call, capabilities, clock: 'real', openAnother: undefined };
 }
 

@@ -6,7 +6,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { asReal } from '../../conformance/mutants/messages/disturbed-subject.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
@@ -98,7 +98,7 @@ const emptiedLog = defineCase({
   id: 'log/emptied',
   why: 'A log without records must keep its end.',
   checks: ['PRD-007'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run({ client, cluster, expect: check, topicName }) {
@@ -143,7 +143,7 @@ const startAfterDeletion = defineCase({
   why: 'A broker must start after a topic was deleted in its absence.',
   checks: ['TOP-010'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run({ client, cluster, expect: check, topicName }) {

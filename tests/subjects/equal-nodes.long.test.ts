@@ -50,7 +50,7 @@ test('a fallback has the digest of its case, so that --continue keeps its result
 });
 
 test('no case that needs links gives a verdict if cuts have no effect', limits, async () => {
-  const cases = suite.filter(({ needs = [] }) => needs.includes('links'));
+  const cases = suite.filter(({ needs = [] }) => needs.includes('partition'));
   const results = await resultsOf(await withoutEffect('link.set'), cases);
   const reasons = results
     .filter(({ verdict }) => verdict !== 'inapplicable')

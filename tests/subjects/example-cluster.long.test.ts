@@ -23,7 +23,9 @@ afterAll(async () => {
 
 const limitMs = 900_000;
 const cases = (await loadSuite())
-  .filter(({ id, needs }) => needs?.includes('links') || /\b(links|holdBack|tryCuts)\b/.test(caseCode(id)))
+  .filter(
+    ({ id, needs }) => needs?.includes('partition') || /\b(links|holdBack|tryCuts)\b/.test(caseCode(id)),
+  )
   .map(({ id }) => id);
 /** Each kind of link, and each way to use one. */
 const inStrictestForm = [

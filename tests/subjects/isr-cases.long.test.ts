@@ -30,7 +30,7 @@ async function resultsOf(caseId: string, bug?: Mutant): Promise<readonly CaseRes
   const also = bug ? [bug, ...(bug.also ?? [])].map(({ file, from, to }) => ({ file, from, to })) : [];
   const identity = { id: 'equal-nodes', requirement: 'FET-033', killedBy: caseId };
   const mutant: Mutant = { ...identity, ...noFollowerReads, also, mode: 'combined' };
-  const observer = { apis: [], lacks: ['config', 'disk', 'listen'] } as const;
+  const observer = { apis: [], lacks: ['config', 'dataDir', 'listen'] } as const;
   return await runLimited({ names, brokers: 3 }, await loadCases([caseId]), { mutant, observer });
 }
 

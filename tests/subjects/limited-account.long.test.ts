@@ -9,7 +9,7 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
-import type { Limits, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Limits, Subject } from '../../conformance/driver/subject/subject.ts';
 import { hasRequiredGap } from '../../conformance/judging/attempts.ts';
 import { ClusterHost } from '../../conformance/runner/execution/cluster-host.ts';
 import { runCases } from '../../conformance/runner/scheduling/run.ts';

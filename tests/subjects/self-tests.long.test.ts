@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { selfTestAdapter } from '../../adapters/reference/limited-adapter.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

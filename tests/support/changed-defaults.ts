@@ -7,15 +7,13 @@
  *         `settingsBehind` splits the settings only for cases that fail.
  */
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
-import {
-  type Adapter,
-  type Answer,
-  type NodeAddress,
-  type OperationName,
-  type Operations,
-  type Subject,
-  SubjectUnavailable,
+import type {
+  Answer,
+  NodeAddress,
+  OperationName,
+  Operations,
 } from '../../conformance/driver/subject/operations.ts';
+import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { settingWithoutUnit } from '../../conformance/driver/topics/defaults.ts';
 
 export type Settings = Readonly<Record<string, string>>;

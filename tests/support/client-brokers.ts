@@ -10,12 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apacheKafkaAdapter } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { referenceProcessAdapter } from '../../adapters/reference/reference-process-adapter.ts';
-import type {
-  NodeAddress,
-  OperationName,
-  Operations,
-  Subject,
-} from '../../conformance/driver/subject/operations.ts';
+import type { NodeAddress, OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { type ClientResult, type ClientSubject, firstDifference } from '../real-clients/script.ts';
 
 const adapters = [referenceProcessAdapter, apacheKafkaAdapter];

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { cached, runTool } from '../../cli/real-clients/tool-cache.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 
 /** The folder with the programs of this package. */
 export function fromCondaForge(name: string): string {

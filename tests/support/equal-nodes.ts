@@ -3,7 +3,7 @@
  * and power loss.
  */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
@@ -23,7 +23,7 @@ export async function openEqualNodes(seed: number): Promise<Subject> {
   const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
   return {
     ...inner,
-    capabilities: new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash', 'pause', 'wipe', 'powerLoss']),
+    capabilities: new Set(['wire', 'time', 'restart', 'nodes', 'kill', 'pause', 'wipe', 'powerLoss']),
     mostBrokers: 3,
     waits: { failoverMs: 20_000, compactionMs: 5_000 },
     async call(name, args) {

@@ -5,7 +5,7 @@
  *         if a tool is missing.
  */
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 export async function conclude(session: () => Promise<string>): Promise<void> {

@@ -1,6 +1,6 @@
 /** A subject, by default the simulated reference, behind a proxy that changes requests and responses. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { inStructs, type StructChange } from '../../conformance/mutants/messages/struct-changes.ts';
 import { allProfiles } from './sim-run.ts';

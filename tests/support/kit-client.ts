@@ -24,9 +24,9 @@ export async function sessionOn(
     name: 'the cluster',
     version: release,
     address: nodes.map(({ host, port }) => `${host}:${port}`).join(),
-    // The cluster is the caller's own. Without `lifecycle` the client refuses to change its topics and
+    // The cluster is the caller's own. Without `restart` the client refuses to change its topics and
     // features.
-    capabilities: ['wire', 'time', 'config', 'lifecycle'],
+    capabilities: ['wire', 'time', 'config', 'restart'],
     clock: 'real',
     handlers: sockets.handlers,
     diagnostics: () => '',

@@ -1,7 +1,7 @@
 /** A correct broker (GUA-002) that serves a new topic at once, and shows it in Metadata a second later. */
 import { asList } from '../../conformance/driver/client/destinations.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

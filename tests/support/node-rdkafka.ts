@@ -10,7 +10,7 @@ import { copyFileSync, existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, dirname, join } from 'node:path';
 import { cached, runTool } from '../../cli/real-clients/tool-cache.ts';
-import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 
 type Settings = Readonly<Record<string, string | number | boolean>>;
 type Done = (error: Error | null) => void;

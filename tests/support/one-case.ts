@@ -1,6 +1,6 @@
 /** Runs one case on a simulated subject, which the runner takes for real processes. */
 
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { failedChecks } from '../../conformance/judging/attempts.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';

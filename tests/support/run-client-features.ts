@@ -1,5 +1,5 @@
 /** Runs the emulated clients with some of their features, and returns their cells for the table of clients. */
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { ClientCell } from '../../conformance/judging/report.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';

@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { freshThreads, MutantThread, type MutantThreads } from '../../adapters/reference/mutant-thread.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Bug } from '../../conformance/mutants/source/format.ts';
 import { isThorough } from './sim-run.ts';
 

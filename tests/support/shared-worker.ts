@@ -6,7 +6,8 @@
  */
 import { parentPort } from 'node:worker_threads';
 import { resolveSourcesQuickly } from '../../adapters/common/resolve-sources.ts';
-import type { OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
+import type { OperationName } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Bug } from '../../conformance/mutants/source/format.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { loadInThread } from './mutant-in-thread.ts';

@@ -3,7 +3,7 @@
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';

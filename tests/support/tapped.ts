@@ -1,4 +1,4 @@
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { DecodedRequest } from '../../conformance/testkit/emulated-clients/forms.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';

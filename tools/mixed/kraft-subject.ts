@@ -11,7 +11,7 @@ import { openSubject } from '../../adapters/apache-kafka/apache-kafka-adapter.ts
 import { BrokerJvms } from '../../adapters/apache-kafka/broker-jvm.ts';
 import { ApacheCluster, ClusterNode, type Config } from '../../adapters/apache-kafka/cluster.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 
 export const kraftRelease = newestRelease;

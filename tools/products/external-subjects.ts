@@ -11,7 +11,7 @@ import { adapterOfFile } from '../../cli/subjects/file-adapter.ts';
 import { fileScheme } from '../../cli/subjects/file-scheme.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
-import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease, releasesWith } from '../../spec/protocol/releases.ts';
 
 /** How a run reaches the product. */

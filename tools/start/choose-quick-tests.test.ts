@@ -17,7 +17,7 @@ test('takes the cheapest test that a usual subject can run', () => {
   const cases = [
     { id: 'a/five', nodes: 5, destructive: true },
     { id: 'a/three', nodes: 3, destructive: true },
-    { id: 'a/files', needs: ['disk'] },
+    { id: 'a/files', needs: ['dataDir'] },
   ];
   expect(chosenFor('ELE-001', cases)).toEqual(['a/three']);
 });

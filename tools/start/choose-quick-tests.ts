@@ -27,10 +27,10 @@ import { isTestOf, type Sources } from './choose-tests.ts';
 const releaseOfMode: Readonly<Record<Mode, string>> = { kraft: newestRelease, zk: '3.9' };
 
 /** What the subject files of `ktck init cluster` and `ktck init zookeeper` offer. */
-const ofEveryCluster = ['time', 'nodes', 'lifecycle', 'crash', 'pause', 'wipe', 'powerLoss', 'isolate'];
+const ofEveryCluster = ['time', 'nodes', 'restart', 'kill', 'pause', 'wipe', 'powerLoss', 'isolate'];
 const usualMeans: Readonly<Record<Mode, readonly string[]>> = {
   kraft: ofEveryCluster,
-  zk: [...ofEveryCluster, 'zookeeper', 'links', 'listen', 'config'],
+  zk: [...ofEveryCluster, 'zookeeper', 'partition', 'listen', 'config'],
 };
 
 /** What a node adds to a test that needs a cluster of its own. */

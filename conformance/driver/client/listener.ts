@@ -10,10 +10,10 @@ import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-code
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 import { messageOf, versionsOf } from '../../wire/schema.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Subject } from '../subject/operations.ts';
 import { perform } from '../subject/perform.ts';
 import { apiNameOf } from '../subject/ranges.ts';
 import { framed } from '../subject/session.ts';
+import type { Subject } from '../subject/subject.ts';
 import type { Listener, NodeRequest } from './client.ts';
 import { asList } from './destinations.ts';
 import type { Transcript } from './transcript.ts';

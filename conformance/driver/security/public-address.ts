@@ -4,7 +4,7 @@
  *
  * Errors  `SubjectUnavailable` for an id that this machine has not saved.
  */
-import { SubjectUnavailable } from '../subject/operations.ts';
+import { SubjectUnavailable } from '../subject/subject.ts';
 import { keepPasswordsIn } from './passwords.ts';
 import { saveAddress, savedAddress } from './saved-addresses.ts';
 import { keepPhrase } from './secrets.ts';

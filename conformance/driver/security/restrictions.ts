@@ -11,8 +11,9 @@ import { asList } from '../client/destinations.ts';
 import { CaseEnded, type Ending, untestable } from '../endings.ts';
 import { firstErrorOf } from '../responses/wrong-response.ts';
 import { isScram, scramCodes } from '../sasl/scram.ts';
-import { type Account, prefixOf } from '../subject/operations.ts';
+import type { Account } from '../subject/operations.ts';
 import type { Session } from '../subject/session.ts';
+import { prefixOf } from '../subject/subject.ts';
 import { zeroTopicId } from '../topics/topics.ts';
 import { foreignChangeIn, type Ownership } from './foreign-changes.ts';
 import { permissionsOf, refusalIn, type Sent } from './refusals.ts';
@@ -89,7 +90,7 @@ export class Restrictions {
    */
   beforeSend(api: string, body: Tree): Tree {
     const { subject, limits: { replicationFactor } = {} } = this.#session;
-    const foreign = subject.capabilities.has('lifecycle')
+    const foreign = subject.capabilities.has('restart')
       ? undefined
       : foreignChangeIn(api, body, this.#ownership);
     if (foreign !== undefined)

@@ -8,8 +8,8 @@
 
 import { type AdvertisedBy, advertisedVersions } from '../../../spec/protocol/api-keys.ts';
 import { advertisedJson } from '../../../spec/protocol/generated/api-versions.ts';
-import type { Subject } from './operations.ts';
 import { apiNameOf, type VersionRange } from './ranges.ts';
+import type { Subject } from './subject.ts';
 
 /** The release of Apache Kafka whose known bugs a subject has. */
 export interface Derivation {

@@ -1,7 +1,8 @@
 import type { BoundaryFault, OfferedFault } from './boundary-faults.ts';
 import type { Design } from './design.ts';
 import type { KnownBugId } from './known-bugs.ts';
-import type { Limits, PowerLoss, RemoteObject, RemoteTier, Waits } from './operations.ts';
+import type { PowerLoss, RemoteObject } from './operations.ts';
+import type { Limits, RemoteTier, Waits } from './subject.ts';
 
 /**
  * Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the
@@ -67,7 +68,7 @@ export interface Cluster {
    * nothing was removed.
    */
   wipe(node: number): Promise<{ noEffect?: string }>;
-  /** Cuts a node off from all others, by `links` or `isolate`; `rejoin` ends that. */
+  /** Cuts a node off from all others, by `partition` or `isolate`; `rejoin` ends that. */
   isolate(node: number): Promise<void>;
   rejoin(node: number): Promise<void>;
   /** Holds back all bytes that `from` sends to `to`. */

@@ -1,6 +1,6 @@
 /** What a subject states about its design, as far as that decides which faults it gets and must survive. */
 import { boundaryFaults, type OfferedFault } from './boundary-faults.ts';
-import type { Subject } from './operations.ts';
+import type { Subject } from './subject.ts';
 
 export interface Design {
   readonly offeredFaults: readonly OfferedFault[];

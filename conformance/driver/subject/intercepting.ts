@@ -1,5 +1,6 @@
 /** Wraps only some operations of a subject, so that the others, above all requests, cost nothing more. */
-import type { OperationName, Subject } from './operations.ts';
+import type { OperationName } from './operations.ts';
+import type { Subject } from './subject.ts';
 
 /** Returns the subject, with `call` in place of its own for these operations. */
 export function intercepting(

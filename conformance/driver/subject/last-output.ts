@@ -4,7 +4,7 @@
  */
 import { harmless } from '../../wire/harmless.ts';
 import { withoutSecrets } from '../security/secrets.ts';
-import { type Subject, wholeSubject } from './operations.ts';
+import { type Subject, wholeSubject } from './subject.ts';
 
 const panic = /\bpanic(:|ked at)|runtime error:|^Exception in thread/;
 /** Rust prints the place of a panic, and its message in the next line. */

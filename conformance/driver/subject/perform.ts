@@ -5,7 +5,8 @@
  *         `error` throws `OperationFailed`, which the runner turns into a verdict.
  */
 import { beyondLimit, CaseEnded, OperationFailed } from '../endings.ts';
-import { type OperationName, type Operations, type Subject, topicLimit } from './operations.ts';
+import type { OperationName, Operations } from './operations.ts';
+import { type Subject, topicLimit } from './subject.ts';
 
 /** Performs the operation and returns its `ok` part. */
 export async function perform<Name extends OperationName>(

@@ -16,7 +16,7 @@ import {
   libraryOperations,
 } from '../library/operations.ts';
 import type { LibrarySubject } from '../library/subject.ts';
-import type { Adapter, Subject } from './operations.ts';
+import type { Adapter, Subject } from './subject.ts';
 
 /** The version of this interface. An adapter for another version is refused. */
 export const adapterVersion = 1;

@@ -4,8 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { deadlinesOf } from '../deadlines.ts';
-import type { Answer, Subject } from './operations.ts';
+import type { Answer } from './operations.ts';
 import { type Liveness, probe, type Session } from './session.ts';
+import type { Subject } from './subject.ts';
 
 type Received = Answer<'wire.receive'>;
 const silence: Received = { ok: { timedOut: true } };

@@ -20,15 +20,10 @@ import type { Learnt, Roles } from '../topics/preconditions.ts';
 import type { Overdue } from '../waits.ts';
 import { type Design, designOf } from './design.ts';
 import { lastOutputOf } from './last-output.ts';
-import {
-  type Limits,
-  type NodeAddress,
-  type RemoteTier,
-  type Subject,
-  SubjectUnavailable,
-} from './operations.ts';
+import type { NodeAddress } from './operations.ts';
 import { perform } from './perform.ts';
 import { apiNameOf, type UnservedVersions, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
+import { type Limits, type RemoteTier, type Subject, SubjectUnavailable } from './subject.ts';
 
 /** What is known of the cluster after the opening. */
 export interface Session {

@@ -14,9 +14,9 @@ import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Requester } from '../client/client.ts';
 import { hasCause } from '../endings.ts';
-import { prefixOf } from '../subject/operations.ts';
 import { appliesTo } from '../subject/releases.ts';
 import type { Session } from '../subject/session.ts';
+import { prefixOf } from '../subject/subject.ts';
 import { deleteTopics } from './delete-topics.ts';
 import { probeTopicSuffix } from './probe-topic.ts';
 

@@ -24,7 +24,7 @@ const changes: readonly ControllerChange[] = [
   { isOffered: () => true, inject: (situation, active) => restart(situation, active, 'kill') },
   {
     // A second broker need not be able to stop cleanly.
-    isOffered: ({ cluster, offers }) => cluster.controllers.length > 0 && offers('lifecycle'),
+    isOffered: ({ cluster, offers }) => cluster.controllers.length > 0 && offers('restart'),
     inject: (situation, active) => restart(situation, active, 'clean'),
   },
   {

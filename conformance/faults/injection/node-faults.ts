@@ -327,7 +327,7 @@ export async function replaceController(situation: Situation): Promise<void> {
 export async function delayMetadata(situation: Situation): Promise<void> {
   const { cluster, offers } = situation.context;
   const { victim } = situation;
-  const senders = offers('links') ? cluster.controllers : [];
+  const senders = offers('partition') ? cluster.controllers : [];
   for (const node of senders) {
     situation.afterRepair.push(async () => await cluster.mend(node, victim));
     await cluster.slow(node, victim, lateMs);

@@ -4,9 +4,9 @@
  * Errors  a repair that fails is not repeated; the read after it shows what is unavailable.
  */
 import type { BoundaryFault } from '../../driver/subject/boundary-faults.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
 import { perform } from '../../driver/subject/perform.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { withoutResult } from './reader.ts';
 import type { ClusterWatch, ControlCall } from './state/cluster-watch.ts';
 import { lastingFaults } from './state/faults.ts';

@@ -1,7 +1,7 @@
 /** A journal of exchanges with three brokers whose responses a test states. */
 
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { encodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';

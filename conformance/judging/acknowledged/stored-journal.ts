@@ -1,6 +1,7 @@
 /** A journal as a file of the evidence, with all that is needed to judge its responses again. */
-import type { Subject } from '../../driver/subject/operations.ts';
+
 import type { Session } from '../../driver/subject/session.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { ClusterWatch, type ControlCall } from './state/cluster-watch.ts';
 import type { Contradiction, Violation } from './state/events.ts';
 import { readArchive } from './state/frame-archive.ts';

@@ -1,7 +1,7 @@
 /** How many faults of each kind a run or a soak has caused. */
 
 import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { ControlCall } from '../acknowledged/state/cluster-watch.ts';
 import { faultKinds } from '../acknowledged/state/faults.ts';
 
@@ -27,10 +27,10 @@ export function faultsByKind(
   }: Pick<Subject, 'capabilities' | 'refusesRestart' | 'offeredFaults'>,
 ): FaultsByKind {
   const offered = {
-    kill: capabilities.has('crash'),
-    restart: capabilities.has('lifecycle') && !refusesRestart,
+    kill: capabilities.has('kill'),
+    restart: capabilities.has('restart') && !refusesRestart,
     pause: capabilities.has('pause'),
-    partition: capabilities.has('links') || capabilities.has('isolate'),
+    partition: capabilities.has('partition') || capabilities.has('isolate'),
     wipe: capabilities.has('wipe'),
     'power loss': capabilities.has('powerLoss'),
   };

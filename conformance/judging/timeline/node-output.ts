@@ -13,7 +13,7 @@ import {
   type OutputLine,
   type Subject,
   wholeSubject,
-} from '../../driver/subject/operations.ts';
+} from '../../driver/subject/subject.ts';
 import { asText } from '../../wire/harmless.ts';
 import { byTime, type TimelineEvent } from '../acknowledged/state/events.ts';
 import type { FaultEvent } from '../acknowledged/state/faults.ts';

@@ -6,8 +6,8 @@
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { withoutSecrets } from '../../driver/security/secrets.ts';
-import type { NodeOutput } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import type { NodeOutput } from '../../driver/subject/subject.ts';
 import { treatmentOf } from '../acknowledged/acknowledged-data.ts';
 import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import { type FaultEvent, faultEvents } from '../acknowledged/state/faults.ts';

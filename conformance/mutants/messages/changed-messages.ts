@@ -2,7 +2,7 @@
  * The wrapper that changes the messages between the runner and a subject. All other operations pass
  * unchanged.
  */
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { forwarded } from './forwarding.ts';
 import type { Limitation } from './limitation.ts';

@@ -2,7 +2,7 @@
 
 import { apiName } from '../../../spec/protocol/api-keys.ts';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { refusal } from '../../other-subjects/client-cases/proxy/answers.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { withRows } from './limitation.ts';

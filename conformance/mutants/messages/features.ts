@@ -6,7 +6,7 @@ import { type FeatureId, features } from '../../../spec/features/index.ts';
 import { stages } from '../../../spec/features/stages.ts';
 import { apis } from '../../../spec/protocol/api-keys.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import type { Capability } from '../../driver/subject/operations.ts';
+import type { Capability } from '../../driver/subject/capabilities.ts';
 import { buildBatch, type ParsedBatch, parseBatches, specOf } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { smallFaults } from './faults.ts';
@@ -125,9 +125,9 @@ export const ignoredFeatures: Partial<Record<FeatureId, Limitation>> = {
 
 /** What the subject file of a broker offers only from this feature on. */
 const capabilitiesOf: Partial<Record<FeatureId, readonly Capability[]>> = {
-  durability: ['lifecycle', 'crash', 'pause'],
+  durability: ['restart', 'kill', 'pause'],
   retention: ['config'],
-  membership: ['nodes', 'controllers', 'links', 'wipe'],
+  membership: ['nodes', 'controllers', 'partition', 'wipe'],
 };
 
 /**

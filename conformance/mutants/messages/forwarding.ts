@@ -7,8 +7,8 @@
 import { NOT_COORDINATOR, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList, destinationOf, hasError, keyOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
 import { framed } from '../../driver/subject/session.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';

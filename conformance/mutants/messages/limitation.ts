@@ -5,7 +5,7 @@
 
 import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
-import type { Capability } from '../../driver/subject/operations.ts';
+import type { Capability } from '../../driver/subject/capabilities.ts';
 import type { VersionRange } from '../../driver/subject/ranges.ts';
 import { decodeResponse, encodeResponse } from '../../wire/request.ts';
 import type { Tree, Value } from '../../wire/tree.ts';

@@ -4,22 +4,24 @@
  * Shape   it has only capabilities that a subject file can give: files, listeners and controllers would
  *         bypass the limitations.
  */
-import type { Capability, Operations, Subject } from '../../driver/subject/operations.ts';
+import type { Capability } from '../../driver/subject/capabilities.ts';
+import type { Operations } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { withChangedMessages } from './changed-messages.ts';
 import { type Limitation, withNumbers } from './limitation.ts';
 
 const kept: readonly Capability[] = [
   'wire',
-  'lifecycle',
+  'restart',
   'config',
   'time',
-  'crash',
+  'kill',
   'nodes',
   'controllers',
   'pause',
   'wipe',
-  'links',
+  'partition',
 ];
 const nodeFields = /^(node|from|to|id|controllers?)$/;
 

@@ -13,7 +13,7 @@
 
 import { chanceOf } from '../../driver/chance.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { withChangedMessages } from './changed-messages.ts';
 import { withBody } from './limitation.ts';

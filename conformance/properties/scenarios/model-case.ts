@@ -54,7 +54,7 @@ function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' |
     ...(nodes === undefined ? {} : { nodes }),
     ...(waitsFor === undefined ? {} : { waitsFor }),
     ...(needs === undefined ? {} : { needs }),
-    ...(withFaults ? { needs: [...(needs ?? []), 'lifecycle', 'crash'], destructive: true } : {}),
+    ...(withFaults ? { needs: [...(needs ?? []), 'restart', 'kill'], destructive: true } : {}),
     ...(withFaults && faults!.optionalConfig && { optionalConfig: faults!.optionalConfig }),
   };
 }

@@ -3,7 +3,6 @@
  * advertises.
  */
 import type { VNode } from 'preact';
-import { nameOfCapability } from '../../driver/subject/capability-names.ts';
 import type { Report } from '../../judging/report.ts';
 import { faultsText } from '../../judging/timeline/fault-counts.ts';
 import { wholeRunCommand } from '../../runner/command-line.ts';
@@ -17,7 +16,7 @@ export function runPage(report: Report): VNode {
   const version = subject.version === 'unknown' ? [] : [subject.version];
   const facts: readonly (readonly [string, string])[] = [
     ['Subject', `${[subject.name, ...version].join(' ')} (${subject.address})`],
-    ['Supports', subject.claims.capabilities.map(nameOfCapability).join(', ')],
+    ['Supports', subject.claims.capabilities.join(', ')],
     ['Profiles and release', `${subject.claims.profiles.join(', ')}; ${subject.claims.release}`],
     ['Tool', `ktck ${tool.version} (${tool.commit}) on Node ${tool.node}`],
     ['Requirements', suite.requirementSetDigest.slice(0, 16)],

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { requirementIds } from '../../../spec/requirements/index.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { ScriptedCluster } from '../../judging/acknowledged/scripted-cluster.ts';
 import type { Suspicion } from '../../judging/timeline/focus.ts';
 import { factsOfWait, timelineOf } from '../../judging/timeline/timeline.ts';

@@ -9,8 +9,8 @@
 import { performance } from 'node:perf_hooks';
 import { CaseEnded, type Ending, endingOf, OperationFailed } from '../../driver/endings.ts';
 import { AdapterError } from '../../driver/library/subject.ts';
-import { SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { absence, goneEnding, probeAll } from '../../driver/subject/session.ts';
+import { SubjectUnavailable } from '../../driver/subject/subject.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
 import type { CaseRun } from './case-run.ts';
 import { cutOffEnding } from './cut-off.ts';

@@ -12,6 +12,7 @@ import { CaseEnded, type Ending, type Unexpected, untestable } from '../../drive
 import { Gaps } from '../../driver/gaps.ts';
 import { CheckedTranscript } from '../../driver/responses/response-checks.ts';
 import { CaseSecurity } from '../../driver/security/security.ts';
+import { currentNameOf } from '../../driver/subject/capabilities.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { makeCluster } from '../../driver/subject/node-control.ts';
 import type { Session } from '../../driver/subject/session.ts';
@@ -118,7 +119,7 @@ export class CaseRun {
     this.transcript = new CheckedTranscript(session.nodes, () => this.caseSubject.hasDisturbed);
     this.client = new KafkaClient(this.session, this.transcript);
     this.client.preconditions = preconditions;
-    this.client.readsFiles = definition.needs?.includes('disk') ?? false;
+    this.client.readsFiles = definition.needs?.includes('dataDir') ?? false;
     // A drawn case makes its checks at its end, so they do not tell what it has waited for.
     if (!definition.isDrawn) this.client.waits.shorten(overdue, definition.checks);
     this.client.waits.watcher = execution.waitWatcher;
@@ -215,7 +216,7 @@ export class CaseRun {
         seed,
         `${definition.id}${JSON.stringify(axis.length === 'whole' ? { ...axis, length: undefined } : axis)}`,
       ),
-      offers: (capability) => session.subject.capabilities.has(capability),
+      offers: (capability) => session.subject.capabilities.has(currentNameOf(capability)),
       enforces: (id) => claims === undefined || isEnforced(requirements[id], claims),
       keepScenario: (scenario) => void this.scenarios.push(scenario),
       recentExchanges,

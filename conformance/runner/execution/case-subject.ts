@@ -9,7 +9,8 @@
 
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import { type BoundaryFault, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
-import type { Answer, OperationName, Subject } from '../../driver/subject/operations.ts';
+import type { Answer, OperationName } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
 import { lastFaultIn } from '../../judging/acknowledged/state/faults.ts';
 import { ControllerExits } from './controller-exits.ts';

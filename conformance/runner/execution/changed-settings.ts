@@ -7,14 +7,9 @@
  *         driver/security/remove-security-changes.ts.
  */
 import { entryOf } from '../../driver/map-entries.ts';
-import {
-  type Answer,
-  type OperationName,
-  type Operations,
-  prefixOf,
-  type Subject,
-} from '../../driver/subject/operations.ts';
+import type { Answer, OperationName, Operations } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import { prefixOf, type Subject } from '../../driver/subject/subject.ts';
 import { type Change, changesIn, mayHaveApplied, type Resource, resourceText } from './setting-changes.ts';
 import { readSettings, restoreSettings, type Settings } from './setting-requests.ts';
 

@@ -9,7 +9,6 @@
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
 import { AdapterError } from '../../driver/library/subject.ts';
-import { type NodeExit, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { perform } from '../../driver/subject/perform.ts';
 import { type Recognition, recognise } from '../../driver/subject/recognition.ts';
 import {
@@ -20,6 +19,7 @@ import {
   type Session,
 } from '../../driver/subject/session.ts';
 import { stallAt } from '../../driver/subject/stalls.ts';
+import { type NodeExit, type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { endFaults } from '../../judging/acknowledged/end-faults.ts';
 import { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
@@ -103,7 +103,7 @@ export class ClusterHost {
 
   /** Whether topics outlive the cluster, so that cases must delete theirs. */
   get keepsTopics(): boolean {
-    return this.subject.keepsTopics ?? !this.subject.capabilities.has('lifecycle');
+    return this.subject.keepsTopics ?? !this.subject.capabilities.has('restart');
   }
 
   /** Whether its cluster runs, and no case has used it. */
@@ -151,7 +151,7 @@ export class ClusterHost {
 
       if (this.#recognition === undefined) {
         this.#recognition = await recognise(first);
-        if (this.#recognition.isUnanswered && this.subject.capabilities.has('lifecycle')) {
+        if (this.#recognition.isUnanswered && this.subject.capabilities.has('restart')) {
           if (this.subject.exits) await this.exits.endCluster();
           await this.subject.call('cluster.stop', {});
           return await this.start(config, brokers, wanted, secured);
@@ -195,7 +195,7 @@ export class ClusterHost {
     Object.assign(this.session.learnt!, probe.learnt);
     for (const kind of probe.answered) this.answered.add(kind);
     if (probe.loss && this.subject.exits) await this.#giveExitTo(probe);
-    if (probe.loss ? !this.subject.capabilities.has('lifecycle') : this.subject.clock === 'real') return;
+    if (probe.loss ? !this.subject.capabilities.has('restart') : this.subject.clock === 'real') return;
     await this.discard();
     await this.start(this.#config, this.#brokers);
   }
@@ -253,7 +253,7 @@ export class ClusterHost {
 
   /** Replaces a cluster that has ended or stopped serving; returns the reason if none serves afterwards. */
   async replace(): Promise<string | undefined> {
-    const isSameCluster = !this.subject.capabilities.has('lifecycle');
+    const isSameCluster = !this.subject.capabilities.has('restart');
     const request = isSameCluster && this.loss?.kind === 'gone' ? this.loss.stalledAt : undefined;
     const why = await this.#restart();
     const session = this.#session;
@@ -292,7 +292,7 @@ export class ClusterHost {
   async #restart(): Promise<string | undefined> {
     await this.discard();
     let why = await this.#tryStart(this.#config, this.#brokers, this.#controllers);
-    if (this.subject.capabilities.has('lifecycle')) return why;
+    if (this.subject.capabilities.has('restart')) return why;
     for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < thresholds.returnMs; waitedMs += returnStepMs) {
       await this.subject.call('time.advance', { ms: returnStepMs });
       why = await this.#tryStart(this.#config, this.#brokers, this.#controllers);

@@ -10,8 +10,8 @@ import { consequenceOfObservation, isAboutData } from '../../driver/checks/conse
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Gap } from '../../driver/gaps.ts';
 import { addressOfKnownBugs, derivationOf } from '../../driver/subject/apache-release.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
 import { CaseData } from '../../judging/acknowledged/case-data.ts';
 import {

@@ -5,8 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
-import { type Answer, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import type { Answer } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { judge, type Trace } from '../../judging/verdict/attempt.ts';
 import { execute } from './execute.ts';
 
@@ -26,7 +27,7 @@ function subjectWith(start: Reply, bySignal = false): Subject {
     name: 'stand-in',
     version: '0',
     address: 'test',
-    capabilities: new Set(['wire', 'lifecycle'] as const),
+    capabilities: new Set(['wire', 'restart'] as const),
     clock: 'real',
     call: call as Subject['call'],
     diagnostics: () => '',

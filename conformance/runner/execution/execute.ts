@@ -89,7 +89,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   if (!preconditions.again) await cutOff.limit(callHooksAfterCase(run, trace), undefined);
 
   const mayBeDown = unmet.some((each) => each.mayBeDown) || (cutOff.isDue && caseSubject.hasDisturbed);
-  const isDiscarded = mayBeDown && session.subject.capabilities.has('lifecycle');
+  const isDiscarded = mayBeDown && session.subject.capabilities.has('restart');
   const deletesTopics = execution.tidy && !caseSubject.isHalted && !isDiscarded;
   const created = deletesTopics ? [...run.names.given].filter((name) => client.hasCreated(name)) : [];
   return {

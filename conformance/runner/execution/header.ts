@@ -56,7 +56,7 @@ export function brokerFacts(session: Session, measuredRttMs: number): SubjectFac
     name,
     version,
     address,
-    kind: capabilities.has('lifecycle') ? 'started' : 'attached',
+    kind: capabilities.has('restart') ? 'started' : 'attached',
     capabilities: [...capabilities],
     apiVersions: Object.fromEntries([...advertised].map(([api, { min, max }]) => [api, `${min}-${max}`])),
     derivedFrom: derivationOf(session),

@@ -6,7 +6,7 @@
  */
 
 import type { Ending } from '../../driver/endings.ts';
-import type { NodeExit } from '../../driver/subject/operations.ts';
+import type { NodeExit } from '../../driver/subject/subject.ts';
 import type { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
 
 /** Returns the ending of a case for an exit. `when` is added to its message. */

@@ -60,10 +60,10 @@ export function isWorthKeeping({ topics, partitions }: AcknowledgedData): boolea
  * Returns the ways in which the subject's nodes can be stopped and started again, in the order of their use.
  */
 function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean' | 'kill')[] {
-  if (!capabilities.has('lifecycle')) return [];
+  if (!capabilities.has('restart')) return [];
   return [
     ...(refusesRestart ? [] : (['clean'] as const)),
-    ...(capabilities.has('crash') ? (['kill'] as const) : []),
+    ...(capabilities.has('kill') ? (['kill'] as const) : []),
   ];
 }
 

@@ -5,8 +5,8 @@
  */
 
 import type { CaseDefinition } from '../../case.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { Claims } from '../../judging/claims.ts';
 import type { OpenWait } from '../../judging/report.ts';
 import type { CaseResult, Evidence } from '../../judging/result.ts';

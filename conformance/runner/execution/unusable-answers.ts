@@ -9,7 +9,7 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
-import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Claims } from '../../judging/claims.ts';
 import { type Judgement, judge } from '../../judging/verdict/attempt.ts';

@@ -9,10 +9,10 @@
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import type { Ending } from '../../driver/endings.ts';
-import { prefixOf } from '../../driver/subject/operations.ts';
 import { type UnservedVersions, usableRange } from '../../driver/subject/ranges.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
+import { prefixOf } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Learnt } from '../../driver/topics/preconditions.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
@@ -91,7 +91,7 @@ export class VersionProbe {
         session: { ...session, learnt, common, answered: this.answered },
         seed: 1,
         prefix: `${prefixOf(subject.limits)}${digest(`probe${salt}`).slice(0, 8)}-`,
-        tidy: subject.keepsTopics ?? !subject.capabilities.has('lifecycle'),
+        tidy: subject.keepsTopics ?? !subject.capabilities.has('restart'),
         limitMs: Math.max(thresholds.caseMs, deadlines.scaled(thresholds.caseMs)),
       });
 

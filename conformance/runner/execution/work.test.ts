@@ -6,7 +6,7 @@ const nodes = [1, 2, 3].map((id) => ({ id, host: '127.0.0.1', port: id }));
 async function workOf(facts, ...operations) {
   const work = noWork();
   const call = async () => ({ ok: { nodes, controllers: [9] } });
-  const subject = countedIn(work, { capabilities: new Set(['lifecycle']), call, ...facts });
+  const subject = countedIn(work, { capabilities: new Set(['restart']), call, ...facts });
   for (const operation of operations) await subject.call(operation, {});
   return work;
 }

@@ -4,7 +4,8 @@
  * Shape   it counts operations, so the adapter's own requests, such as its polls of a starting node, are not
  *         included.
  */
-import type { Operations, Subject } from '../../driver/subject/operations.ts';
+import type { Operations } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import type { Work } from '../../judging/result.ts';
 
 export type WorkCounter = { -readonly [Count in keyof Work]: Work[Count] };
@@ -17,7 +18,7 @@ export function countedIn(work: WorkCounter, subject: Subject): Subject {
   let running: string | undefined;
   const start = async (args: Operations['cluster.start']['args']): ReturnType<Subject['call']> => {
     const answer = await subject.call('cluster.start', args);
-    if (!('ok' in answer) || !subject.capabilities.has('lifecycle')) return answer;
+    if (!('ok' in answer) || !subject.capabilities.has('restart')) return answer;
 
     const { nodes, controller, controllers = controller === undefined ? [] : [controller] } = answer.ok;
     const started = JSON.stringify([args, nodes]);

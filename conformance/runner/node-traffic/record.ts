@@ -9,12 +9,12 @@ import type { Client } from '../../driver/client/client.ts';
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
-import { nameOfCapability } from '../../driver/subject/capability-names.ts';
+import type { Capability } from '../../driver/subject/capabilities.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { makeCluster } from '../../driver/subject/node-control.ts';
-import { type Capability, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { perform } from '../../driver/subject/perform.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { preparation } from '../../driver/waits.ts';
 import { startCluster } from '../../runner/execution/cluster-host.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -27,7 +27,7 @@ import { zkScenarios } from './zk-scenarios.ts';
 
 const brokers = 3;
 const topic = 'orders';
-const needed: readonly Capability[] = ['nodes', 'lifecycle', 'crash', 'config', 'links'];
+const needed: readonly Capability[] = ['nodes', 'restart', 'kill', 'config', 'partition'];
 /** Followers learn a new high watermark with their next Fetch, after half a second. */
 const settledAfterMs = 1_500;
 
@@ -55,9 +55,7 @@ export async function record(subject: Subject, name: string, release: string): P
   if (scenario === undefined) throw new SubjectUnavailable(`The scenario ${name} needs ZooKeeper mode.`);
   const lacking = needed.filter((capability) => !subject.capabilities.has(capability));
   if (lacking.length > 0)
-    throw new SubjectUnavailable(
-      `${subject.name} cannot be recorded: it offers no ${lacking.map(nameOfCapability).join(', ')}.`,
-    );
+    throw new SubjectUnavailable(`${subject.name} cannot be recorded: it offers no ${lacking.join(', ')}.`);
   const session = await startCluster(subject, { config: scenario.config ?? {}, brokers, release });
   const client = new KafkaClient(session, new Transcript());
   try {

@@ -4,8 +4,8 @@
  */
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';
-import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { startCluster } from '../execution/cluster-host.ts';
 
 const brokers = 3;

@@ -8,7 +8,7 @@
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { ClusterHost, type HostOptions } from '../execution/cluster-host.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 

@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Permits } from '../../driver/permits.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 
 const sampleMs = 100;
 const samplesOfWaiting = 3;

@@ -162,7 +162,7 @@ export class CaseRunner {
    * this one, and after a first retry that has decided nothing.
    */
   #queueRetries({ host, queue, repetitions, forNewCluster }: Work): void {
-    const canReplace = host.subject.capabilities.has('lifecycle');
+    const canReplace = host.subject.capabilities.has('restart');
     for (const each of repetitions.splice(0)) {
       const isDoubtful = this.#jammed.has(host.session) || each.result.attempt > 1;
       if (canReplace && isDoubtful && !each.definition.destructive) forNewCluster.push(each);
@@ -266,7 +266,7 @@ export class CaseRunner {
   #completeOrRequeue({ host, queue, crowded, repetitions, width }: Work, found: FinishedAttempt): void {
     const { record } = this.#parts;
     const withFullWaits = { ...again(found), needsFullWaits: true };
-    const canReplace = host.subject.capabilities.has('lifecycle') && spoilsCluster(found);
+    const canReplace = host.subject.capabilities.has('restart') && spoilsCluster(found);
     // Other rounds would clear a transient failure without repeating it.
     if (canReplace && !record.needsRetry(found.result) && this.#queueFurtherRounds({ queue }, found)) return;
 
@@ -357,7 +357,7 @@ export class CaseRunner {
    */
   leaveOut(host: ClusterHost, planned: readonly Planned[], why: string): void {
     const { record } = this.#parts;
-    if (host.subject.capabilities.has('lifecycle')) {
+    if (host.subject.capabilities.has('restart')) {
       for (const definition of new Set(planned.map((each) => each.definition)))
         record.notStarted(definition, why);
       return;

@@ -14,7 +14,7 @@ import { listOf } from './run-list.ts';
 
 const suite = await outlineSuite();
 const claims = { profiles: ['protocol', 'isr'], release: newestRelease };
-const subject = { capabilities: new Set(['lifecycle', 'config']), openAnother: () => undefined };
+const subject = { capabilities: new Set(['restart', 'config']), openAnother: () => undefined };
 
 /** Returns the names of the tests of each entry. Each API has the versions 1 and 2. */
 function entriesOf(more, cases = suite) {
@@ -124,7 +124,7 @@ describe('the list of all cases', () => {
   });
 
   test('has a kill and a clean restart among the quick tests of a single broker', async () => {
-    const single = { capabilities: new Set(['lifecycle', 'crash']), mostBrokers: 1, waits: {} };
+    const single = { capabilities: new Set(['restart', 'kill']), mostBrokers: 1, waits: {} };
     const cases = (await loadCases(['situations/kill', 'situations/stop'])).map((each) =>
       formFor(each, single),
     );

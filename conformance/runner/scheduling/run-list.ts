@@ -84,7 +84,7 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
   const beside = scope ? rows.aimed.filter((row) => isShared.has(idOf(row))) : isShared;
   const short = list.take([...beside, ...rows.short]);
   // On the only cluster of a subject, the faults would have to wait with these.
-  const hasOneCluster = subject.capabilities.has('lifecycle') && !subject.openAnother;
+  const hasOneCluster = subject.capabilities.has('restart') && !subject.openAnother;
   const waiting = short.filter(({ definition }) => scope && hasOneCluster && definition.waitsFor);
 
   const shortEntries = list.entriesOf(short.filter((part) => !waiting.includes(part)));

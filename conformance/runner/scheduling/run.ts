@@ -9,8 +9,8 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
-import { prefixOf } from '../../driver/subject/operations.ts';
 import type { Session } from '../../driver/subject/session.ts';
+import { prefixOf } from '../../driver/subject/subject.ts';
 import { faultsByKind } from '../../judging/timeline/fault-counts.ts';
 import { type CaseGroup, groupCases, hasSettingsOfKind, isOrdinary, sizeOf } from '../case-groups.ts';
 import { formFor, lackOf, type Refusal, refusalOf } from '../case-needs.ts';

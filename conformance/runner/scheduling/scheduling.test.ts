@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { OperationFailed, unexpected } from '../../driver/endings.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
 import { startCluster } from '../execution/cluster-host.ts';

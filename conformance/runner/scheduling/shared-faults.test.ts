@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { recheck } from '../execution/recording/recheck.ts';
 import { claims, make, noting, verdictsOf } from '../testing/scheduled-cases.ts';
 

@@ -10,7 +10,8 @@
 
 import { CaseEnded } from '../../driver/endings.ts';
 import { intercepting } from '../../driver/subject/intercepting.ts';
-import type { OperationName, Subject } from '../../driver/subject/operations.ts';
+import type { OperationName } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 
 /** Operations that every case on the cluster would notice, each with the one that undoes it. */
 const repairs: Partial<Record<OperationName, OperationName>> = {

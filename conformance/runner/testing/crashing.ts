@@ -6,13 +6,10 @@
  *         ends.
  * Units   real milliseconds; `time.advance` returns at once.
  */
-import type {
-  Answer,
-  Capability,
-  OperationName,
-  Operations,
-  Subject,
-} from '../../driver/subject/operations.ts';
+
+import type { Capability } from '../../driver/subject/capabilities.ts';
+import type { Answer, OperationName, Operations } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 
 const endAfterMs = 5;
@@ -108,7 +105,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
     const unsupported = { feature: name, reason: 'this subject cannot do that' };
     return (handler === undefined ? { unsupported } : await handler(args)) as Answer<Name>;
   };
-  const capabilities: readonly Capability[] = lifecycle ? ['wire', 'time', 'lifecycle'] : ['wire', 'time'];
+  const capabilities: readonly Capability[] = lifecycle ? ['wire', 'time', 'restart'] : ['wire', 'time'];
   return {
     name: 'self/crashing',
     version: '1',

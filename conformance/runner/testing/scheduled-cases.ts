@@ -2,7 +2,7 @@
 
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
-import type { Subject } from '../../driver/subject/operations.ts';
+import type { Subject } from '../../driver/subject/subject.ts';
 import { type CaseResult, restartTest } from '../../judging/result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { runCases } from '../scheduling/run.ts';

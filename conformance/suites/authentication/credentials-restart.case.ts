@@ -13,7 +13,7 @@ export default defineCase({
   id: 'authentication/credentials-restart',
   why: 'Credentials are stored with the metadata of the cluster.',
   checks: ['AUN-021'],
-  needs: ['sasl', 'lifecycle'],
+  needs: ['sasl', 'restart'],
   apis: credentialApis,
   since: '3.5',
   destructive: true,

@@ -21,7 +21,7 @@ export default defineCase({
   id: 'authentication/refused-modules',
   why: 'A mistake in the login settings is detected at startup.',
   checks: ['AUN-063'],
-  needs: ['sasl', 'config', 'lifecycle'],
+  needs: ['sasl', 'config', 'restart'],
   apis: settingsApis,
   destructive: true,
 

@@ -10,7 +10,7 @@ export default defineCase({
   id: 'authorization/after-a-restart',
   why: 'A Deny that is lost in a restart silently exposes a topic.',
   checks: ['ACL-001', 'ACL-025'],
-  needs: ['acls', 'lifecycle'],
+  needs: ['acls', 'restart'],
   apis: aclApis,
   destructive: true,
 

@@ -11,7 +11,7 @@ export default defineCase({
   why: 'Clients that get different responses from different brokers do not find the leader.',
   checks: ['FAI-004'],
   nodes: 3,
-  needs: ['zookeeper', 'crash'],
+  needs: ['zookeeper', 'kill'],
   config: { 'zookeeper.session.timeout.ms': String(sessionTimeoutMs) },
   destructive: true,
 

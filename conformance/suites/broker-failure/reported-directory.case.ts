@@ -13,7 +13,7 @@ export default defineCase({
   id: 'broker-failure/reported-directory',
   why: 'A broker with one failed disk of several stays in the cluster, and its partitions would have no leader.',
   checks: ['FAI-007', 'CTL-004'],
-  needs: ['zookeeper', 'listen', 'disk'],
+  needs: ['zookeeper', 'listen', 'dataDir'],
   config: {
     'log.dirs': 'data,data-2',
     // The follower, which does not fetch, stays in the ISR.

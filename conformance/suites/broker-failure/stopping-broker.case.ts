@@ -9,7 +9,7 @@ export default defineCase({
   why: 'Clients wait for a new leader only until the old one hands over its partitions.',
   checks: ['SHD-001'],
   nodes: 2,
-  needs: ['zookeeper', 'lifecycle'],
+  needs: ['zookeeper', 'restart'],
   destructive: true,
 
   async run(context) {

@@ -31,7 +31,7 @@ export default defineCase({
   why: 'A broker that is cut off only from ZooKeeper is one of two leaders of the same partition.',
   checks: ['FAI-006'],
   nodes: 3,
-  needs: ['zookeeper', 'links'],
+  needs: ['zookeeper', 'partition'],
   config: { 'replica.lag.time.max.ms': '3000', 'zookeeper.session.timeout.ms': '6000' },
   destructive: true,
 

@@ -24,7 +24,7 @@ export default defineCase({
   why: 'Consumers resume from their committed offsets after their coordinator restarts.',
   checks: ['GOF-001', 'GRP-002', 'GRP-017'],
   apis: { ...groupApis, ...offsetApis },
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
   minEvidence: { restarts: 1 },
 

@@ -14,7 +14,7 @@ export default defineCase({
   why: 'A deleted group that comes back would make consumers continue at an offset from long ago.',
   checks: ['GOF-013'],
   apis: { ...groupApis, ...offsetApis, DeleteGroups: 0, DescribeGroups: 0, OffsetDelete: 0 },
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   waitsFor: ['compaction'],
   config: {
     'offsets.topic.num.partitions': '1',

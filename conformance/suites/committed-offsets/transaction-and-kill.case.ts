@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['GOF-015'],
   since: consumersSince,
   apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis, DeleteGroups: 0 },
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
 
   async run(context) {

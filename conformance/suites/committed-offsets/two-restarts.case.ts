@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A group that was loaded at a start must store its later commits too.',
   checks: ['GOF-001'],
   apis: offsetApis,
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
   minEvidence: { restarts: 2 },
 

@@ -32,7 +32,7 @@ export default defineCase({
   checks: ['GOF-018', 'TXN-034'],
   nodes: 3,
   apis: { ...groupApis, ...offsetApis, ...transactionApis },
-  needs: ['config', 'links'],
+  needs: ['config', 'partition'],
   config: {
     'offsets.topic.num.partitions': '1',
     'offsets.topic.replication.factor': '3',

@@ -16,7 +16,7 @@ export default defineCase({
   why: `The cleaner continues where it was after a replica moves to another log directory, and the old directory
     keeps no entry.`,
   checks: ['CMP-027', 'CMP-001', 'CMP-002'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0, IncrementalAlterConfigs: 0 },
   waitsFor: ['compaction'],
   config: { ...threeDirectories },

@@ -39,7 +39,7 @@ export default defineCase({
   id: 'compaction/checkpoint',
   why: `Without its checkpoint the cleaner cleans the whole log again; with a wrong one it would never clean it.`,
   checks: ['CMP-020'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   waitsFor: ['compaction'],
   axes: { planted: ['above the end', 'none'] },
   destructive: true,

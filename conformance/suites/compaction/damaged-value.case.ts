@@ -11,7 +11,7 @@ export default defineCase({
   id: 'compaction/damaged-value',
   why: 'A batch that loses a record to the cleaner gets a new checksum, which would also cover a damaged value.',
   checks: ['CMP-038'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   since: '2.0',
   waitsFor: ['compaction'],
   destructive: true,

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'compaction/deleted-partition',
   why: 'The cleaner checkpoint of a deleted partition must not apply to a new one with the same name.',
   checks: ['CMP-028', 'CMP-001', 'CMP-002'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   waitsFor: ['compaction'],
   since: '3.1', // AMB-CFG-7
 

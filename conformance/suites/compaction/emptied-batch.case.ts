@@ -8,7 +8,7 @@ export default defineCase({
   id: 'compaction/emptied-batch',
   why: 'The header of an emptied batch is all that is left of a producer when its snapshots are lost.',
   checks: ['CMP-007', 'CMP-008'],
-  needs: ['disk', 'lifecycle', 'crash'],
+  needs: ['dataDir', 'restart', 'kill'],
   apis: { InitProducerId: 0 },
   waitsFor: ['compaction'],
   destructive: true,

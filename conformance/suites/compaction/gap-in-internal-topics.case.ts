@@ -14,7 +14,7 @@ export default defineCase({
   why: 'A coordinator that reads its partition up to the log end offset never finishes if no batch ends there.',
   checks: ['GOF-001', 'TXN-011'],
   apis: { ...offsetApis, ...transactionApis },
-  needs: ['disk', 'lifecycle', 'crash'],
+  needs: ['dataDir', 'restart', 'kill'],
   destructive: true,
   minEvidence: { gaps: 2 },
 

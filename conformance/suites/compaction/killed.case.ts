@@ -12,7 +12,7 @@ export default defineCase({
   id: 'compaction/killed',
   why: `A crash during cleaning leaves old and new segment files, of which recovery has to use exactly one set.`,
   checks: ['CMP-010', 'CMP-001', 'CMP-002', 'CMP-019'],
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   waitsFor: ['compaction'],
   // The cleaner is so slow that every kill interrupts it.
   optionalConfig: { 'log.cleaner.io.max.bytes.per.second': '600000' },

@@ -56,7 +56,7 @@ export default defineCase({
   why: 'A compacted topic with transactions would fill with markers, but consumers and producers need the last ones.',
   checks: ['CMP-032', 'MARK-016'],
   since: '3.9',
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { ...markersApi, DescribeProducers: 0 },
   waitsFor: ['compaction'],
   config: verificationOff,

@@ -63,7 +63,7 @@ export default defineCase({
   why: 'A merged segment has to keep within the limits of its size, its indexes and its offsets.',
   checks: ['CMP-023', 'CMP-019'],
   since: '3.9',
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   waitsFor: ['compaction'],
   destructive: true,
 

@@ -11,7 +11,7 @@ export default defineCase({
   id: 'compaction/lost-power',
   why: 'A kill keeps the page cache, so only a power loss shows whether a cleaned segment is flushed before it replaces the old ones.',
   checks: ['CMP-037', 'CMP-019'],
-  needs: ['lifecycle', 'crash', 'powerLoss'],
+  needs: ['restart', 'kill', 'powerLoss'],
   waitsFor: ['compaction'],
   destructive: true,
 

@@ -37,7 +37,7 @@ export default defineCase({
   id: 'compaction/old-formats-renewed',
   why: 'Since 4.0, cleaning converts messages of formats 0 and 1 to format 2.',
   checks: ['CMP-029', 'CMP-001', 'CMP-002'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   since: '4.0',
   waitsFor: ['compaction'],
   destructive: true,

@@ -32,7 +32,7 @@ export default defineCase({
   id: 'compaction/old-formats',
   why: 'Until 3.9, cleaning keeps formats 0 and 1, so that old clients can still read the topic.',
   checks: ['CMP-025', 'CMP-001', 'CMP-002'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   until: '4.0',
   waitsFor: ['compaction'],
   destructive: true,

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'compaction/old-last-goes',
   why: 'Formats 0 and 1 have no empty batch that could preserve the last offset of a cleaning round.',
   checks: ['CMP-030', 'CMP-001', 'CMP-002'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   waitsFor: ['compaction'],
   axes: { magic: [0, 1] },
   destructive: true,

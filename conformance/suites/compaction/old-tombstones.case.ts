@@ -27,7 +27,7 @@ export default defineCase({
   id: 'compaction/old-tombstones',
   why: `Formats 0 and 1 have no delete horizon, so the age of the segment decides when a tombstone is removed.`,
   checks: ['CMP-026', 'CMP-001', 'CMP-002'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   until: '4.0',
   waitsFor: ['compaction'],
   destructive: true,

@@ -12,7 +12,7 @@ export default defineCase({
   why: `In old releases one damaged batch ended the cleaner thread, which went unnoticed until the disks were
     full.`,
   checks: ['CMP-022'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   since: '2.0',
   waitsFor: ['compaction'],
   destructive: true,

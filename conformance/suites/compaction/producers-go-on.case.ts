@@ -9,7 +9,7 @@ export default defineCase({
   id: 'compaction/producers-go-on',
   why: 'A producer can continue although newer records of others replaced all of its own.',
   checks: ['CMP-007'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { InitProducerId: 0 },
   waitsFor: ['compaction'],
   axes: { how: ['kill', 'clean', 'none'] },

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'compaction/put-together',
   why: 'Each cleaning makes segments smaller, so small adjacent segments are merged.',
   checks: ['CMP-023', 'CMP-001', 'CMP-002'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   waitsFor: ['compaction'],
   minEvidence: { rounds: 4 },
 

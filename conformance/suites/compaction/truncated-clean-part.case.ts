@@ -11,7 +11,7 @@ export default defineCase({
   why: 'Records at offsets that were once cleaned never enter the offset map, so their old values outlive their tombstones.',
   checks: ['CMP-036'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   waitsFor: ['compaction'],
   destructive: true,
   trigger: 'fault',

@@ -7,7 +7,7 @@ export default defineCase({
   why: 'The retention of a deleted topic must not delete the records of the next topic of its name.',
   checks: ['CFG-038'],
   apis: { DescribeConfigs: 1, CreateTopics: 0, DeleteTopics: 0 },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
 

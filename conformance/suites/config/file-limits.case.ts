@@ -34,7 +34,7 @@ export default defineCase({
   why: 'Settings that contradict each other are detected at startup, not when followers begin to time out.',
   checks: ['CFG-043'],
   since: '3.9',
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   destructive: true,
 
   async run({ client, cluster, expect, eachExample }) {

@@ -49,7 +49,7 @@ export default defineCase({
   why: 'A delay of 0 or a single thread is valid, and shows loops and deadlocks that the defaults hide.',
   checks: ['CFG-048'],
   apis: { ...offsetApis, ...transactionApis },
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   axes: { settings: Object.keys(kinds) },
   destructive: true,
 

@@ -32,7 +32,7 @@ export default defineCase({
   why: 'Brokers learn about configuration changes from the records in the metadata log.',
   checks: ['CFG-026'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { records: 4 },

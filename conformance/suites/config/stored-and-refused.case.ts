@@ -12,7 +12,7 @@ export default defineCase({
   why: 'A stored dynamic configuration that no longer fits server.properties must not prevent startup.',
   checks: ['CFG-032'],
   apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {

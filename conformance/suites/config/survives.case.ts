@@ -22,7 +22,7 @@ export default defineCase({
   why: 'A confirmed change still applies after a clean restart and after a kill.',
   checks: ['CFG-015'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
 

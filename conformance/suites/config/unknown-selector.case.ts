@@ -7,7 +7,7 @@ export default defineCase({
   id: 'config/unknown-selector',
   why: 'A mistyped name would otherwise silently send all consumers to the leaders.',
   checks: ['CFG-035'],
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   destructive: true,
 
   async run({ client, cluster, expect }) {

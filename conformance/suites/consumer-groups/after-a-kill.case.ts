@@ -19,7 +19,7 @@ export default defineCase({
   checks: ['CGP-014', 'CGP-017', 'CGP-039', 'CGP-007'],
   apis: { ...consumerApis, OffsetCommit: 2, DeleteGroups: 0, ConsumerGroupDescribe: 0 },
   since: consumersSince,
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
 
   async run(context) {

@@ -16,7 +16,7 @@ export default defineCase({
   checks: ['CGP-026'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1, ConsumerGroupDescribe: 0 },
   since: consumersSince,
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
 
   async run(context) {

@@ -18,7 +18,7 @@ export default defineCase({
   checks: ['TOP-050', 'TOP-051'],
   controllers: 1,
   config: fakeBrokerConfig,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run(context) {
@@ -123,7 +123,7 @@ export default defineCase({
     cannotMeet: ['TOP-050'],
     checks: ['TOP-050'],
     nodes: 3,
-    needs: ['crash'],
+    needs: ['kill'],
     destructive: true,
 
     async run(context) {

@@ -15,7 +15,7 @@ export default defineCase({
   why: 'Every replica has to remove a deleted topic. One that keeps it serves its records as soon as it leads.',
   checks: ['TOP-023'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...partitionApis, DeleteTopics: 0 },
   destructive: true,
 

@@ -22,7 +22,7 @@ export default defineCase({
   id: 'controller/producer-ids-after-restart',
   why: 'After a restart the broker must not return producer ids that are already in use.',
   checks: ['TOP-024'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { InitProducerId: 0 },
   destructive: true,
   axes: { how: ['clean', 'kill'] },
@@ -30,7 +30,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, evidence, axis, offers } = context;
-    const losesControllers = axis.how === 'kill' && cluster.controllers.length > 0 && offers('links');
+    const losesControllers = axis.how === 'kill' && cluster.controllers.length > 0 && offers('partition');
     const given = new Set<bigint>();
     for (let life = 0; life < 3; life++) {
       if (life > 0) await cluster.restart(cluster.nodes[0]!, axis.how === 'kill' ? 'kill' : 'clean');

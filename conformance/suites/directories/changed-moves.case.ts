@@ -108,7 +108,7 @@ export default defineCase({
   why: 'A move takes hours. Meanwhile clients write and delete, operators change their plans, and brokers restart.',
   checks: ['DIR-024', ...inspected],
   since: '3.9',
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: {
     ...markersApi,
     AlterReplicaLogDirs: 0,

@@ -94,7 +94,7 @@ export default defineCase({
   id: 'directories/failing',
   why: 'When one log directory fails, only its partitions are affected, and they recover when it does.',
   checks: ['RCV-011', 'DIR-005', 'DIR-013', 'DIR-026', 'DIR-032'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
   config: {
     ...threeDirectories,

@@ -21,7 +21,7 @@ export default defineCase({
   why: 'A broker with one failed disk keeps its session, so fencing does not give its partitions new leaders.',
   checks: ['DIR-027', 'DIR-028'],
   nodes: 2,
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { Metadata: 7, DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
   config: {
     ...twoDirectories,

@@ -31,7 +31,7 @@ export default defineCase({
   id: 'directories/interrupted-move',
   why: 'When the node stops during a move, no record is lost and the move can be completed.',
   checks: ['DIR-016'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0 },
   axes: { how: ['clean', 'kill'] },
   config: threeDirectories,

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'A directory that cannot be created would count as a failed disk.',
   checks: ['DIR-025'],
   since: '3.9',
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0 },
   config: threeDirectories,
 

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'directories/metadata-apart',
   why: 'The metadata log can have its own log directory.',
   checks: ['DIR-010'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   config: { ...threeDirectories, 'metadata.log.dir': 'data-3' },
   destructive: true,
 

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'directories/metadata-disk-lost',
   why: 'A node cannot continue without its metadata log.',
   checks: ['DIR-004'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DescribeLogDirs: 0 },
   config: { ...threeDirectories, 'replica.high.watermark.checkpoint.interval.ms': '500' },
   destructive: true,

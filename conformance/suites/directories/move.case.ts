@@ -10,7 +10,7 @@ export default defineCase({
   id: 'directories/move',
   why: 'Producers and consumers do not notice that a replica moves to another log directory.',
   checks: ['DIR-014'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0, InitProducerId: 0 },
   axes: { version: { api: 'AlterReplicaLogDirs' } },
   config: threeDirectories,

@@ -12,7 +12,7 @@ export default defineCase({
   id: 'directories/offline-at-start',
   why: 'Partitions of a missing log directory are not created elsewhere, and new partitions still are.',
   checks: ['DIR-017'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DescribeLogDirs: 0 },
   config: threeDirectories,
   destructive: true,

@@ -16,7 +16,7 @@ export default defineCase({
   id: 'directories/own-checkpoints',
   why: `Each log directory can be restored on its own, because its checkpoints contain only its own partitions.`,
   checks: ['DIR-009'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   config: threeDirectories,
   destructive: true,
   minEvidence: { rows: 12 },

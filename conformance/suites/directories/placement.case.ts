@@ -8,7 +8,7 @@ export default defineCase({
   id: 'directories/placement',
   why: `Each log directory has an identity, and each new partition is created in the one with the fewest logs.`,
   checks: ['DIR-006', 'DIR-007', 'DIR-010'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DescribeLogDirs: 0 },
   config: threeDirectories,
   destructive: true,

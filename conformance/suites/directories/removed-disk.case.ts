@@ -13,7 +13,7 @@ export default defineCase({
   since: '4.1',
   nodes: 2,
   down: 2,
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { Metadata: 7, DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
   config: twoDirectories,
   destructive: true,

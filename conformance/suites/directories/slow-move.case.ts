@@ -19,7 +19,7 @@ export default defineCase({
   why: 'A disk is emptied while the broker serves clients, and a restart in the middle must not stop the move.',
   checks: ['DIR-022', 'DIR-023'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0, IncrementalAlterConfigs: 0, Fetch: 11 },
   axes: { role: ['leader', 'follower'] },
   config: { ...threeDirectories, 'replica.fetch.max.bytes': '4096' },

@@ -40,7 +40,7 @@ export default defineCase({
   id: 'directories/two-of-one',
   why: `When two log directories contradict each other, the broker refuses to start instead of choosing one.`,
   checks: ['DIR-008', 'DIR-020', 'RCV-010', 'RCV-025'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DescribeLogDirs: 0 },
   config: threeDirectories,
   destructive: true,

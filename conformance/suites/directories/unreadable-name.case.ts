@@ -12,7 +12,7 @@ export default defineCase({
   id: 'directories/unreadable-name',
   why: 'A log directory without a readable identity is not served, and the others are.',
   checks: ['RCV-025'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DescribeLogDirs: 0 },
   config: threeDirectories,
   destructive: true,

@@ -13,7 +13,7 @@ export default defineCase({
   id: 'directories/wished-directory',
   why: 'A reassignment names the directory of a replica before the broker has it.',
   checks: ['DIR-019'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0 },
   axes: { version: { api: 'AlterReplicaLogDirs' } },
   config: threeDirectories,

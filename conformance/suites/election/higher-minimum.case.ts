@@ -43,7 +43,7 @@ export default defineCase({
   why: 'A leader with the old minimum commits alone, while the controller keeps its follower eligible under the new one.',
   checks: ['ELE-035'],
   nodes: 3,
-  needs: ['isolate', 'kill', 'pause', 'lifecycle'],
+  needs: ['isolate', 'kill', 'pause', 'restart'],
   apis: { IncrementalAlterConfigs: 0 },
   axes: { removedBy: ['leader', 'controller'] },
   optionalConfig: shortLag,

@@ -21,7 +21,7 @@ export default defineCase({
   checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064', 'REG-043', 'META-013'],
   nodes: 3,
   apis: { Metadata: 1 },
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
   minEvidence: { killedLeaders: 2 },
 

@@ -14,7 +14,7 @@ export default defineCase({
   why: 'When the log directory of a leader fails, the next replica may lack acknowledged records.',
   checks: ['ELE-001'],
   ...withCutOffFollower,
-  needs: [...withCutOffFollower.needs, 'disk', 'lifecycle'],
+  needs: [...withCutOffFollower.needs, 'dataDir', 'restart'],
   apis: { DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
   config: { ...twoDirectories, ...shortLag },
 

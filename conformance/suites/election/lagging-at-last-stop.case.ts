@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A leader that stops as the only in-sync replica has no successor, although another replica is running.',
   checks: ['ELE-001'],
   ...withCutOffFollower,
-  needs: [...withCutOffFollower.needs, 'lifecycle'],
+  needs: [...withCutOffFollower.needs, 'restart'],
   optionalConfig: shortLag,
 
   async run(context) {

@@ -18,7 +18,7 @@ export default defineCase({
   why: 'The preferred replica may be running again and still lack acknowledged records.',
   checks: ['ELE-001'],
   ...withCutOffFollower,
-  needs: [...withCutOffFollower.needs, 'lifecycle'],
+  needs: [...withCutOffFollower.needs, 'restart'],
   optionalConfig: everySecond,
 
   async run(context) {

@@ -15,7 +15,7 @@ export default defineCase({
   why: 'When an operator unregisters a killed leader, the next replica may lack acknowledged records.',
   checks: ['ELE-001'],
   ...withCutOffFollower,
-  needs: [...withCutOffFollower.needs, 'crash'],
+  needs: [...withCutOffFollower.needs, 'kill'],
   apis: { UnregisterBroker: 0 },
   optionalConfig: shortLag,
 

@@ -26,7 +26,7 @@ export default defineCase({
   checks: ['ELE-001'],
   axes: { occasion: Object.keys(occasions) },
   ...withCutOffFollower,
-  needs: [...withCutOffFollower.needs, 'crash'],
+  needs: [...withCutOffFollower.needs, 'kill'],
   optionalConfig: shortLag,
 
   async run(context) {

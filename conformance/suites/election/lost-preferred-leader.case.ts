@@ -13,7 +13,7 @@ export default defineCase({
   checks: ['ELE-020', 'ELE-021'],
   nodes: 3,
   apis: { ...topicApis, ElectLeaders: 1 },
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { lostLeaders: 1 },

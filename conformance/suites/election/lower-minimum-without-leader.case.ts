@@ -13,7 +13,7 @@ export default defineCase({
   checks: ['ELE-037', 'ELE-017', 'ELE-036'],
   nodes: 3,
   down: 2,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { IncrementalAlterConfigs: 0 },
   destructive: true,
   mayDamage: true,

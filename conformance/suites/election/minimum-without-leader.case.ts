@@ -11,7 +11,7 @@ export default defineCase({
   why: 'A controller that forgets its eligible replicas when the minimum changes has no replica left to elect.',
   checks: ['ELE-036'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { IncrementalAlterConfigs: 0 },
   destructive: true,
   mayDamage: true,

@@ -11,7 +11,7 @@ export default defineCase({
   why: 'It is better to wait for the broker with all records than to continue without some of them.',
   checks: ['ELE-002'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
   minEvidence: { returned: 1 },
 

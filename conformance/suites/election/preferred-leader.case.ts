@@ -15,7 +15,7 @@ export default defineCase({
   checks: ['ELE-020', 'ELE-021'],
   nodes: 3,
   apis: electingApis,
-  needs: ['crash'],
+  needs: ['kill'],
   optionalConfig: { 'replica.lag.time.max.ms': '2000', 'auto.leader.rebalance.enable': 'false' },
   destructive: true,
   minEvidence: { elections: 3 },

@@ -11,7 +11,7 @@ export default defineCase({
   why: 'After each broker has been restarted once, the last one would lead nothing.',
   checks: ['ELE-022'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   optionalConfig: { [isEnabled]: 'true', [interval]: '1' },
   destructive: true,
 

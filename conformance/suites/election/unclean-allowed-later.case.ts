@@ -15,7 +15,7 @@ export default defineCase({
   checks: ['ELE-023', 'ELE-002'],
   nodes: 3,
   apis: { IncrementalAlterConfigs: 0 },
-  needs: ['crash'],
+  needs: ['kill'],
   optionalConfig: { [interval]: '1000' },
   destructive: true,
 

@@ -10,7 +10,7 @@ export default defineCase({
   why: 'After an unclean election the former leader must discard even committed records, or the replicas diverge.',
   checks: ['ELE-032', 'REP-001'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { ElectLeaders: 1 },
   destructive: true,
 

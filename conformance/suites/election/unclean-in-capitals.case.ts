@@ -7,7 +7,7 @@ export default defineCase({
   checks: ['ELE-024'],
   nodes: 3,
   down: 2,
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {

@@ -7,7 +7,7 @@ export default defineCase({
   why: 'A consumer that has not noticed a restart must not continue the new session of another consumer.',
   checks: ['FSN-021'],
   apis: { Fetch: 7 },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
 

@@ -37,7 +37,8 @@ export default defineCase({
   checks: ['FET-034', 'FET-035'],
   nodes: racks.length,
   apis: { Fetch: 11 },
-  needs: ['links', 'controllers'], // In ZooKeeper mode the follower that is cut off may be the controller.
+  // In ZooKeeper mode the follower that is cut off may be the controller.
+  needs: ['partition', 'controllers'],
   config: {
     'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
     'replica.lag.time.max.ms': '2000',

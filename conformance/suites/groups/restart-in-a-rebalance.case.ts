@@ -96,7 +96,7 @@ export default defineCase({
   why: 'A coordinator that restores a rebalancing group as stable leaves a member without partitions.',
   checks: ['GRP-050'],
   apis: groupApis,
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
   minEvidence: { rebalances: 2 },

@@ -10,7 +10,7 @@ export default defineCase({
   checks: ['GRP-025'],
   nodes: 3,
   apis: { ...groupApis, OffsetCommit: 1 },
-  needs: ['config', 'links'],
+  needs: ['config', 'partition'],
   config: { 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '3' },
   destructive: true,
   minEvidence: { unreplicated: 1 },

@@ -27,7 +27,7 @@ export default defineCase({
     OffsetFetch: 5,
     OffsetDelete: 0,
   },
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
 
   async run(context) {

@@ -13,7 +13,7 @@ export default defineCase({
   id: 'guarantees/acknowledged-data',
   why: 'A broker that keeps one kind of acknowledged data only in memory loses it at a restart.',
   checks: ['ACK-001', 'ACK-002', 'ACK-003', 'ACK-004', 'ACK-005'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { Produce: 3, Fetch: 4 },
   destructive: true,
   async run(context) {

@@ -25,7 +25,7 @@ export default defineCase({
   checks: ['GUA-033'],
   since: consumersSince,
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...consumerApis, ...topicApis },
   optionalConfig: otherSettings,
   destructive: true,

@@ -25,7 +25,7 @@ export default defineCase({
   why: 'A cluster that relies on the broker id alone elects a replica with an empty log, and the others follow it.',
   checks: ['GUA-012'],
   nodes: 3,
-  needs: ['crash', 'wipe'],
+  needs: ['kill', 'wipe'],
   apis: partitionApis,
   destructive: true,
   minEvidence: { emptiedDisks: 1 },

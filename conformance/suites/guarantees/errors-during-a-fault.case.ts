@@ -18,7 +18,7 @@ export default defineCase({
   why: 'An application fails if its client does not retry the error that it gets between a fault and the failover.',
   checks: ['GUA-094'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: partitionApis,
   destructive: true,
   minEvidence: { responses: 4 },

@@ -62,7 +62,7 @@ export default defineCase({
   why: 'Clients cannot know which broker controls the cluster, so each of three is killed in turn and returns.',
   checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014', 'GUA-061', 'GUA-062', 'TOP-045'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: partitionApis,
   destructive: true,
   minEvidence: { returned: 3, lostFollowers: 1 },

@@ -87,7 +87,7 @@ export default defineCase({
   why: 'Consumers must be able to continue at a new coordinator, with their partitions and their offsets.',
   checks: ['GUA-029', 'GUA-030', 'GUA-032'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...groupApis, ...commitApis },
   destructive: true,
   sharesFaults: true,

@@ -41,7 +41,7 @@ export default defineCase({
   why: 'Producers and consumers must be able to continue at a new leader, without lost or duplicate records.',
   checks: ['GUA-013', 'GUA-014', 'GUA-015', 'GUA-020', 'GUA-021', 'GUA-022'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: partitionApis,
   destructive: true,
   sharesFaults: true,

@@ -66,7 +66,7 @@ export default defineCase({
   why: 'A consumer uses leader epochs to detect an election and to check whether the log still has its position.',
   checks: ['GUA-023', 'GUA-024', 'GUA-025'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...partitionApis, Metadata: 7 },
   destructive: true,
   sharesFaults: true,

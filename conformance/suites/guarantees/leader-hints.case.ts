@@ -59,7 +59,7 @@ export default defineCase({
   checks: ['GUA-026'],
   since: '3.7',
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...partitionApis, Metadata: 10, Produce: 10 },
   destructive: true,
   sharesFaults: true,

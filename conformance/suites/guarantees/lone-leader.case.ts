@@ -46,7 +46,7 @@ export default defineCase({
   why: 'A leader that acknowledges or exposes unreplicated records can be detected only while no other broker can fetch them.',
   checks: ['GUA-016', 'GUA-015', 'GUA-022', 'IDM-001'],
   nodes: 3,
-  needs: ['crash', 'pause'],
+  needs: ['kill', 'pause'],
   apis: partitionApis,
   axes: { others: ['paused', 'killed'] },
   destructive: true,

@@ -23,7 +23,7 @@ async function cutOff(
   brokers: Brokers,
   node: number,
 ): Promise<void> {
-  if (offers('links')) {
+  if (offers('partition')) {
     const others = [...cluster.nodes, ...cluster.controllers].filter((other) => other !== node);
     for (const other of others) await cluster.cut(node, other);
     const connection = await client.connect(cluster.nodes[0]!);
@@ -71,7 +71,7 @@ export default defineCase({
   why: 'An isolated controller has a divergent log. It must catch up and rejoin the quorum before the next controller fails.',
   checks: ['GUA-080', 'GUA-061'],
   controllers: 3,
-  needs: ['controllers', 'crash'],
+  needs: ['controllers', 'kill'],
   apis: topicApis,
   optionalConfig: {
     // A controller that returns starts from a snapshot.
@@ -92,7 +92,7 @@ export default defineCase({
     for (const node of inTurn) {
       // If clients are not told which controller is active, it may be any of them.
       const mayBeActive = node === active || !cluster.controllers.includes(active);
-      const isCutOff = mayBeActive && (offers('links') || offers('isolate'));
+      const isCutOff = mayBeActive && (offers('partition') || offers('isolate'));
       await (isCutOff ? cutOff(context, brokers, node) : brokers.kill(node));
       await changes.next();
       const wasReached = isCutOff && node === active && (await controllerOf(client)) === node;
@@ -117,7 +117,7 @@ export default defineCase({
   fallback: {
     cannotMeet: ['GUA-080', 'GUA-061'],
     nodes: 3,
-    needs: ['crash'],
+    needs: ['kill'],
     apis: topicApis,
     destructive: true,
 

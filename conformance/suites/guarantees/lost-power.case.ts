@@ -11,7 +11,7 @@ import { fill } from '../../testkit/records/fetches.ts';
 /** Only whole blocks of 4 KiB are lost. The names alone fill more than one. */
 const [topicsPerLoss, nameLength] = [24, 180];
 const syncedRecords = { batches: 4, recordsEach: 1, valueBytes: 3_000 };
-const facts = { needs: ['crash', 'powerLoss'], apis: topicApis, destructive: true } as const;
+const facts = { needs: ['kill', 'powerLoss'], apis: topicApis, destructive: true } as const;
 
 async function described(brokers: Brokers, topic: string, node?: number): Promise<object | undefined> {
   const view = await viewOf(brokers, topic, node);

@@ -10,7 +10,7 @@ export default defineCase({
   why: 'A new controller has had no contact with a broker that was lost before its election, and must still replace it.',
   checks: ['GUA-063', 'GUA-014'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: partitionApis,
   destructive: true,
 

@@ -11,7 +11,7 @@ export default defineCase({
   why: 'A controller that was paused still acts as the controller, and its view of brokers and topics is stale.',
   checks: ['GUA-080', 'GUA-061', 'GUA-014'],
   nodes: 3,
-  needs: ['pause', 'crash'],
+  needs: ['pause', 'kill'],
   apis: partitionApis,
   destructive: true,
 

@@ -14,7 +14,7 @@ export default defineCase({
   why: 'A coordinator that is cut off from the cluster must not acknowledge a commit that only it has stored.',
   checks: ['GUA-031'],
   nodes: 3,
-  needs: ['crash', 'pause'],
+  needs: ['kill', 'pause'],
   apis: commitApis,
   axes: { paused: ['others', 'coordinator'] },
   destructive: true,

@@ -12,7 +12,7 @@ export default defineCase({
   why: 'A partition must stay offline rather than get a leader that lacks acknowledged records.',
   checks: ['GUA-018'],
   nodes: 3,
-  needs: ['crash', 'pause'],
+  needs: ['kill', 'pause'],
   apis: partitionApis,
   destructive: true,
   minEvidence: { missedRecords: missed },

@@ -67,7 +67,7 @@ export default defineCase({
   id: 'guarantees/stops-under-traffic',
   why: 'A broker that saves its state at a clean stop may still be handling requests that change it.',
   checks: ['GUA-099', 'ACK-001', 'ACK-002', 'ACK-003', 'ACK-004'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { Metadata: 1, Produce: 3, Fetch: 4 },
   minEvidence: { counts: 1 },
   destructive: true,

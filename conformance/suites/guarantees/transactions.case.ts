@@ -147,7 +147,7 @@ export default defineCase({
   why: 'A transaction must be atomic, even if its coordinator, a leader and the coordinator of its group are lost.',
   checks: ['GUA-034', 'GUA-035', 'GUA-036', 'GUA-037', 'GUA-060'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...partitionApis, ...commitApis, ...transactionApis, AddOffsetsToTxn: 0, TxnOffsetCommit: 0 },
   optionalConfig: otherSettings,
   destructive: true,

@@ -33,7 +33,7 @@ export default defineCase({
   why: 'State that is replicated only in memory survives every failover, and is lost when all nodes restart.',
   checks: ['GUA-010', 'GUA-014'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: partitionApis,
   optionalConfig: otherSettings,
   destructive: true,

@@ -19,7 +19,7 @@ export default defineCase({
   id: 'idempotence/emptied-log',
   why: 'A restart is the time to drop the state of producers whose records were deleted or are old.',
   checks: ['IDM-020', 'IDM-007', 'IDM-009'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   since: '2.8',
   apis: { InitProducerId: 0, DeleteRecords: 0, DescribeProducers: 0 },
   destructive: true,

@@ -41,7 +41,7 @@ export default defineCase({
   why: `The response is most likely to be lost when the broker restarts, and the producer then sends the batch
     again.`,
   checks: ['IDM-007'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { InitProducerId: 0 },
   axes: { how: ['clean', 'kill'] },
   destructive: true,

@@ -31,7 +31,7 @@ export default defineCase({
   id: 'idempotence/transactional-beginning',
   why: 'The first batch of a transaction has sequence 0. Any other sequence means that an earlier batch is missing.',
   checks: ['IDM-018'],
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   since: '4.1',
   apis: { FindCoordinator: 1, InitProducerId: 3, Produce: 12, UpdateFeatures: 1 },
   // The feature stays raised, so no other case may share the cluster.

@@ -100,7 +100,7 @@ export default defineCase({
   id: 'index/across-restarts',
   why: 'A broker that starts has to find the largest timestamp of each segment again, and to continue its indexes.',
   checks: ['LOF-003', 'LOF-004', 'LOF-005', 'FET-016'],
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { times: 200 },

@@ -16,7 +16,7 @@ export default defineCase({
   id: 'index/entries',
   why: 'Reading starts where an index entry points, so each has to point exactly to a batch.',
   checks: ['IDX-001', 'IDX-002', 'IDX-003'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { offsetEntries: 10, timeEntries: 5 },
 
   async run(context) {

@@ -14,7 +14,7 @@ export default defineCase({
   id: 'index/garbage',
   why: 'After a crash, index files above the recovery point cannot be trusted.',
   checks: ['IDX-005'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { damaged: 6, answers: 120 },

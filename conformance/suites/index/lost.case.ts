@@ -7,7 +7,7 @@ export default defineCase({
   id: 'index/lost',
   why: 'Indexes can be computed from the log, so losing them changes no response.',
   checks: ['IDX-004'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
   sharesFaults: true,

@@ -17,7 +17,7 @@ export default defineCase({
   why: 'A write that requires several replicas must not succeed with fewer.',
   checks: ['ISR-020', 'ISR-021', 'ISR-005', 'PRD-031', 'LOF-016'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   optionalConfig: { 'replica.lag.time.max.ms': '8000' },
   destructive: true,
   minEvidence: { unreplicated: 2 },

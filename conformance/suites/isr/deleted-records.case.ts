@@ -12,7 +12,7 @@ export default defineCase({
   why: 'Deleted records must not return when another replica is elected.',
   checks: ['DRC-007', 'DRC-008'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { DeleteRecords: 0 },
   optionalConfig: steadyReplicas,
   destructive: true,

@@ -22,7 +22,7 @@ export default defineCase({
   checks: ['ISR-003'],
   nodes: 3,
   // In ZooKeeper mode a broker is the controller, and would be cut off too.
-  needs: ['crash', 'links', 'disk', 'controllers'],
+  needs: ['kill', 'partition', 'dataDir', 'controllers'],
   // The replica that gets nothing must stay in the ISR, so that the high watermark stalls.
   config: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
@@ -79,7 +79,7 @@ export default defineCase({
   fallback: {
     cannotMeet: ['ISR-003'],
     nodes: 3,
-    needs: ['crash'],
+    needs: ['kill'],
     optionalConfig: { 'replica.lag.time.max.ms': '2000' },
     destructive: true,
 

@@ -12,7 +12,7 @@ export default defineCase({
   why: 'In a large cluster some partition always changes, so a follower must not need a quiet moment to join the ISR.',
   checks: ['GUA-009'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: partitionApis,
   destructive: true,
 

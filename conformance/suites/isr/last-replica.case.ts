@@ -14,7 +14,7 @@ export default defineCase({
   why: 'Without a follower, no Fetch makes the leader compute its high watermark again.',
   checks: ['ISR-027', 'ISR-028'],
   nodes: 3,
-  needs: ['crash', 'lifecycle'],
+  needs: ['kill', 'restart'],
   destructive: true,
 
   async run(context) {

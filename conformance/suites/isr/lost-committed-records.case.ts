@@ -14,7 +14,7 @@ export default defineCase({
   id: 'isr/lost-committed-records',
   why: 'The stored high watermark is synced, and the records below it need not be. After a power loss it can be above the log.',
   checks: ['ISR-029'],
-  needs: ['lifecycle', 'crash', 'powerLoss'],
+  needs: ['restart', 'kill', 'powerLoss'],
   optionalConfig: { [checkpointInterval]: '200' },
   destructive: true,
 

@@ -21,7 +21,7 @@ export default defineCase({
   why: 'A leader counts a follower as soon as it requests to add it, and must stop when the controller refuses.',
   checks: ['ISR-009'],
   nodes: 3,
-  needs: ['isolate', 'lifecycle'],
+  needs: ['isolate', 'restart'],
   // The leader sends no heartbeats while it is cut off. Apache Kafka refuses the follower
   // until its former session has ended.
   optionalConfig: { ...shortLag, 'broker.session.timeout.ms': '15000' },

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'One slow broker must not stop all writes, and must count again as soon as it has caught up.',
   checks: ['ISR-001', 'ISR-003'],
   nodes: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   optionalConfig: { 'replica.lag.time.max.ms': '2000' },
   destructive: true,
   minEvidence: { acknowledged: 3 },

@@ -12,7 +12,7 @@ export default defineCase({
   why: 'Until the controller has removed a replica from the ISR, it may elect it.',
   checks: ['ISR-004'],
   nodes: 3,
-  needs: ['links'],
+  needs: ['partition'],
   // The leader sends no heartbeats while it is cut off from the controller.
   config: { 'replica.lag.time.max.ms': String(lagMs), 'broker.session.timeout.ms': '600000' },
   destructive: true,
@@ -41,7 +41,7 @@ export default defineCase({
     expect('ISR-004', held, 'high watermark before the controller responds').equals(1n);
 
     // The request of the leader is lost with its connection, and has to be sent again.
-    if (context.offers('crash'))
+    if (context.offers('kill'))
       await Promise.all(cluster.controllers.map((node) => cluster.restart(node, 'kill')));
     for (const controller of cluster.controllers) await cluster.mend(leader, controller);
     const others = cluster.nodes.filter((node) => node !== slow);

@@ -85,7 +85,7 @@ export default defineCase({
   // isr/former-leader has the other events.
   fallback: {
     nodes: 3,
-    needs: ['crash'],
+    needs: ['kill'],
     optionalConfig: { 'replica.lag.time.max.ms': '4000' },
     axes: { event: ['deleted', 'fenced'] },
     destructive: true,

@@ -10,7 +10,7 @@ export default defineCase({
   why: 'A link between two brokers can fail while both reach ZooKeeper and their clients.',
   checks: ['CTL-005'],
   nodes: 3,
-  needs: ['zookeeper', 'links'],
+  needs: ['zookeeper', 'partition'],
   destructive: true,
 
   async run(context) {

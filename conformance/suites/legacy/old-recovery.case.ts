@@ -16,7 +16,7 @@ export default defineCase({
   id: 'legacy/old-recovery',
   why: 'Recovery has to verify the checksums of formats 0 and 1 as well.',
   checks: ['OLD-024', 'OLD-027'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { recovered: 5 },

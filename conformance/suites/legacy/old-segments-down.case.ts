@@ -27,7 +27,7 @@ export default defineCase({
   why: `Stored messages are returned unchanged if the version supports their format, otherwise converted.`,
   checks: ['OLD-016', 'OLD-026'],
   until: '4.0',
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   axes: { version: { api: 'Fetch', to: 3 } },
   destructive: true,
   sharesFaults: true,

@@ -10,7 +10,7 @@ export default defineCase({
   id: 'legacy/old-segments',
   why: `A log can contain messages that are older than the broker, and new records are appended after them.`,
   checks: ['OLD-022', 'OLD-023'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
   sharesFaults: true,

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'legacy/old-times',
   why: 'Only format 1 has timestamps, and none may be invented for format 0.',
   checks: ['OLD-025'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
   sharesFaults: true,

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'log/another-node',
   why: 'The partitions on a disk that was moved to the wrong machine must not be served there.',
   checks: ['RCV-010'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   minEvidence: { refused: 1 },
 

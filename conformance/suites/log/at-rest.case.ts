@@ -10,7 +10,7 @@ export default defineCase({
   id: 'log/at-rest',
   why: "Every file of a stopped broker's directory is valid, after a clean stop and after a kill.",
   checks: inspected,
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { InitProducerId: 0 },
   destructive: true,
   minEvidence: { directories: 3 },

@@ -33,7 +33,7 @@ export default defineCase({
   id: 'log/checkpoints-inside',
   why: 'With a recovery point beyond the log, the next recovery would skip damaged batches.',
   checks: ['CKP-004'],
-  needs: ['config', 'disk', 'lifecycle'],
+  needs: ['config', 'dataDir', 'restart'],
   config: {
     'log.flush.offset.checkpoint.interval.ms': '200',
     'replica.high.watermark.checkpoint.interval.ms': '200',

@@ -18,7 +18,7 @@ export default defineCase({
   id: 'log/checkpoints-lost',
   why: 'Without checkpoint files no record is lost, and the leader epochs are rebuilt from the batches.',
   checks: ['CKP-003', 'CKP-006'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { OffsetForLeaderEpoch: 1, Metadata: 7 },
   destructive: true,
   minEvidence: { removed: 3 },

@@ -55,7 +55,7 @@ export default defineCase({
   id: 'log/clean-stop',
   why: 'The next start relies on the marker, the checkpoints and the indexes written by a clean stop.',
   checks: ['LOG-007', 'RCV-007', 'CKP-001', 'CKP-006'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   minEvidence: { segments: 4, epochs: 2 },
 

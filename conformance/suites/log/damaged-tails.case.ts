@@ -84,7 +84,7 @@ export default defineCase({
   id: 'log/damaged-tails',
   why: 'Recovery removes the damaged end of a log, and the next append continues after the last valid batch.',
   checks: ['RCV-002', 'RCV-003', 'RCV-006'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   // The recovery point is 0, so all damage is above it.
   config: { 'log.flush.offset.checkpoint.interval.ms': '3600000', 'log.initial.task.delay.ms': '3600000' },
   destructive: true,

@@ -8,7 +8,7 @@ export default defineCase({
   id: 'log/deleted-and-made-again',
   why: 'The name of a deleted topic can be used again at once.',
   checks: ['LOG-009'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { renamed: 2, madeAgain: 1 },
 
   async run(context) {

@@ -8,7 +8,7 @@ export default defineCase({
   id: 'log/deleted-in-two-steps',
   why: 'Reads in progress can finish before the files of a deleted segment are removed.',
   checks: ['LOG-010'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   waitsFor: ['retention'],
   minEvidence: { renamed: 2 },
 

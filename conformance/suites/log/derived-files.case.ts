@@ -46,7 +46,7 @@ export default defineCase({
   id: 'log/derived-files',
   why: `Files that can be computed from the log are rebuilt or truncated when they are missing or wrong.`,
   checks: ['RCV-013', 'RCV-014', 'CKP-005'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { InitProducerId: 0 },
   // After a kill the broker recovers the producer state from the log; after a clean stop it uses only the
   // snapshots.

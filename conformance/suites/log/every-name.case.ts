@@ -17,7 +17,7 @@ export default defineCase({
   why: `The partition number follows the last dash of a directory name, and the longest names are shortened on
     deletion.`,
   checks: ['LOG-011'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { names: 6 },

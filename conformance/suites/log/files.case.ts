@@ -16,7 +16,7 @@ export default defineCase({
   id: 'log/files',
   why: 'Other tools read a partition directory by the names of its segments and the batches in them.',
   checks: ['LOG-001', 'LOG-002', 'LOG-003', 'LOG-004', 'LOG-007'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { segments: 4, batches: 40 },
 
   async run(context) {

@@ -17,7 +17,7 @@ export default defineCase({
   id: 'log/flush-policy',
   why: 'flush.messages and flush.ms determine how far the recovery point advances.',
   checks: ['LOG-015'],
-  needs: ['config', 'disk'],
+  needs: ['config', 'dataDir'],
   config: {
     'log.flush.offset.checkpoint.interval.ms': '200',
     'log.flush.scheduler.interval.ms': '100',

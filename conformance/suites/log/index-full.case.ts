@@ -19,7 +19,7 @@ export default defineCase({
   id: 'log/index-full',
   why: 'Index files have a fixed size, so a segment rolls when one of them is full.',
   checks: ['LOG-013'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { rolls: 5 },
 
   async run(context) {

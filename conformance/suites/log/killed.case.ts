@@ -99,7 +99,7 @@ export default defineCase({
   id: 'log/killed',
   why: 'Every acknowledged and flushed record is served after a kill or a power loss, and no others are.',
   checks: ['RCV-001'],
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
   minEvidence: { recordsAcknowledged: 60 },
 

@@ -32,7 +32,7 @@ export default defineCase({
   id: 'log/leftovers',
   why: 'Files left by a crash must not prevent the start or change the served records.',
   checks: ['RCV-005', 'CKP-002'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
   minEvidence: { strays: 10, halfWritten: 4 },

@@ -24,7 +24,7 @@ export default defineCase({
   id: 'log/log-start-found',
   why: 'The checkpoint of the log start offset can be outdated or missing after a crash.',
   checks: ['RCV-023'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
 

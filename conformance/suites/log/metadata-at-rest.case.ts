@@ -32,7 +32,7 @@ export default defineCase({
   id: 'log/metadata-at-rest',
   why: 'Other nodes have to be able to read every record of the metadata log.',
   checks: checked,
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   minEvidence: { inspections: 2 },
 

@@ -13,7 +13,7 @@ export default defineCase({
   id: 'log/offset-overflow',
   why: `Old brokers could create segments with too many offsets, and recovery has to keep their records.`,
   checks: ['RCV-024'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { records: 12 },

@@ -12,7 +12,7 @@ export default defineCase({
   id: 'log/offset-span',
   why: 'Index entries contain 32 bits of an offset, so a segment rolls before they overflow.',
   checks: ['LOG-006'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   sharesFaults: true,
 

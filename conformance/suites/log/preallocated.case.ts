@@ -11,7 +11,7 @@ export default defineCase({
   id: 'log/preallocated',
   why: 'The zeros in preallocated space must not be served as records.',
   checks: ['LOG-014'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   destructive: true,
   sharesFaults: true,
 

@@ -15,7 +15,7 @@ export default defineCase({
   why: 'The log start offset of a deleted topic would cut off the records of a new topic with the same name.',
   checks: ['CKP-021', 'LOG-019', 'LOG-005'],
   since: '3.9',
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { DeleteRecords: 0, DeleteTopics: 0 },
   config: { 'log.segment.delete.delay.ms': '500', 'log.initial.task.delay.ms': '0' },
   destructive: true,

@@ -10,7 +10,7 @@ export default defineCase({
   id: 'log/restarted',
   why: 'After a clean stop all records are served and the next append continues at the log end offset.',
   checks: ['LOG-012'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
   minEvidence: { records: 26 },

@@ -99,7 +99,7 @@ export default defineCase({
   why: 'A restart must not reset the size or the age of the active segment, or retention would never delete its records.',
   checks: ['LOG-004', 'LOG-005', 'LOG-018'],
   since: '3.9',
-  needs: ['disk', 'lifecycle', 'crash'],
+  needs: ['dataDir', 'restart', 'kill'],
   destructive: true,
   sharesFaults: true,
 

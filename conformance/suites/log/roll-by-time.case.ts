@@ -22,7 +22,7 @@ export default defineCase({
   id: 'log/roll-by-time',
   why: `A mirrored topic contains old timestamps and should have segments of the same periods as the original.`,
   checks: ['LOG-005'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { rolls: 2 },
 
   async run({ client, cluster, expect, evidence, topicName }) {

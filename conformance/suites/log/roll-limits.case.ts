@@ -47,7 +47,7 @@ export default defineCase({
   why: 'Retention deletes whole segments, so they have to roll on time, even if their records have no timestamps.',
   checks: ['LOG-018', 'LOG-020'],
   since: '3.9',
-  needs: ['disk'],
+  needs: ['dataDir'],
 
   async run(context) {
     await expectRollByClock(context);

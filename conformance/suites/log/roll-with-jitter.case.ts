@@ -10,7 +10,7 @@ export default defineCase({
   id: 'log/roll-with-jitter',
   why: 'Partitions of a topic should not all roll at the same time, and none later than segment.ms.',
   checks: ['LOG-016'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { logs: 8 },
 
   async run(context) {

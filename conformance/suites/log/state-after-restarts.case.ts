@@ -140,7 +140,7 @@ export default defineCase({
     ...inspected,
   ],
   since: '3.9',
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: {
     ...markersApi,
     DescribeProducers: 0,

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'log/unusual-records',
   why: 'Recovery must not take a record of an unusual length or time for a torn write.',
   checks: ['RCV-001', 'LOF-003'],
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
   sharesFaults: true,
 

@@ -43,7 +43,7 @@ export default defineCase({
   id: 'log/written-after-recovery',
   why: 'A broker that skips the damaged end of a log, and does not remove it, loses all later records at its next start.',
   ...facts,
-  needs: ['lifecycle', 'crash', 'powerLoss'],
+  needs: ['restart', 'kill', 'powerLoss'],
 
   async run(context) {
     const { cluster } = context;
@@ -57,7 +57,7 @@ export default defineCase({
   fallback: {
     cannotMeet: ['RCV-037'],
     ...facts,
-    needs: ['lifecycle', 'crash', 'disk'],
+    needs: ['restart', 'kill', 'dataDir'],
     run: async (context) =>
       await writeAfter(context, 'torn', async (leader, topic) => {
         await context.cluster.restart(leader, 'kill', async (disk) => {

@@ -18,7 +18,7 @@ export default defineCase({
   checks: ['MARK-007'],
   nodes: 3,
   down: 1,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   apis: { ...transactionApis, ...electingApis },
 

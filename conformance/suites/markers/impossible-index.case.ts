@@ -9,7 +9,7 @@ export default defineCase({
   id: 'markers/impossible-index',
   why: 'Errors in a transaction index would not be noticed after the log is loaded.',
   checks: ['MARK-020'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: markersApi,
   config: verificationOff,
   destructive: true,

@@ -20,7 +20,7 @@ export default defineCase({
   id: 'markers/lost-transaction-index',
   why: 'After a kill the broker finds aborted and open transactions in the log, regardless of its transaction indexes.',
   checks: ['MARK-018', 'MARK-019'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: markersApi,
   config: {
     ...verificationOff,

@@ -18,7 +18,7 @@ export default defineCase({
   id: 'markers/restart-with-several-topics',
   why: 'State that is stored by producer or by partition number, without the topic, looks correct while only one topic is written.',
   checks: ['MARK-018', 'MARK-019', 'IDM-007'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: transactionApis,
   axes: { how: ['clean', 'kill'] },
   destructive: true,

@@ -45,7 +45,7 @@ export default defineCase({
   id: 'markers/restarts',
   why: 'Aborted and open transactions must be the same after a restart.',
   checks: ['MARK-018', 'MARK-019'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: transactionApis,
   axes: { how: ['clean', 'kill'] },
   destructive: true,

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'markers/snapshot',
   why: 'After a clean stop the producer state is read from the snapshot only.',
   checks: ['MARK-017'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: markersApi,
   config: verificationOff,
   destructive: true,

@@ -30,7 +30,7 @@ export default defineCase({
   id: 'markers/transaction-index',
   why: 'Fetch lists aborted transactions from this index. Without an entry, consumers would read aborted records.',
   checks: ['MARK-016'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: markersApi,
   config: verificationOff,
   minEvidence: { entries: 4, segments: 2 },

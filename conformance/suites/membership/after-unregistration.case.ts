@@ -10,7 +10,7 @@ export default defineCase({
   checks: ['REG-045', 'ELE-010'],
   since: '3.9',
   controllers: 1,
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { UnregisterBroker: 0, ElectLeaders: 1, Metadata: 10 },
   config: { 'broker.session.timeout.ms': '9000' },
   destructive: true,

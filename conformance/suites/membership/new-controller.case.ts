@@ -15,7 +15,7 @@ export default defineCase({
   checks: ['GUA-061', 'REG-044'],
   nodes: 2,
   controllers: 3,
-  needs: ['controllers', 'crash'],
+  needs: ['controllers', 'kill'],
   apis: { CreateTopics: 1, DeleteTopics: 0, Metadata: 7 },
   optionalConfig: { 'broker.session.timeout.ms': String(sessionTimeoutMs) },
   destructive: true,
@@ -52,7 +52,7 @@ export default defineCase({
   fallback: {
     checks: ['REG-044'],
     nodes: 3,
-    needs: ['crash'],
+    needs: ['kill'],
     destructive: true,
 
     async run(context) {

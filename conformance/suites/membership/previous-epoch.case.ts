@@ -13,7 +13,7 @@ export default defineCase({
   checks: ['REG-013'],
   since: '4.1',
   controllers: 1,
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   destructive: true,
 
   async run(context) {

@@ -15,7 +15,7 @@ export default defineCase({
   nodes: 2,
   controllers: 3,
   config: { 'broker.session.timeout.ms': String(sessionMs) },
-  needs: ['crash', 'time'],
+  needs: ['kill', 'time'],
   destructive: true,
   minEvidence: { looks: 1 },
 

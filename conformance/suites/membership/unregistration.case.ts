@@ -8,7 +8,7 @@ export default defineCase({
   why: 'A permanently removed broker would stay registered and block feature upgrades.',
   checks: ['REG-040', 'REG-041', 'ELE-033'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   apis: { UnregisterBroker: 0, DescribeCluster: 2 },
 
@@ -19,7 +19,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [brokerId, stays] });
     await untilInSync(client, topic, [stays, brokerId]);
     // A killed broker still leads when it is unregistered.
-    const isKilled = enforces('ELE-033') && offers('crash');
+    const isKilled = enforces('ELE-033') && offers('kill');
     await cluster.stop(brokerId, isKilled ? 'kill' : 'clean');
     const unregister = async () => (await client.call('UnregisterBroker', 0, { brokerId })).errorCode;
     const eventualState = async (wanted: string) =>

@@ -27,7 +27,7 @@ export default defineCase({
   checks: ['REG-043', 'TOP-010'],
   nodes: 3,
   controllers: 1,
-  needs: ['controllers', 'pause', 'lifecycle'],
+  needs: ['controllers', 'pause', 'restart'],
   apis: { ...partitionApis, DeleteTopics: 0 },
   config: { 'metadata.log.max.record.bytes.between.snapshots': '1000', 'metadata.max.retention.bytes': '1' },
   destructive: true,

@@ -31,7 +31,7 @@ export default defineCase({
   id: 'metadata-snapshots/at-rest',
   why: 'Nodes that load a snapshot must agree with nodes that have read the log.',
   checks: [...looksAt, 'SNP-006'],
-  needs: ['disk', 'lifecycle', 'config'],
+  needs: ['dataDir', 'restart', 'config'],
   config: { 'metadata.log.max.record.bytes.between.snapshots': '2000' },
   destructive: true,
   minEvidence: { snapshots: 2 },

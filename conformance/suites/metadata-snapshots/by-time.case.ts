@@ -12,7 +12,7 @@ export default defineCase({
   id: 'metadata-snapshots/by-time',
   why: 'In a cluster with few changes, snapshots are created and deleted by age alone.',
   checks: ['SNP-006', 'SNP-007', 'SNP-011'],
-  needs: ['disk', 'config'],
+  needs: ['dataDir', 'config'],
   apis: { IncrementalAlterConfigs: 0 },
   config: {
     'metadata.log.max.snapshot.interval.ms': String(intervalMs),

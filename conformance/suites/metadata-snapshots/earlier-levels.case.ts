@@ -37,7 +37,7 @@ export default defineCase({
   since: '4.0',
   controllers: 1,
   config: fakeBrokerConfig,
-  needs: ['disk', 'crash'],
+  needs: ['dataDir', 'kill'],
   destructive: true,
 
   async run(context) {

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'metadata-snapshots/old-snapshots',
   why: 'The metadata of a cluster with many changes must not fill the disk.',
   checks: ['SNP-007'],
-  needs: ['disk', 'lifecycle', 'config'],
+  needs: ['dataDir', 'restart', 'config'],
   config: { 'metadata.log.max.record.bytes.between.snapshots': '1000', 'metadata.max.retention.bytes': '1' },
   destructive: true,
 

@@ -75,7 +75,7 @@ export default defineCase({
     IncrementalAlterConfigs: 0,
     DescribeConfigs: 1,
   },
-  needs: ['config', 'lifecycle', 'crash', 'wipe'],
+  needs: ['config', 'restart', 'kill', 'wipe'],
   config: {
     'broker.session.timeout.ms': '600000',
     'metadata.log.max.record.bytes.between.snapshots': '1000',

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'After a restart a client finds the same cluster id, topic id and no lower leader epoch.',
   checks: ['META-008', 'META-014'],
   apis: { Metadata: 2 },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
   axes: { how: ['clean', 'kill'] },

@@ -7,7 +7,7 @@ export default defineCase({
   why: 'An administrator finds the brokers that are down, and a client does not connect to them.',
   checks: ['META-022'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
   apis: { DescribeCluster: 2 },

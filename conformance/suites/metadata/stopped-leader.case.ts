@@ -6,7 +6,7 @@ export default defineCase({
   why: 'Clients look up the leader and the controller in the list of brokers, even while a broker is down.',
   checks: ['META-013', 'META-017'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { Metadata: 1 },
   destructive: true,
   sharesFaults: true,

@@ -71,7 +71,7 @@ export default defineCase({
   since: '3.9',
   until: '4.0',
   controllers: 1,
-  needs: ['zookeeper', 'migration', 'listen', 'disk'],
+  needs: ['zookeeper', 'migration', 'listen', 'dataDir'],
   destructive: true,
 
   async run(context) {

@@ -26,7 +26,7 @@ export default defineCase({
   id: 'offsets/across-restarts',
   why: 'After several leader changes a follower finds the offset at which the logs diverge.',
   checks: ['OLE-001', 'OLE-002', 'OLE-003', 'LOF-005', 'LOF-009', 'LOF-011', 'OLE-006', 'FET-010', 'OLE-008'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { OffsetForLeaderEpoch: 2, Metadata: 7, ListOffsets: 4, Fetch: 9 },
   destructive: true,
   sharesFaults: true,

@@ -11,7 +11,7 @@ export default defineCase({
   why: 'After an election, the latest offset must not be lower than an offset that a consumer has already read.',
   checks: ['LOF-016'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run(context) {

@@ -8,7 +8,7 @@ export default defineCase({
   why: 'A consumer validates its position with the leader epoch that ListOffsets has returned with it.',
   checks: ['LOF-017', 'LOF-003'],
   apis: { ListOffsets: 4, DeleteRecords: 0 },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
 

@@ -7,7 +7,7 @@ export default defineCase({
   why: 'A broker may keep a group id rightly in its memory, and write or load it in another encoding.',
   checks: ['WIRE-026'],
   apis: offsetApis,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run(context) {

@@ -19,7 +19,7 @@ export default defineCase({
   since: '4.1',
   controllers: 3,
   config: patient,
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
 
   async run(context) {

@@ -10,7 +10,7 @@ export default defineCase({
   why: 'Administrators must be able to work while controllers fail, as long as a majority is left.',
   checks: ['QUO-062'],
   controllers: 3,
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
   minEvidence: { replaced: rounds },
 

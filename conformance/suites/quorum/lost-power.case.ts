@@ -14,7 +14,7 @@ export default defineCase({
   why: 'After a power loss of all voters, the two former followers are a majority, and may elect one of them.',
   checks: ['QUO-095'],
   controllers: 3,
-  needs: ['crash', 'powerLoss'],
+  needs: ['kill', 'powerLoss'],
   destructive: true,
 
   async run(context) {

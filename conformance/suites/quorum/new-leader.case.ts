@@ -10,7 +10,7 @@ export default defineCase({
   checks: ['QUO-079', 'QUO-005', 'QUO-006'],
   since: '4.1',
   controllers: 3,
-  needs: ['crash', 'listen', 'config'],
+  needs: ['kill', 'listen', 'config'],
   config: patient,
   destructive: true,
 

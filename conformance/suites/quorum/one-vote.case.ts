@@ -9,7 +9,7 @@ export default defineCase({
   why: 'Two leaders in one epoch would write two logs, and each would assume that it has a majority.',
   checks: ['QUO-055', 'QUO-056'],
   controllers: 3,
-  needs: ['pause', 'crash'],
+  needs: ['pause', 'kill'],
   // Without records that the controller writes only to show that it is there: the end of the log is known.
   config: { 'metadata.max.idle.interval.ms': '0' },
   destructive: true,

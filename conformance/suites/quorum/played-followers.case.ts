@@ -39,7 +39,7 @@ export default defineCase({
     'QUO-091',
   ],
   ...withFakeQuorum,
-  needs: ['listen', 'disk', 'crash'],
+  needs: ['listen', 'dataDir', 'kill'],
 
   async run(context) {
     const quorum = await FakeQuorum.open(context);

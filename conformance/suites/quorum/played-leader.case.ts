@@ -43,7 +43,7 @@ export default defineCase({
     'SNP-009',
   ],
   ...withFakeQuorum,
-  needs: ['listen', 'disk', 'crash'],
+  needs: ['listen', 'dataDir', 'kill'],
 
   async run(context) {
     const { client, topicName } = context;

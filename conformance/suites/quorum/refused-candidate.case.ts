@@ -23,7 +23,7 @@ export default defineCase({
   why: 'A voter that lacks committed records requests votes like any other, and must handle getting none.',
   checks: ['QUO-072', 'QUO-007'],
   controllers: 3,
-  needs: ['crash', 'config'],
+  needs: ['kill', 'config'],
   destructive: true,
 
   async run(context) {

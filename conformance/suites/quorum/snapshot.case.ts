@@ -16,7 +16,7 @@ export default defineCase({
   why: 'A new node gets the state of the cluster from a snapshot, however large that is.',
   checks: ['QUO-059', 'QUO-060', 'QUO-066'],
   controllers: 3,
-  needs: ['disk'],
+  needs: ['dataDir'],
   config: { ...patient, 'metadata.log.max.record.bytes.between.snapshots': '2000' },
   destructive: true,
   minEvidence: { pieces: 2, refused: 8 },

@@ -15,7 +15,7 @@ export default defineCase({
   why: 'In a rolling restart the cluster must not be without a controller until a timeout passes.',
   checks: ['QUO-074'],
   controllers: 3,
-  needs: ['lifecycle', 'pause', 'config'],
+  needs: ['restart', 'pause', 'config'],
   // Longer than the case waits: only EndQuorumEpoch can cause an election.
   config: { 'controller.quorum.fetch.timeout.ms': '600000' },
   destructive: true,

@@ -19,7 +19,7 @@ export default defineCase({
   why: 'A leader that fails with unreplicated records rejoins a quorum that has different records at those offsets.',
   checks: ['QUO-073', 'QUO-003'],
   controllers: 3,
-  needs: ['crash', 'config'],
+  needs: ['kill', 'config'],
   // The leader must not give up before it has appended the records.
   config: patient,
   destructive: true,

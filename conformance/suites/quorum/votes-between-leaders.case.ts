@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A voter that asks for pre-votes must remember its leader and its vote, or an epoch can get two leaders.',
   checks: ['QUO-055', 'QUO-056', 'QUO-082', 'QUO-093'],
   ...withFakeQuorum,
-  needs: ['listen', 'crash'],
+  needs: ['listen', 'kill'],
 
   async run(context) {
     const quorum = await FakeQuorum.join(context);

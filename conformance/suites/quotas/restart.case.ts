@@ -16,7 +16,7 @@ export default defineCase({
   why: 'Quotas are needed most when all clients catch up after a restart.',
   checks: ['QTA-031'],
   apis: trafficApis,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
   sharesFaults: true,
 

@@ -9,7 +9,7 @@ export default defineCase({
   checks: ['RAS-015'],
   nodes: 3,
   down: 2,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
   destructive: true,
 

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'Operators add a broker first, and decide later which partitions move to it.',
   checks: ['RAS-012'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run({ client, cluster, expect, topicName, untestable, eachExample }) {

@@ -15,7 +15,7 @@ export default defineCase({
   // Earlier releases refuse a write to a partition with fewer replicas than min.insync.replicas.
   since: '3.7',
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { AlterPartitionReassignments: 0 },
   destructive: true,
   mayDamage: true,

@@ -11,7 +11,7 @@ export default defineCase({
   since: '4.3',
   nodes: 3,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0, DescribeLogDirs: 1 },
-  needs: ['crash'],
+  needs: ['kill'],
   destructive: true,
 
   async run(context) {

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'records/log-file',
   why: 'Other tools read the batches of a log file from the first byte to the last.',
   checks: ['BAT-006'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   minEvidence: { batches: 5 },
 
   async run({ client, cluster, expect, evidence, topicName }) {

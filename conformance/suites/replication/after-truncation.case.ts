@@ -18,7 +18,7 @@ export default defineCase({
   why: 'Checkpoints that cover truncated records would be applied to the records that replace them.',
   checks: ['LEC-002', 'REP-003'],
   nodes: 3,
-  needs: ['links', 'disk'],
+  needs: ['partition', 'dataDir'],
   // The follower that gets nothing must stay in the ISR.
   config: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,

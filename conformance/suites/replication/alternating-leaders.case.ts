@@ -108,7 +108,7 @@ export default defineCase({
   why: 'Two replicas that alternated as leader while disconnected each have epochs that the other lacks, and their logs must still converge.',
   checks: ['REP-001', 'REP-027'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   optionalConfig: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
 

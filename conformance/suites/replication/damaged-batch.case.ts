@@ -11,7 +11,7 @@ export default defineCase({
   why: 'A disk that returns wrong bytes must not spread them to the replicas that still have the right ones.',
   checks: ['REP-004'],
   nodes: 3,
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { AlterPartitionReassignments: 0 },
   destructive: true,
   minEvidence: { refused: 1, repaired: 1 },

@@ -27,7 +27,7 @@ export default defineCase({
   id: 'replication/diverging-epoch',
   why: 'A reader whose last records are not in the log would continue after records that it has never seen.',
   checks: ['REP-010'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { Metadata: 7 },
   axes: { version: { api: 'Fetch', from: 12 } },
   destructive: true,

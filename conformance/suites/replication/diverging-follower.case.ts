@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A replica that returns after an election must learn where its log differs, and fetch the records from that offset on.',
   checks: ['REP-008', 'REP-010'],
   nodes: 3,
-  needs: ['links'],
+  needs: ['partition'],
   config: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
   minEvidence: { diverging: 2, uncommitted: 1 },

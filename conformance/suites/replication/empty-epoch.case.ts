@@ -8,7 +8,7 @@ export default defineCase({
   why: 'A leader epoch without records reaches no follower. Its leader must drop it when it follows, although it has no record to truncate.',
   checks: ['GUA-064'],
   nodes: 3,
-  needs: ['lifecycle', 'pause'],
+  needs: ['restart', 'pause'],
   destructive: true,
 
   async run(context) {

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'replication/epoch-of-a-leader',
   why: 'Followers query a new leader for the end offsets of earlier epochs, even before it has appended any record.',
   checks: ['LEC-001'],
-  needs: ['disk', 'lifecycle'],
+  needs: ['dataDir', 'restart'],
   apis: { Metadata: 7 },
   destructive: true,
   sharesFaults: true,

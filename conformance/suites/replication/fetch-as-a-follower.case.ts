@@ -9,7 +9,7 @@ export default defineCase({
   why: 'The leader derives the high watermark from fetch offsets. A wrong one loses acknowledged records.',
   checks: ['REP-008', 'REP-009', 'FEN-001'],
   nodes: 3,
-  needs: ['links'],
+  needs: ['partition'],
   // The follower that the client plays must stay in the ISR.
   config: { 'replica.lag.time.max.ms': '300000' },
   apis: { Fetch: 15 },

@@ -25,7 +25,7 @@ export default defineCase({
   why: 'Producer state that was saved before a truncation must not be loaded when the log has grown past its offset again.',
   checks: ['REP-027'],
   nodes: 3,
-  needs: ['links', 'lifecycle', 'crash'],
+  needs: ['partition', 'restart', 'kill'],
   apis: { InitProducerId: 0, Produce: 3, IncrementalAlterConfigs: 0 },
   waitsFor: ['compaction'],
   // The follower that gets nothing must stay in the ISR.

@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['GUA-013'],
   nodes: 3,
   controllers: 1,
-  needs: ['controllers', 'links', 'lifecycle'],
+  needs: ['controllers', 'partition', 'restart'],
   optionalConfig: {
     // The slow link must not end a session. A heartbeat times out after one interval.
     ...steadyBrokers,

@@ -29,7 +29,7 @@ export default defineCase({
   why: 'A follower that catches up can get more in one response than a segment or its index has room for.',
   checks: ['GUA-064'],
   nodes: 3,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { ...partitionApis, IncrementalAlterConfigs: 0 },
   axes: { limit: ['bytes', 'index'] },
   destructive: true,

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'A partition must be able to move to another broker after records were deleted, and leave nothing behind.',
   checks: ['REP-006', 'REP-007'],
   nodes: 3,
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { DeleteRecords: 0, AlterPartitionReassignments: 0 },
   minEvidence: { moved: 1 },
 

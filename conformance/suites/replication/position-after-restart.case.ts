@@ -8,7 +8,7 @@ export default defineCase({
   why: 'A follower that forgets its last leader epoch in a restart seems to have diverged, and removes committed records.',
   checks: ['REP-011'],
   controllers: 1,
-  needs: ['listen', 'lifecycle'],
+  needs: ['listen', 'restart'],
   apis: { UnregisterBroker: 0 },
   config: fakeBrokerConfig,
   destructive: true,

@@ -8,7 +8,7 @@ export default defineCase({
   why: 'Removed records that return after a power loss seem to belong to the new leader epoch, so no leader detects them.',
   checks: ['REP-031'],
   nodes: 3,
-  needs: ['lifecycle', 'crash', 'powerLoss'],
+  needs: ['restart', 'kill', 'powerLoss'],
   destructive: true,
 
   async run(context) {

@@ -12,7 +12,7 @@ export default defineCase({
   why: 'All replicas must return the same record for an offset, even after a leader failed with unreplicated records.',
   checks: ['REP-001'],
   nodes: 3,
-  needs: ['crash', 'pause'],
+  needs: ['kill', 'pause'],
   // Followers that get nothing must stay in the ISR until the leader is killed.
   optionalConfig: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,

@@ -40,7 +40,7 @@ export default defineCase({
   fallback: {
     checks: ['REP-002'],
     nodes: 3,
-    needs: ['crash'],
+    needs: ['kill'],
     apis: { DeleteRecords: 0 },
     destructive: true,
 

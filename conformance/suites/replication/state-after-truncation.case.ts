@@ -71,7 +71,7 @@ export default defineCase({
   checks: ['REP-019', 'REP-020', 'LEC-002', ...inspected],
   since: '3.9',
   controllers: 1,
-  needs: ['listen', 'disk', 'lifecycle'],
+  needs: ['listen', 'dataDir', 'restart'],
   apis: { Fetch: 11, DescribeProducers: 0 },
   config: fakeBrokerConfig,
   destructive: true,

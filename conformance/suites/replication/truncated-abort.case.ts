@@ -13,7 +13,7 @@ export default defineCase({
   why: 'A replica that remembers an abort marker which it has removed makes consumers drop committed records.',
   checks: ['REP-027'],
   nodes: 3,
-  needs: ['crash', 'pause'],
+  needs: ['kill', 'pause'],
   apis: { ...markersApi, ...transactionApis, ...electingApis },
   optionalConfig: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,

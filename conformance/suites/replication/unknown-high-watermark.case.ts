@@ -24,7 +24,7 @@ export default defineCase({
   why: 'A follower learns later than its leader that a record is committed. It must keep the record when the leader changes.',
   checks: ['REP-001'],
   nodes: 3,
-  needs: ['crash', 'links', 'disk'],
+  needs: ['kill', 'partition', 'dataDir'],
   // A follower that gets nothing must stay in the ISR.
   config: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
@@ -70,7 +70,7 @@ export default defineCase({
 
   fallback: {
     nodes: 3,
-    needs: ['crash', 'pause'],
+    needs: ['kill', 'pause'],
     axes: { elections: [1, 2] },
     destructive: true,
 

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'retention/below-log-start',
   why: 'DeleteRecords only moves the log start offset, and retention frees the disk space.',
   checks: ['RET-010'],
-  needs: ['disk'],
+  needs: ['dataDir'],
   apis: { DeleteRecords: 0 },
   waitsFor: ['retention'],
 

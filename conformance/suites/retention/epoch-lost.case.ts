@@ -8,7 +8,7 @@ export default defineCase({
   id: 'retention/epoch-lost',
   why: 'A follower may request a leader epoch whose records were deleted by retention.',
   checks: ['OLE-005'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { DeleteRecords: 0, OffsetForLeaderEpoch: 2 },
   destructive: true,
   sharesFaults: true,

@@ -12,7 +12,7 @@ export default defineCase({
   id: 'retention/expired-stay-deleted',
   why: 'Records deleted by retention must not reappear after a restart or a kill.',
   checks: ['RET-007'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   waitsFor: ['retention'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,

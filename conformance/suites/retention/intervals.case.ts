@@ -26,7 +26,7 @@ export default defineCase({
   why: 'Each retention check covers all logs. The files of a deleted topic are removed after a short delay, freeing disk space.',
   checks: ['RET-013', 'LOG-019'],
   since: '3.9',
-  needs: ['config', 'disk'],
+  needs: ['config', 'dataDir'],
   apis: { DeleteTopics: 0 },
   config: {
     'log.retention.check.interval.ms': String(intervalMs),

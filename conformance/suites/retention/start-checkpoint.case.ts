@@ -30,7 +30,7 @@ export default defineCase({
   id: 'retention/start-checkpoint',
   why: 'Once the log start offset is in its checkpoint, deleted records do not return after a kill.',
   checks: ['DRC-002'],
-  needs: ['disk', 'lifecycle', 'crash'],
+  needs: ['dataDir', 'restart', 'kill'],
   apis: { DeleteRecords: 0 },
   config,
   destructive: true,
@@ -60,7 +60,7 @@ export default defineCase({
 
   fallback: {
     cannotMeet: ['DRC-002'],
-    needs: ['crash'],
+    needs: ['kill'],
     apis: { DeleteRecords: 0, DeleteTopics: 0 },
     config: { ...config, 'log.initial.task.delay.ms': '200' },
     destructive: true,

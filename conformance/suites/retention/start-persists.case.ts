@@ -9,7 +9,7 @@ export default defineCase({
   id: 'retention/start-persists',
   why: 'Deleted records must not return after a restart.',
   checks: ['RET-007', 'DRC-002'],
-  needs: ['lifecycle'],
+  needs: ['restart'],
   apis: { DeleteRecords: 0 },
   destructive: true,
   sharesFaults: true,

@@ -19,7 +19,7 @@ export default defineCase({
   why: 'A follower could never get records that its leader deletes before it has them.',
   checks: ['RET-003'],
   nodes: 3,
-  needs: ['links', 'controllers'], // A controller that is cut off could not create the other topics.
+  needs: ['partition', 'controllers'], // A controller that is cut off could not create the other topics.
   apis: { AlterPartitionReassignments: 0 },
   waitsFor: ['retention'],
   // The follower that gets nothing must stay in the ISR.

@@ -7,5 +7,5 @@ export default defineCase({
   why: 'A broker that is cut off keeps running and serving clients, without knowing what the others decide.',
   ...situationCase(needsOf.links),
   // One of three nodes that is cut off leaves a majority in every design.
-  fallback: situationCase(['crash', 'isolate'], ['isolated']),
+  fallback: situationCase(['kill', 'isolate'], ['isolated']),
 });

@@ -6,6 +6,6 @@ import { otherSettings } from '../../testkit/cluster/other-settings.ts';
 export default defineCase({
   id: 'situations/pairs',
   why: 'Many bugs need an operation during a fault, or two faults in a row.',
-  ...situationCase(['crash', 'pause', 'lifecycle'], pairs),
+  ...situationCase(['kill', 'pause', 'restart'], pairs),
   optionalConfig: { ...frequentWork, ...otherSettings },
 });

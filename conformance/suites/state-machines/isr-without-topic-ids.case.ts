@@ -6,7 +6,7 @@ export default defineCase({
   why: 'A cluster keeps its old protocol version until all brokers are upgraded.',
   checks: ['STM-017'],
   nodes: 2,
-  needs: ['zookeeper', 'crash'],
+  needs: ['zookeeper', 'kill'],
   config: { 'inter.broker.protocol.version': '2.7' },
   destructive: true,
 

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'A broker that opens the directory learns only from the checkpoints that the log begins before its first file.',
   checks: ['TIR-051', 'TIR-029'],
   since: '3.9',
-  needs: ['remote', 'disk', 'lifecycle'],
+  needs: ['remote', 'dataDir', 'restart'],
   apis: { DeleteRecords: 0, ListOffsets: 9 },
   destructive: true,
 

@@ -15,7 +15,7 @@ export default defineCase({
   why: 'The cache is not synced, so a crash can leave some files of a segment, with any content.',
   checks: ['TIR-038'],
   since: '3.9',
-  needs: ['remote', 'disk', 'lifecycle'],
+  needs: ['remote', 'dataDir', 'restart'],
   destructive: true,
   minEvidence: { damaged: 1 },
 

@@ -8,7 +8,7 @@ export default defineCase({
   why: 'A remote segment keeps its deleted records until the log start offset has passed all of them.',
   checks: ['TIR-059'],
   since: '3.9',
-  needs: ['remote', 'lifecycle', 'crash'],
+  needs: ['remote', 'restart', 'kill'],
   apis: { DeleteRecords: 0 },
   destructive: true,
 

@@ -8,7 +8,7 @@ export default defineCase({
   why: 'Remote segments are found by leader epoch, and no local batch has the epochs of remote offsets.',
   checks: ['TIR-062'],
   since: '3.9',
-  needs: ['remote', 'disk', 'lifecycle'],
+  needs: ['remote', 'dataDir', 'restart'],
   destructive: true,
 
   async run(context) {

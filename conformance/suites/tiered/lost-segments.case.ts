@@ -10,7 +10,7 @@ export default defineCase({
   why: 'Remote segments cut off by an unclean election must not count toward retention, and must not remain forever.',
   checks: ['TIR-012', 'TIR-055'],
   since: '3.9',
-  needs: ['remote', 'objects', 'lifecycle'],
+  needs: ['remote', 'objects', 'restart'],
   nodes: 3,
   optionalConfig: quickUncleanElection,
   apis: { IncrementalAlterConfigs: 0 },

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'Only a producer snapshot tells that a transaction with a local marker began in the remote tier.',
   checks: ['TIR-060'],
   since: '3.9',
-  needs: ['remote', 'disk', 'lifecycle', 'crash'],
+  needs: ['remote', 'dataDir', 'restart', 'kill'],
   apis: { Fetch: 4, InitProducerId: 0 },
   destructive: true,
   minEvidence: { removed: 1 },

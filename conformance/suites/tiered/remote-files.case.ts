@@ -14,7 +14,7 @@ export default defineCase({
   why: 'Every replica reads the copy that one of them has made.',
   checks: ['TIR-050'],
   since: '3.9',
-  needs: ['remote', 'objects', 'disk'],
+  needs: ['remote', 'objects', 'dataDir'],
   apis: { ListOffsets: 9, InitProducerId: 0 },
 
   async run(context) {

@@ -45,7 +45,7 @@ export default defineCase({
   why: 'After a start the disk shows only the local records, and the list of the remote ones takes a while to load.',
   checks: ['TIR-039', 'TIR-040'],
   since: '3.9',
-  needs: ['remote', 'lifecycle'],
+  needs: ['remote', 'restart'],
   apis: { ListOffsets: 1, DeleteRecords: 0 },
   destructive: true,
 
@@ -56,7 +56,7 @@ export default defineCase({
     await deleteRecords(client, trimmed.name, 7n);
     await afterTiering(context);
 
-    for (const how of offers('crash') ? (['clean', 'kill'] as const) : (['clean'] as const)) {
+    for (const how of offers('kill') ? (['clean', 'kill'] as const) : (['clean'] as const)) {
       // With several replicas the leadership moves, so all of them are restarted once.
       const { replicas } = await partitionState(client, whole.name);
       for (const node of how === 'clean' ? replicas : [await client.leaderOf(whole.name)]) {

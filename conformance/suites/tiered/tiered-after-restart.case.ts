@@ -8,7 +8,7 @@ export default defineCase({
   why: 'After a restart the indexes of a segment come from files: those that are copied, and those of the remote tier.',
   checks: ['TIR-026', 'TIR-031'],
   since: '3.9',
-  needs: ['remote', 'lifecycle'],
+  needs: ['remote', 'restart'],
   apis: { Fetch: 4, ListOffsets: 1, InitProducerId: 0, IncrementalAlterConfigs: 0 },
   destructive: true,
 

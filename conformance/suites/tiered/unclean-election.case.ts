@@ -8,7 +8,7 @@ export default defineCase({
   why: 'After an unclean election the remote tier has two sets of records for the same offsets.',
   checks: ['TIR-047'],
   since: '3.9',
-  needs: ['remote', 'lifecycle'],
+  needs: ['remote', 'restart'],
   nodes: 3,
   down: 2,
   optionalConfig: quickUncleanElection,

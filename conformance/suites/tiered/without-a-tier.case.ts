@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { remoteTierSetting } from '../../driver/subject/operations.ts';
+import { remoteTierSetting } from '../../driver/subject/subject.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { expectTrials } from './settings-table.ts';
 

@@ -176,7 +176,7 @@ export default defineCase({
   why: 'In a rolling restart each broker is offline once while transactions are open.',
   checks: ['TXN-041', 'TXN-042'],
   apis: { ...transactionApis, ...groupOffsetApis },
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   optionalConfig: fixedCoordinator,
   nodes: 3,
   destructive: true,

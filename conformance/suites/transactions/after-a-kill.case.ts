@@ -35,7 +35,7 @@ export default defineCase({
   why: 'A transaction that was reported as successful must not be partly applied after its coordinator crashes.',
   checks: ['TXN-011'],
   apis: transactionApis,
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   optionalConfig: fixedCoordinator,
   nodes: 2,
   destructive: true,

@@ -41,7 +41,7 @@ export default defineCase({
   why: 'With an epoch for each transaction, a busy producer uses up its epochs within an hour.',
   checks: ['TXN-039', 'TXN-008', 'TXN-028', 'TXN-004', 'TXN-010'],
   apis: { ...transactionApis, InitProducerId: 3 },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
   destructive: true,
 

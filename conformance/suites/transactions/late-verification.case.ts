@@ -20,7 +20,7 @@ export default defineCase({
   checks: ['TXN-052'],
   since: '3.9',
   nodes: 3,
-  needs: ['links', 'crash', 'controllers'],
+  needs: ['partition', 'kill', 'controllers'],
   apis: transactionApis,
   destructive: true,
 

@@ -59,7 +59,7 @@ export default defineCase({
   checks: ['TXN-020'],
   since: '3.0',
   apis: transactionApis,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   optionalConfig: fixedCoordinator,
   nodes: 3, // A coordinator that replicates its state needs two of them.
   destructive: true,
@@ -116,7 +116,7 @@ export default defineCase({
     }).equals(['a0', 'c0']);
 
     // A coordinator without followers sends the marker at once, while a killed broker is still the leader.
-    if (!context.offers('crash') || !('transaction.state.log.replication.factor' in context.config)) return;
+    if (!context.offers('kill') || !('transaction.state.log.replication.factor' in context.config)) return;
     await producer.add(topic);
     await producer.write(topic, 'd');
     await cluster.stop(leader, 'kill');

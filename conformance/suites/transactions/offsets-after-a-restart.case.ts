@@ -18,7 +18,7 @@ export default defineCase({
   why: 'A broker that saves its open transactions when it shuts down has to save their offsets too.',
   checks: ['TXN-054'],
   apis: { ...transactionApis, ...groupOffsetApis },
-  needs: ['lifecycle'],
+  needs: ['restart'],
   destructive: true,
 
   async run(context) {

@@ -17,7 +17,7 @@ export default defineCase({
   id: 'transactions/raised-epochs',
   why: 'A request of a completed transaction that was delayed in the network must not affect the next one.',
   checks: ['TXN-015', 'TXN-016'],
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   since: '4.0',
   apis: { ...transactionApis, EndTxn: endVersion, Produce: produceVersion, UpdateFeatures: 1 },
   // The feature stays raised, so no other case may share the cluster.

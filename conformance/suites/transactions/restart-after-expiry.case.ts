@@ -14,7 +14,7 @@ export default defineCase({
   why: 'A coordinator that cannot load the tombstone of an expired id loses all transactions after it.',
   checks: ['TXN-011'],
   since: '3.0',
-  needs: ['crash'],
+  needs: ['kill'],
   apis: { ...transactionApis, DescribeTransactions: 0 },
   config: {
     'transactional.id.expiration.ms': '2000',

@@ -22,7 +22,7 @@ export default defineCase({
   checks: ['TXN-027', 'TXN-010'],
   since: '3.0',
   apis: { ...transactionApis, ...groupOffsetApis, DescribeTransactions: 0 },
-  needs: ['lifecycle', 'crash'],
+  needs: ['restart', 'kill'],
   optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
   destructive: true,
 

@@ -14,7 +14,7 @@ export default defineCase({
   why: 'If a restarted coordinator forgets an open transaction, READ_COMMITTED consumers never get past it.',
   checks: ['TXN-010'],
   apis: transactionApis,
-  needs: ['lifecycle'],
+  needs: ['restart'],
   optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
   trigger: 'node-loss',
   destructive: true,

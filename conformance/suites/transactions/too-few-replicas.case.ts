@@ -24,7 +24,7 @@ export default defineCase({
   checks: ['TXN-043'],
   since: '3.0',
   apis: { ...transactionApis, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
-  needs: ['config', 'lifecycle'],
+  needs: ['config', 'restart'],
   config: {
     'transaction.state.log.num.partitions': '1',
     'transaction.state.log.replication.factor': '2',

@@ -10,7 +10,7 @@ export default defineCase({
   id: 'zookeeper-membership/changes-while-away',
   why: 'A broker gets no notifications from ZooKeeper while it has no session.',
   checks: ['MEM-014'],
-  needs: ['zookeeper', 'links'],
+  needs: ['zookeeper', 'partition'],
   config: { 'zookeeper.session.timeout.ms': '6000' },
   destructive: true,
 

@@ -12,7 +12,7 @@ const kind = 'lost-write-responses';
 
 export const withLostWrites = {
   nodes: 3,
-  needs: ['zookeeper', 'links', 'lifecycle'],
+  needs: ['zookeeper', 'partition', 'restart'],
   apis: partitionApis,
   destructive: true,
   minEvidence: { 'lost responses': 1 },

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'zookeeper-membership/second-process',
   why: 'Two processes with one broker id would both act as the leader of the same partitions.',
   checks: ['MEM-004', 'MEM-005'],
-  needs: ['zookeeper', 'lifecycle'],
+  needs: ['zookeeper', 'restart'],
   destructive: true,
 
   async run(context) {

@@ -11,7 +11,7 @@ export default defineCase({
   why: 'A broker that restarts between two reads by the controller has no partitions until the controller sends them again.',
   checks: ['GUA-003'],
   nodes: 3,
-  needs: ['zookeeper', 'links', 'lifecycle'],
+  needs: ['zookeeper', 'partition', 'restart'],
   apis: partitionApis,
   // The controller must keep its session, and the broker must stop without waiting for it.
   config: { 'zookeeper.session.timeout.ms': '40000', 'controlled.shutdown.enable': 'false' },

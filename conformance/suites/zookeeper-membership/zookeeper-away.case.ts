@@ -13,7 +13,7 @@ export default defineCase({
   why: 'ZooKeeper is restarted for each upgrade, and the brokers must keep serving meanwhile.',
   checks: ['MEM-012'],
   nodes: 2,
-  needs: ['zookeeper', 'crash'],
+  needs: ['zookeeper', 'kill'],
   config: { 'zookeeper.session.timeout.ms': String(sessionTimeoutMs) },
   destructive: true,
 

@@ -147,7 +147,7 @@ export async function tryCuts(
   leader: number,
   followers: readonly number[],
 ): Promise<boolean> {
-  if (!context.offers('links') || context.cluster.linksCarryMetadata) return false;
+  if (!context.offers('partition') || context.cluster.linksCarryMetadata) return false;
   try {
     await cutAndProve(context, leader, followers);
     return true;

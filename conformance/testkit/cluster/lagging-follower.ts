@@ -20,8 +20,8 @@ import { partitionState, untilInSync } from './replicas.ts';
 import { storeAtLeader } from './replicated-topic.ts';
 
 /**
- * The needs of such a case. `links` would ask for links that carry no metadata, and every subject with links
- * has `isolate`.
+ * The needs of such a case. `partition` would ask for links that carry no metadata, and every subject with
+ * links has `isolate`.
  */
 export const withCutOffFollower = {
   nodes: 3,
@@ -57,7 +57,7 @@ export function controllersOf({ cluster }: CaseContext, { other }: LaggingRoles)
 
 /** Ends the case as untestable unless cutting one link stops a follower. It leaves no link cut. */
 export async function requireSingleCuts(context: CaseContext): Promise<void> {
-  if (!context.offers('links'))
+  if (!context.offers('partition'))
     untestable('capability', 'the case cuts single links; add partition under control');
   const { leader, follower } = await rolesBesideController(context);
   await cutAndProve(context, leader, [follower]);

@@ -53,7 +53,7 @@ export class LastingFaults {
    */
   async tryLinks(): Promise<void> {
     const [from, to] = this.#cluster.nodes;
-    if (this.#context.offers('links'))
+    if (this.#context.offers('partition'))
       this.hasLinks = await this.#isSupported('cut links', this.#cluster.mend(from!, to!));
   }
 

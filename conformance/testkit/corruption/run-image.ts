@@ -36,7 +36,7 @@ export function imageCase(id: string, why: string, images: readonly Image[]): Ca
     id,
     why,
     checks: [...new Set(images.map(({ requirement }) => requirement))],
-    needs: ['disk', 'lifecycle'],
+    needs: ['dataDir', 'restart'],
     apis: { InitProducerId: 0 },
     axes: { after: [...new Set(images.map(({ after }) => after))] },
     destructive: true,

@@ -8,7 +8,7 @@
 import { errorRow } from '../../../spec/protocol/errors.ts';
 import { UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { RemoteTier } from '../../driver/subject/operations.ts';
+import type { RemoteTier } from '../../driver/subject/subject.ts';
 import type { WaitLimits } from '../../driver/waits.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { segmentSetting } from '../records/segments.ts';

@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
-import { SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../../conformance/driver/subject/subject.ts';
 
 export type Input = readonly [
   kind: 'properties' | 'variables' | 'jaas' | 'key' | 'trust' | 'token',

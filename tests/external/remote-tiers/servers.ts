@@ -8,7 +8,7 @@ import { globSync, mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { freePorts, ManagedProcess } from '../../../adapters/common/processes.ts';
 import { cached, runTool } from '../../../cli/real-clients/tool-cache.ts';
-import { SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../../conformance/driver/subject/subject.ts';
 import { fromCondaForge } from '../../support/conda-forge.ts';
 
 type Variables = Readonly<Record<string, string>>;

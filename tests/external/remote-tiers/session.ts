@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ManagedProcess } from '../../../adapters/common/processes.ts';
-import { SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../../conformance/driver/subject/subject.ts';
 import { RawClient } from '../../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
 import type { StartedNode } from '../../../reference/hosts/node/launch/started-cluster.ts';

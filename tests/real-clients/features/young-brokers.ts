@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { claimsOf } from '../../../cli/run/run-subject.ts';
-import type { Subject } from '../../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../../conformance/driver/subject/subject.ts';
 import { type ExternalSubject, externalSubjects } from '../../../tools/products/external-subjects.ts';
 
 const names = ['tansu', 'kfake', 'krafka-fake', 'librdkafka-mock', 'librdkafka-mock-2.16'];

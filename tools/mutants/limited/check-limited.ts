@@ -8,7 +8,7 @@
  */
 
 import { digest } from '../../../conformance/driver/chance.ts';
-import { SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
+import { SubjectUnavailable } from '../../../conformance/driver/subject/subject.ts';
 import { hasRequiredGap } from '../../../conformance/judging/attempts.ts';
 import { isEnforced } from '../../../conformance/judging/claims.ts';
 import { isViolation } from '../../../conformance/judging/diagnosis/checks.ts';

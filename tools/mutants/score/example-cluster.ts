@@ -12,7 +12,9 @@ import { capabilitiesOf, topologyOf } from '../../../adapters/launch/cluster-han
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import { readSubjectFile } from '../../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../../cli/subjects/subject-settings.ts';
-import type { Capability, Operations, Subject } from '../../../conformance/driver/subject/operations.ts';
+import type { Capability } from '../../../conformance/driver/subject/capabilities.ts';
+import type { Operations } from '../../../conformance/driver/subject/operations.ts';
+import type { Subject } from '../../../conformance/driver/subject/subject.ts';
 import type { Claims } from '../../../conformance/judging/claims.ts';
 
 const folder = join(import.meta.dirname, '../../../examples/cluster');

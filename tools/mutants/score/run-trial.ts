@@ -3,7 +3,7 @@
  * reference.
  */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
-import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/subject.ts';
 import type { Claims } from '../../../conformance/judging/claims.ts';
 import { isViolation } from '../../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';

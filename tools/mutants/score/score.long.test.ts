@@ -111,7 +111,9 @@ test.for(['kraft', 'zk'])(
     expect(await subject.call('wire.open', { node: 4 })).toHaveProperty('unsupported');
     expect(await subject.call('wire.listen', {})).toHaveProperty('unsupported');
     expect(await subject.call('disk.list', { node: 1, path: '' })).toHaveProperty('unsupported');
-    expect([...subject.capabilities].filter((name) => /disk|listen|remote|accounts/.test(name))).toEqual([]);
+    expect([...subject.capabilities].filter((name) => /dataDir|listen|remote|accounts/.test(name))).toEqual(
+      [],
+    );
   },
 );
 

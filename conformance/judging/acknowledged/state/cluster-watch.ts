@@ -8,13 +8,8 @@
 import { limits } from '../../../driver/limits.ts';
 import { Permits } from '../../../driver/permits.ts';
 import type { BoundaryKind } from '../../../driver/subject/boundary-faults.ts';
-import type {
-  LostRange,
-  OperationName,
-  Operations,
-  PowerLoss,
-  Subject,
-} from '../../../driver/subject/operations.ts';
+import type { LostRange, OperationName, Operations, PowerLoss } from '../../../driver/subject/operations.ts';
+import type { Subject } from '../../../driver/subject/subject.ts';
 
 export interface ControlCall {
   readonly operation: OperationName;

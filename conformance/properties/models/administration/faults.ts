@@ -76,7 +76,7 @@ async function alternateLeaders(admin: AdminState, epochs: number, pattern: numb
     !servesStep(context, 'ElectLeaders')
   )
     return;
-  const isCut = context.offers('links') && !cluster.linksCarryMetadata;
+  const isCut = context.offers('partition') && !cluster.linksCarryMetadata;
   let pair: number[] = [];
   const onBothLinks = async (action: 'cut' | 'mend'): Promise<void> => {
     for (const [from, to] of isCut && pair.length === 2 ? [pair, pair.toReversed()] : [])

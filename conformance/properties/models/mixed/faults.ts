@@ -46,7 +46,7 @@ export async function runAtLeader(
 
 /** Whether the subject offers all that this fault needs. */
 const isOffered = ({ context }: Workload, { needs }: SituationDefinition): boolean =>
-  needs.every((need) => context.offers(need) || (need === 'links' && context.offers('isolate')));
+  needs.every((need) => context.offers(need) || (need === 'partition' && context.offers('isolate')));
 
 /** Defines the step that plays this fault, if the subject offers it. */
 const fault = (count: number, definition: SituationDefinition): StepKind<Workload> =>

@@ -9,9 +9,10 @@
 import { gzipSync } from 'node:zlib';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
-import type { Answer, ListenerChoice, OperationName, Subject } from '../../../driver/subject/operations.ts';
+import type { Answer, ListenerChoice, OperationName } from '../../../driver/subject/operations.ts';
 import { apiNameOf } from '../../../driver/subject/ranges.ts';
 import type { Session } from '../../../driver/subject/session.ts';
+import type { Subject } from '../../../driver/subject/subject.ts';
 import { foundDefaults } from '../../../driver/topics/defaults.ts';
 
 const mostCharacters = 8 * 1024 * 1024;

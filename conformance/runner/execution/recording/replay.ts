@@ -8,9 +8,11 @@
 import { gunzipSync } from 'node:zlib';
 import { deadlinesOf } from '../../../driver/deadlines.ts';
 import { AdapterError } from '../../../driver/library/subject.ts';
-import type { Capability, OperationName, Subject } from '../../../driver/subject/operations.ts';
+import type { Capability } from '../../../driver/subject/capabilities.ts';
+import type { OperationName } from '../../../driver/subject/operations.ts';
 import { usableRange } from '../../../driver/subject/ranges.ts';
 import type { Session } from '../../../driver/subject/session.ts';
+import type { Subject } from '../../../driver/subject/subject.ts';
 import type { RecordedCall, RecordedSession } from './recorder.ts';
 
 /** A record that cannot be read. */

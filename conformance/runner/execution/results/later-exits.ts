@@ -6,7 +6,7 @@
  */
 import type { CaseDefinition } from '../../../case.ts';
 import { withoutSecrets } from '../../../driver/security/secrets.ts';
-import type { NodeExit } from '../../../driver/subject/operations.ts';
+import type { NodeExit } from '../../../driver/subject/subject.ts';
 import type { CaseResult } from '../../../judging/result.ts';
 import type { Observed } from '../../../judging/timeline/timeline.ts';
 import { judge } from '../../../judging/verdict/attempt.ts';

@@ -8,7 +8,7 @@
  */
 
 import type { CaseDefinition } from '../../../case.ts';
-import type { Waits } from '../../../driver/subject/operations.ts';
+import type { Waits } from '../../../driver/subject/subject.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { EndedWait, Overdue } from '../../../driver/waits.ts';
 import { isViolation } from '../../../judging/diagnosis/checks.ts';
