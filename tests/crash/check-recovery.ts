@@ -57,7 +57,7 @@ function recovered(image: SimDisk, promises: readonly Promised[], now: History['
   const refused = manager.load(() => config, now);
   if (refused !== undefined) throw new BrokenPromise(`the start is refused: ${refused.refused}`);
   const [offline] = manager.offlineDirectories();
-  if (offline !== undefined) throw new BrokenPromise(`${manager.lastFault?.message}`);
+  if (offline !== undefined) throw new BrokenPromise(`${manager.lastDiskFault?.message}`);
   const seen: string[] = [];
   for (const promised of promises) seen.push(lookAt(manager, promised));
   for (const log of manager.logs()) {

@@ -9,7 +9,7 @@
  * Errors  `DiskFault`, which ends the node, as on a real host. Any other exception is a bug.
  */
 
-import { MetadataFault } from '../../reference/cluster/metadata/record-framing.ts';
+import { MetadataError } from '../../reference/cluster/metadata/record-framing.ts';
 import type { Now } from '../../reference/core/base/actor.ts';
 import { monotonicMs, wallMs } from '../../reference/core/base/ids.ts';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
@@ -86,7 +86,7 @@ export class Life {
       while (life.#giveTurns());
       return life;
     } catch (error) {
-      if (error instanceof DiskFault || error instanceof MetadataFault || error instanceof NodeUnavailable)
+      if (error instanceof DiskFault || error instanceof MetadataError || error instanceof NodeUnavailable)
         return error.message;
       throw error;
     }

@@ -9,6 +9,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Random } from '../../core/ports/random.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import { type Acl, type AclFilter, aclKey, groupAcls, patternKey } from '../../security/authorization/acl.ts';
 import {
   type AclResult,
@@ -26,8 +27,7 @@ import { randomUuid } from '../metadata/random-uuid.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { Controller } from './controller.ts';
 import type { Decision } from './decision.ts';
-import { batchFault } from './record-bounds.ts';
-import { type TopicFault, topicFault } from './topic-fault.ts';
+import { checkBatchSize } from './record-bounds.ts';
 
 /** An `AclStore` that writes its changes to the metadata log through the controller. */
 export const aclsInLog = (controller: Controller, random: Random): AclStore => ({
@@ -51,18 +51,18 @@ function decideCreateAcls(
   // ACL-020
   const fresh = new Map(acls.filter((acl) => !metadata.acls.has(acl)).map((acl) => [aclKey(acl), acl]));
   const records = [...fresh.values()].map((acl) => aclRecord(acl, random));
-  const fault =
+  const error =
     records.length > MAX_ACLS_PER_REQUEST
-      ? topicFault(errorCodes.POLICY_VIOLATION, `A request can create at most ${MAX_ACLS_PER_REQUEST} ACLs.`)
-      : (batchFault(records) ?? unmirroredFault([...fresh.values()], metadata));
-  return { result: acls.map(() => fault ?? SUCCESS), records: fault === undefined ? records : [] };
+      ? apiError(errorCodes.POLICY_VIOLATION, `A request can create at most ${MAX_ACLS_PER_REQUEST} ACLs.`)
+      : (checkBatchSize(records) ?? checkMirrored([...fresh.values()], metadata));
+  return { result: acls.map(() => error ?? SUCCESS), records: error === undefined ? records : [] };
 }
 
 /**
  * During a migration, returns an error if the new ACLs cannot be written to znodes. OURS: the brokers in
  * ZooKeeper mode would never enforce such an ACL.
  */
-function unmirroredFault(fresh: readonly Acl[], { image, acls }: MetadataLoader): TopicFault | undefined {
+function checkMirrored(fresh: readonly Acl[], { image, acls }: MetadataLoader): ApiError | undefined {
   if (migrationStateOf(image) !== migrationStates.migration) return undefined;
   const fits = [...groupAcls(fresh, patternKey).values()].every(
     (added) =>
@@ -70,7 +70,7 @@ function unmirroredFault(fresh: readonly Acl[], { image, acls }: MetadataLoader)
       encodeAcls([...acls.ofPattern(added[0]), ...added]).length <= MAX_ZNODE_BYTES,
   );
   const reason = `During a migration a resource name must be a valid znode name, and its ACLs must not exceed ${MAX_ZNODE_BYTES} bytes.`;
-  return fits ? undefined : topicFault(errorCodes.INVALID_REQUEST, reason);
+  return fits ? undefined : apiError(errorCodes.INVALID_REQUEST, reason);
 }
 
 /** Returns the ACLs that each filter matches, and one removal record for each of these ACLs. */

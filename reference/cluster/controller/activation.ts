@@ -3,7 +3,7 @@
  *
  * Shape   a pure function of the image. An image with a metadata.version is already bootstrapped.
  * Units   feature levels are whole numbers.
- * Errors  a `MetadataFault` if a cluster that was created in KRaft mode is to be migrated.
+ * Errors  a `MetadataError` if a cluster that was created in KRaft mode is to be migrated.
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
@@ -16,7 +16,7 @@ import {
   METADATA_VERSION,
 } from '../metadata/metadata-version.ts';
 import { migrationStateOf, migrationStateRecord, migrationStates } from '../metadata/migration-state.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 
 /**
@@ -57,7 +57,7 @@ export function activationRecords(
 function laterActivation(image: MetadataImage, migrates: boolean): MetadataRecord[] {
   const state = migrationStateOf(image);
   if (migrates && state === migrationStates.none)
-    throw new MetadataFault(
+    throw new MetadataError(
       'zookeeper.metadata.migration.enable is true, but the cluster was created in KRaft mode', // MIG-019
     );
   const isOver = !migrates && state === migrationStates.migration;

@@ -70,7 +70,7 @@ test('CFG-007, CFG-009, CFG-017: random changes give the same configuration as a
       const { resource, mean } = asked(each);
       const command = { resources: [resource], validateOnly: false };
       const { records } = decideAlterConfigs(command, loader.image, {
-        fault: () => undefined,
+        check: () => undefined,
         describe: () => [],
       });
       const baseOffset = loader.image.nextOffset;

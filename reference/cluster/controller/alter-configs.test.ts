@@ -1,5 +1,5 @@
 /**
- * Goal    the records of changed configurations and of growing topics, and the order in which faults are
+ * Goal    the records of changed configurations and of growing topics, and the order in which errors are
  *         told.
  * Method  decisions over an image with one broker and one topic; sentences as Apache Kafka 4.3.1 answers
  *         them.
@@ -48,7 +48,7 @@ const setting = (type: number, resourceName: string, name: string, value: string
 
 /** Values that begin with "bad" are refused. */
 const configs = {
-  fault: (overrides: ReadonlyMap<string, string>) =>
+  check: (overrides: ReadonlyMap<string, string>) =>
     [...overrides.values()].some((value) => value.startsWith('bad')) ? 'a bad value' : undefined,
   describe: () => [],
 };

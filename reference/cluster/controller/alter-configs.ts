@@ -15,14 +15,14 @@ import { changedSettings, type ResourceChange } from '../../core/config/change-c
 import { isConfigError } from '../../core/config/config-value.ts';
 import { GROUP_RESOURCE } from '../../core/config/group-config.ts';
 import { isRefusedAsChange } from '../../core/config/unserved-settings.ts';
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type { AlterConfigsCommand, AlteredResource } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { BROKER_RESOURCE, type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
-import { topicNameFault } from '../metadata/topic-name.ts';
-import { clearElrRecords, keptCandidateRecords, minIsrFault } from './min-isr-changes.ts';
-import { batchFault, settingsFault } from './record-bounds.ts';
+import { checkTopicName } from '../metadata/topic-name.ts';
+import { checkMinIsr, clearElrRecords, keptCandidateRecords } from './min-isr-changes.ts';
+import { checkBatchSize, checkSettings } from './record-bounds.ts';
 import type { TopicConfigs } from './topic-configs.ts';
-import { isTopicFault, type TopicFault, topicFault } from './topic-fault.ts';
 
 export interface AlterConfigsDecision {
   readonly results: readonly AlteredResource[];
@@ -42,7 +42,7 @@ export function decideAlterConfigs(
   const records: MetadataRecord[] = [];
   for (const resource of resources) {
     const decided = decideResource(resource, image, configs);
-    if (isTopicFault(decided))
+    if (isApiError(decided))
       results.push(decided); // CFG-013
     else {
       results.push({ errorCode: 0, errorMessage: null });
@@ -51,7 +51,7 @@ export function decideAlterConfigs(
   }
 
   for (const record of keptCandidateRecords(records, image, configs)) records.push(record);
-  const excess = batchFault(records);
+  const excess = checkBatchSize(records);
   if (excess !== undefined)
     return { results: results.map((result) => (result.errorCode === 0 ? excess : result)), records: [] };
   return { results, records: validateOnly ? [] : records }; // CFG-010
@@ -65,45 +65,43 @@ function decideResource(
   resource: ResourceChange,
   image: MetadataImage,
   configs: TopicConfigs,
-): readonly MetadataRecord[] | TopicFault {
+): readonly MetadataRecord[] | ApiError {
   const current = image.configOf(resource.type, resource.name);
   const next = changedSettings(current, resource, configs.release);
-  if (isConfigError(next)) return topicFault(next.error, next.message);
+  if (isConfigError(next)) return apiError(next.error, next.message);
 
-  const ofGroup = resource.type === GROUP_RESOURCE ? configs.groupFault?.(resource.name, next) : undefined;
-  if (ofGroup !== undefined) return topicFault(ofGroup.error, ofGroup.message);
+  const ofGroup = resource.type === GROUP_RESOURCE ? configs.checkGroup?.(resource.name, next) : undefined;
+  if (ofGroup !== undefined) return apiError(ofGroup.error, ofGroup.message);
   const ofTopic =
-    resource.type === TOPIC_RESOURCE ? topicFaultOf(resource.name, next, image, configs) : undefined;
-  const fault = ofTopic ?? unservedFault(resource) ?? settingsFault(next);
-  if (fault !== undefined) return fault; // CFG-003
+    resource.type === TOPIC_RESOURCE ? checkTopic(resource.name, next, image, configs) : undefined;
+  const error = ofTopic ?? checkServed(resource) ?? checkSettings(next);
+  if (error !== undefined) return error; // CFG-003
 
   const records = recordsOf(resource, current, next);
-  return minIsrFault(records, image) ?? [...records, ...clearElrRecords(records, image)]; // ELE-017, ELE-018
+  return checkMinIsr(records, image) ?? [...records, ...clearElrRecords(records, image)]; // ELE-017, ELE-018
 }
 
 /**
  * Returns INVALID_CONFIG if the change gives a value to a broker setting that the reference does not support.
  */
-function unservedFault({ type, changes }: ResourceChange): TopicFault | undefined {
+function checkServed({ type, changes }: ResourceChange): ApiError | undefined {
   const refused = changes.find(({ name, value }) => isRefusedAsChange(name) && value?.trim());
-  return type === BROKER_RESOURCE && refused
-    ? topicFault(40, `${refused.name} is not supported.`)
-    : undefined;
+  return type === BROKER_RESOURCE && refused ? apiError(40, `${refused.name} is not supported.`) : undefined;
 }
 
 /** Checks the name, the values and the existence of the topic, and returns the first error. */
-function topicFaultOf(
+function checkTopic(
   name: string,
   settings: ReadonlyMap<string, string>,
   image: MetadataImage,
   configs: TopicConfigs,
-): TopicFault | undefined {
-  if (name === '') return topicFault(42, 'Default topic resources are not allowed.'); // CFG-004
-  const nameFault = topicNameFault(name);
-  if (nameFault !== undefined) return topicFault(17, `Topic name is invalid: ${nameFault}`); // CFG-004
-  const configFault = configs.fault(settings, image.topicConfig(name));
-  if (configFault !== undefined) return topicFault(40, configFault); // CFG-011, CFG-047
-  if (!image.topics.has(name)) return topicFault(3, `The topic '${name}' does not exist.`); // CFG-004
+): ApiError | undefined {
+  if (name === '') return apiError(42, 'Default topic resources are not allowed.'); // CFG-004
+  const nameError = checkTopicName(name);
+  if (nameError !== undefined) return apiError(17, `Topic name is invalid: ${nameError}`); // CFG-004
+  const configError = configs.check(settings, image.topicConfig(name));
+  if (configError !== undefined) return apiError(40, configError); // CFG-011, CFG-047
+  if (!image.topics.has(name)) return apiError(3, `The topic '${name}' does not exist.`); // CFG-004
   return undefined;
 }
 

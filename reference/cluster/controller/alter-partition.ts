@@ -12,7 +12,7 @@
  *         #validateAlterPartitionData; KIP-497, KIP-841, KIP-903; codes as Apache Kafka 4.3.1 answers
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { fenced } from '../../core/fencing/epoch-rules.ts';
+import { checkEpoch } from '../../core/fencing/epoch-rules.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { PartitionImage } from '../metadata/image.ts';
 import { type MetadataRecord, type PartitionChange, SAME_LEADER } from '../metadata/records.ts';
@@ -47,7 +47,7 @@ export function decideAlterPartition(
   view: ClusterView,
 ): Decision<AlterPartitionAnswer> {
   const { brokerId, brokerEpoch } = request;
-  const stale = view.brokerEpochFault(brokerId, brokerEpoch);
+  const stale = view.checkBrokerEpoch(brokerId, brokerEpoch);
   if (stale !== errorCodes.NONE) return { result: { errorCode: stale, topics: [] }, records: [] };
 
   const records: MetadataRecord[] = [];
@@ -84,12 +84,12 @@ function decidePartition(
     wanted.newIsrWithEpochs.length > 0
       ? wanted.newIsrWithEpochs.map(({ brokerId }) => brokerId)
       : wanted.newIsr;
-  const fault =
-    epochFault(wanted, partition, sender) ??
-    isrFault(isr, wanted, partition) ??
-    directoryFault(isr, partition, view) ??
-    eligibilityFault(wanted, isr, view);
-  if (fault !== undefined) return refused(fault);
+  const error =
+    checkEpochs(wanted, partition, sender) ??
+    checkIsr(isr, wanted, partition) ??
+    checkDirectory(isr, partition, view) ??
+    checkEligibility(wanted, isr, view);
+  if (error !== undefined) return refused(error);
 
   const isRecovered = wanted.leaderRecoveryState !== RECOVERING;
   const records = partitionChange(view, { topic, partition }, { isr, isRecovered }, { kind: 'online' });
@@ -114,9 +114,13 @@ function decidePartition(
  * Returns an error if the leader epoch or partition epoch is not the current one, or the sender is not the
  * leader. A higher epoch means that this controller is stale. A lower one means that the sender is.
  */
-function epochFault(wanted: PartitionRequest, partition: PartitionImage, sender: number): number | undefined {
-  const byLeader = fenced('AlterPartition.leaderEpoch', wanted.leaderEpoch, partition.leaderEpoch);
-  const byPartition = fenced(
+function checkEpochs(
+  wanted: PartitionRequest,
+  partition: PartitionImage,
+  sender: number,
+): number | undefined {
+  const byLeader = checkEpoch('AlterPartition.leaderEpoch', wanted.leaderEpoch, partition.leaderEpoch);
+  const byPartition = checkEpoch(
     'AlterPartition.partitionEpoch',
     wanted.partitionEpoch,
     partition.partitionEpoch,
@@ -133,7 +137,7 @@ function epochFault(wanted: PartitionRequest, partition: PartitionImage, sender:
  * Returns INVALID_REQUEST unless the ISR consists of distinct replicas, includes the leader, and fits the
  * leader recovery state.
  */
-function isrFault(
+function checkIsr(
   isr: readonly number[],
   { leaderRecoveryState }: PartitionRequest,
   { replicas, leader, recoveryState = 0 }: PartitionImage,
@@ -148,14 +152,14 @@ function isrFault(
 /**
  * Returns INELIGIBLE_REPLICA if a broker of the ISR is fenced, is shutting down, or has another broker epoch.
  */
-function eligibilityFault(
+function checkEligibility(
   { newIsrWithEpochs }: PartitionRequest,
   isr: readonly number[],
   view: ClusterView,
 ): number | undefined {
   const isCurrent = newIsrWithEpochs.every(({ brokerId, brokerEpoch }) => {
     const registered = view.image.brokers.get(brokerId)?.epoch ?? -2;
-    return fenced('AlterPartition.isr.brokerEpoch', Number(brokerEpoch), registered) === 'NONE'; // FEN-004
+    return checkEpoch('AlterPartition.isr.brokerEpoch', Number(brokerEpoch), registered) === 'NONE'; // FEN-004
   });
   return isCurrent && isr.every(view.isActive) ? undefined : errorCodes.INELIGIBLE_REPLICA; // ELE-010
 }
@@ -165,7 +169,7 @@ function eligibilityFault(
  * directory has failed since the proposal could become the last member of the ISR without being the leader,
  * and the partition would then have no last known leader.
  */
-function directoryFault(
+function checkDirectory(
   isr: readonly number[],
   partition: PartitionImage,
   { image }: ClusterView,

@@ -12,7 +12,7 @@ import { entityKey, type QuotaChange } from '../../security/quotas/quota-table.t
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { Decision } from './decision.ts';
-import { batchFault } from './record-bounds.ts';
+import { checkBatchSize } from './record-bounds.ts';
 
 /**
  * Returns a result for each entity, and a record for each quota value that changes. There are no records if
@@ -29,8 +29,8 @@ export function decideAlterQuotas(
   const records = alterations
     .flatMap(({ changes }) => changes.filter(isNew))
     .map((value): MetadataRecord => ({ type: 'ClientQuotaRecord', version: 0, value }));
-  const fault = batchFault(records);
-  if (fault === undefined) return { result: alterations, records: validateOnly ? [] : records }; // QTA-025
-  const result = alterations.map((altered) => (altered.errorCode === 0 ? { ...altered, ...fault } : altered));
+  const error = checkBatchSize(records);
+  if (error === undefined) return { result: alterations, records: validateOnly ? [] : records }; // QTA-025
+  const result = alterations.map((altered) => (altered.errorCode === 0 ? { ...altered, ...error } : altered));
   return { result, records: [] };
 }

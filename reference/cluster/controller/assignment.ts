@@ -1,17 +1,17 @@
 /**
  * Assigns the replicas of a new topic: validates the client's assignment, or creates one.
  *
- * Shape   pure decisions; the answer is one replica list per partition, or a fault.
+ * Shape   pure decisions; the answer is one replica list per partition, or an error.
  * Units   partitions count from 0; replica lists begin with the preferred leader.
- * Errors  `TopicFault`, with Kafka's error code and message.
+ * Errors  `ApiError`, with Kafka's error code and message.
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopic
  */
 import type { Random } from '../../core/ports/random.ts';
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type { NewTopic } from '../metadata/admin.ts';
 import type { BrokerImage, MetadataImage } from '../metadata/image.ts';
 import { placeReplicas } from './placement.ts';
 import type { TopicDefaults } from './topic-configs.ts';
-import { isTopicFault, type TopicFault, topicFault } from './topic-fault.ts';
 
 export interface Assignment {
   readonly replicationFactor: number;
@@ -35,37 +35,34 @@ export function assignReplicas(
   image: MetadataImage,
   defaults: TopicDefaults,
   random: Random,
-): Assignment | TopicFault {
+): Assignment | ApiError {
   return topic.assignments.length > 0
     ? manualAssignment(topic, image)
     : automaticAssignment(topic, image, defaults, random);
 }
 
 /** Validates the client's assignment, and returns its replica lists in the order of the partitions. */
-function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | TopicFault {
+function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | ApiError {
   if (topic.replicationFactor !== -1) {
-    return topicFault(
+    return apiError(
       42,
       'A manual partition assignment was specified, but replication factor was not set to -1.',
     );
   }
   if (topic.numPartitions !== -1) {
-    return topicFault(
-      42,
-      'A manual partition assignment was specified, but numPartitions was not set to -1.',
-    );
+    return apiError(42, 'A manual partition assignment was specified, but numPartitions was not set to -1.');
   }
 
   const chosen = new Map<number, readonly number[]>();
   let replicationFactor: number | undefined;
   for (const { partitionIndex, brokerIds } of topic.assignments) {
     if (chosen.has(partitionIndex)) {
-      return topicFault(39, `Found multiple manual partition assignments for partition ${partitionIndex}`);
+      return apiError(39, `Found multiple manual partition assignments for partition ${partitionIndex}`);
     }
-    const fault = replicaListFault(brokerIds, replicationFactor, image);
-    if (fault !== undefined) return topicFault(39, fault);
+    const error = checkReplicaList(brokerIds, replicationFactor, image);
+    if (error !== undefined) return apiError(39, error);
     if (!brokerIds.some((id) => isActive(image.brokers.get(id)))) {
-      return topicFault(
+      return apiError(
         39,
         `All brokers specified in the manual partition assignment for partition ${partitionIndex} are fenced or in controlled shutdown.`,
       );
@@ -78,7 +75,7 @@ function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | T
   for (let partition = 0; partition < chosen.size; partition += 1) {
     const list = chosen.get(partition);
     if (list === undefined) {
-      return topicFault(39, 'partitions should be a consecutive 0-based integer sequence');
+      return apiError(39, 'partitions should be a consecutive 0-based integer sequence');
     }
     replicas.push(list);
   }
@@ -86,7 +83,7 @@ function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | T
 }
 
 /** Returns why a list of replicas from a client is invalid, or `undefined` if it is valid. */
-export function replicaListFault(
+export function checkReplicaList(
   brokerIds: readonly number[],
   replicationFactor: number | undefined,
   image: MetadataImage,
@@ -119,17 +116,17 @@ function automaticAssignment(
   image: MetadataImage,
   defaults: TopicDefaults,
   random: Random,
-): Assignment | TopicFault {
+): Assignment | ApiError {
   if (topic.replicationFactor < -1 || topic.replicationFactor === 0) {
-    return topicFault(38, 'Replication factor must be larger than 0, or -1 to use the default value.');
+    return apiError(38, 'Replication factor must be larger than 0, or -1 to use the default value.');
   }
   if (topic.numPartitions < -1 || topic.numPartitions === 0) {
-    return topicFault(37, 'Number of partitions was set to an invalid non-positive value.');
+    return apiError(37, 'Number of partitions was set to an invalid non-positive value.');
   }
 
   const numPartitions = topic.numPartitions === -1 ? defaults.numPartitions : topic.numPartitions; // TOP-019
   const replicationFactor =
     topic.replicationFactor === -1 ? defaults.replicationFactor : topic.replicationFactor;
   const replicas = placeReplicas(numPartitions, replicationFactor, image, random);
-  return isTopicFault(replicas) ? replicas : { replicationFactor, replicas };
+  return isApiError(replicas) ? replicas : { replicationFactor, replicas };
 }

@@ -8,7 +8,7 @@
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/BrokersToIsrs.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { fenced } from '../../core/fencing/epoch-rules.ts';
+import { checkEpoch } from '../../core/fencing/epoch-rules.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../metadata/image.ts';
@@ -137,9 +137,9 @@ export class ClusterView {
   };
 
   /** The error for a request with this broker id and epoch; NONE if they match the registration. */
-  brokerEpochFault(id: number, epoch: Int64): number {
+  checkBrokerEpoch(id: number, epoch: Int64): number {
     // FEN-002
-    return errorCodes[fenced('brokerEpoch', Number(epoch), this.image.brokers.get(id)?.epoch ?? -2)];
+    return errorCodes[checkEpoch('brokerEpoch', Number(epoch), this.image.brokers.get(id)?.epoch ?? -2)];
   }
 
   get keepsEligibleLeaders(): boolean {

@@ -26,7 +26,7 @@ const nextByte = (): number => {
 };
 const random = { draw: () => 0, bytes: () => Uint8Array.from({ length: 16 }, nextByte) };
 const configs = {
-  fault: (overrides: ReadonlyMap<string, string>) =>
+  check: (overrides: ReadonlyMap<string, string>) =>
     overrides.has('nope') ? 'Unknown topic config name: nope' : undefined,
   describe: () => [],
   valueOf: (overrides: ReadonlyMap<string, string>, name: string) => overrides.get(name) ?? null,

@@ -11,6 +11,7 @@
  *         4.3.1 answers
  */
 import type { Random } from '../../core/ports/random.ts';
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type {
   CreatePartitionsCommand,
   CreatePartitionsResult,
@@ -18,10 +19,10 @@ import type {
 } from '../metadata/admin.ts';
 import type { MetadataImage, TopicImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
-import { isActive, replicaListFault } from './assignment.ts';
+import { checkReplicaList, isActive } from './assignment.ts';
 import { partitionRecord } from './partition-record.ts';
 import { placeReplicas } from './placement.ts';
-import { isTopicFault, late, quotaFault, type TopicFault, topicFault } from './topic-fault.ts';
+import { checkMutationQuota, late } from './request-limits.ts';
 
 /** The most partitions that one request may create. */
 const MAX_NEW_PARTITIONS = 10_000; // TOP-057
@@ -48,17 +49,17 @@ export function decideCreatePartitions(
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1);
   for (const [name, times] of counts) {
-    if (times > 1) results.push(errorResult(name, topicFault(42, 'Duplicate topic name.'))); // TOP-034
+    if (times > 1) results.push(errorResult(name, apiError(42, 'Duplicate topic name.'))); // TOP-034
   }
 
   for (const topic of topics) {
     if (counts.get(topic.name) !== 1) continue;
     const made = tooLate ?? newPartitionRecords(topic, image, random, MAX_NEW_PARTITIONS - records.length);
-    if (isTopicFault(made)) {
+    if (isApiError(made)) {
       results.push(errorResult(topic.name, made));
       continue;
     }
-    const exceeded = quotaFault(quota, made.length);
+    const exceeded = checkMutationQuota(quota, made.length);
     if (exceeded !== undefined) results.push(errorResult(topic.name, exceeded));
     else {
       results.push({ name: topic.name, errorCode: 0, errorMessage: null });
@@ -77,26 +78,26 @@ function newPartitionRecords(
   image: MetadataImage,
   random: Random,
   limit: number,
-): readonly MetadataRecord[] | TopicFault {
+): readonly MetadataRecord[] | ApiError {
   const topic = image.topics.get(name);
-  if (topic === undefined) return topicFault(3, null); // TOP-013
+  if (topic === undefined) return apiError(3, null); // TOP-013
 
   const existing = topic.partitions.size;
   const added = count - existing;
-  if (added === 0) return topicFault(37, `Topic already has ${existing} partition(s).`); // TOP-013
+  if (added === 0) return apiError(37, `Topic already has ${existing} partition(s).`); // TOP-013
   if (added < 0) {
     const what = `The topic ${name} currently has ${existing} partition(s);`;
-    return topicFault(37, `${what} ${count} would not be an increase.`); // TOP-013
+    return apiError(37, `${what} ${count} would not be an increase.`); // TOP-013
   }
   // OURS: Apache Kafka creates partitions up to the limit, and answers UNKNOWN_SERVER_ERROR (AMB-TOP-3).
-  if (added > limit) return topicFault(44, 'Excessively large number of partitions per request.');
+  if (added > limit) return apiError(44, 'Excessively large number of partitions per request.');
 
   const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1; // TOP-054
   const replicas =
     assignments === null
       ? placeReplicas(added, replicationFactor, image, random)
       : manualAssignment(topic, added, assignments, replicationFactor, image);
-  if (isTopicFault(replicas)) return replicas;
+  if (isApiError(replicas)) return replicas;
   return replicas.map((list, index) => partitionRecord(topic.id, existing + index, list, image)); // TOP-030
 }
 
@@ -107,22 +108,22 @@ function manualAssignment(
   assignments: readonly { readonly brokerIds: readonly number[] }[],
   replicationFactor: number,
   image: MetadataImage,
-): readonly (readonly number[])[] | TopicFault {
+): readonly (readonly number[])[] | ApiError {
   if (assignments.length !== added) {
     const what = `Attempted to add ${added} additional partition(s), but only ${assignments.length}`;
-    return topicFault(39, `${what} assignment(s) were specified.`); // TOP-031
+    return apiError(39, `${what} assignment(s) were specified.`); // TOP-031
   }
 
   for (const [index, { brokerIds }] of assignments.entries()) {
-    const fault = replicaListFault(brokerIds, replicationFactor, image);
-    if (fault !== undefined) return topicFault(39, fault); // TOP-031
+    const error = checkReplicaList(brokerIds, replicationFactor, image);
+    if (error !== undefined) return apiError(39, error); // TOP-031
     if (!brokerIds.some((id) => isActive(image.brokers.get(id)))) {
       const partition = topic.partitions.size + index;
       const what = 'All brokers specified in the manual partition assignment for partition';
-      return topicFault(39, `${what} ${partition} are fenced or in controlled shutdown.`);
+      return apiError(39, `${what} ${partition} are fenced or in controlled shutdown.`);
     }
   }
   return assignments.map(({ brokerIds }) => brokerIds);
 }
 
-const errorResult = (name: string, fault: TopicFault): CreatePartitionsResult => ({ name, ...fault });
+const errorResult = (name: string, error: ApiError): CreatePartitionsResult => ({ name, ...error });

@@ -11,19 +11,20 @@
 
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Random } from '../../core/ports/random.ts';
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 import type { CreatedTopic, CreateTopicsCommand, NewTopic } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { randomUuid } from '../metadata/random-uuid.ts';
 import { type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
-import { CLUSTER_METADATA_TOPIC, topicNameFault } from '../metadata/topic-name.ts';
+import { CLUSTER_METADATA_TOPIC, checkTopicName } from '../metadata/topic-name.ts';
 import { type Assignment, assignReplicas } from './assignment.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { letterCaseFault } from './letter-case.ts';
+import { checkLetterCase } from './letter-case.ts';
 import { partitionRecord } from './partition-record.ts';
-import { batchFault, settingsFault } from './record-bounds.ts';
+import { checkBatchSize, checkSettings } from './record-bounds.ts';
+import { checkMutationQuota, late } from './request-limits.ts';
 import type { TopicConfigs, TopicDefaults } from './topic-configs.ts';
-import { isTopicFault, late, quotaFault, type TopicFault, topicFault } from './topic-fault.ts';
 
 /** More records than this are not written for one request. */
 const MAX_RECORDS_PER_OPERATION = 10_000;
@@ -53,28 +54,28 @@ export function decideCreateTopics(
   context: CreateTopicsContext,
 ): CreateTopicsDecision {
   const { once, twice } = splitDuplicates(requested);
-  const wholeFault = late(timeoutMs) ?? excessFault(once, context.defaults);
+  const requestError = late(timeoutMs) ?? checkPartitionTotal(once, context.defaults);
 
   const results: CreatedTopic[] = [];
   const records: MetadataRecord[] = [];
   for (const topic of once) {
     const made =
-      wholeFault ??
-      directoryFault(topic.name, results, context) ??
+      requestError ??
+      checkDirectory(topic.name, results, context) ??
       withinQuota(createOne(topic, context), quota);
-    if (isTopicFault(made)) results.push(refused(topic.name, made));
+    if (isApiError(made)) results.push(refused(topic.name, made));
     else {
       results.push(made.result);
       records.push(...made.records);
     }
   }
-  for (const name of twice) results.push(refused(name, topicFault(42, 'Duplicate topic name.'))); // TOP-017
+  for (const name of twice) results.push(refused(name, apiError(42, 'Duplicate topic name.'))); // TOP-017
 
-  const fault =
+  const error =
     records.length > MAX_RECORDS_PER_OPERATION
-      ? topicFault(44, 'Unable to perform excessively large batch operation.')
-      : batchFault(records);
-  if (fault !== undefined) return { results: results.map(({ name }) => refused(name, fault)), records: [] };
+      ? apiError(44, 'Unable to perform excessively large batch operation.')
+      : checkBatchSize(records);
+  if (error !== undefined) return { results: results.map(({ name }) => refused(name, error)), records: [] };
   return { results, records: validateOnly ? [] : records }; // TOP-018, GUA-090
 }
 
@@ -93,28 +94,28 @@ function splitDuplicates(requested: readonly NewTopic[]): { once: NewTopic[]; tw
  * Returns POLICY_VIOLATION if the whole request has too many partitions. It precedes the checks of each
  * topic.
  */
-function excessFault(topics: readonly NewTopic[], defaults: TopicDefaults): TopicFault | undefined {
+function checkPartitionTotal(topics: readonly NewTopic[], defaults: TopicDefaults): ApiError | undefined {
   let partitions = 0;
   for (const topic of topics) {
     if (topic.assignments.length > 0) partitions += topic.assignments.length;
     else partitions += topic.numPartitions === -1 ? defaults.numPartitions : Math.max(0, topic.numPartitions);
   }
   if (partitions <= MAX_RECORDS_PER_OPERATION) return undefined; // TOP-048
-  return topicFault(44, 'Excessively large number of partitions per request.');
+  return apiError(44, 'Excessively large number of partitions per request.');
 }
 
 /**
  * Returns an error if the disk cannot tell the topic from an existing one, or from an earlier one of the same
  * request.
  */
-function directoryFault(
+function checkDirectory(
   name: string,
   earlier: readonly CreatedTopic[],
   { ignoresLetterCase, view }: CreateTopicsContext,
-): TopicFault | undefined {
+): ApiError | undefined {
   if (!ignoresLetterCase) return undefined;
   const accepted = earlier.filter(({ errorCode }) => errorCode === 0).map((topic) => topic.name);
-  return letterCaseFault(name, [...view.image.topics.keys(), ...accepted]);
+  return checkLetterCase(name, [...view.image.topics.keys(), ...accepted]);
 }
 
 interface AcceptedTopic {
@@ -126,29 +127,29 @@ interface AcceptedTopic {
  * Counts a valid topic against the client's quota, and returns the topic or an error. This is the last check.
  */
 const withinQuota = (
-  made: AcceptedTopic | TopicFault,
+  made: AcceptedTopic | ApiError,
   quota: MutationQuota | undefined,
-): AcceptedTopic | TopicFault =>
-  isTopicFault(made) ? made : (quotaFault(quota, made.result.numPartitions) ?? made);
+): AcceptedTopic | ApiError =>
+  isApiError(made) ? made : (checkMutationQuota(quota, made.result.numPartitions) ?? made);
 
 /**
  * Validates one topic, assigns its replicas and id, and returns its result and records, or the first error.
  */
-function createOne(topic: NewTopic, context: CreateTopicsContext): AcceptedTopic | TopicFault {
+function createOne(topic: NewTopic, context: CreateTopicsContext): AcceptedTopic | ApiError {
   const { image } = context.view;
-  // TOP-015: name, configuration, assignment; the first fault is returned.
-  const fault = nameFault(topic.name, context.view);
-  if (fault !== undefined) return fault;
+  // TOP-015: name, configuration, assignment; the first error is returned.
+  const error = checkName(topic.name, context.view);
+  if (error !== undefined) return error;
 
   const overrides = overridesOf(topic);
-  if (typeof overrides === 'string') return topicFault(40, overrides);
-  const configFault = context.configs.fault(overrides);
-  if (configFault !== undefined) return topicFault(40, configFault); // TOP-006
-  const unwritable = settingsFault(overrides);
+  if (typeof overrides === 'string') return apiError(40, overrides);
+  const configError = context.configs.check(overrides);
+  if (configError !== undefined) return apiError(40, configError); // TOP-006
+  const unwritable = checkSettings(overrides);
   if (unwritable !== undefined) return unwritable;
 
   const assignment = assignReplicas(topic, image, context.defaults, context.random);
-  if (isTopicFault(assignment)) return assignment;
+  if (isApiError(assignment)) return assignment;
 
   const topicId = randomUuid(context.random, 'topic-id'); // TOP-023
   return {
@@ -169,16 +170,16 @@ function createOne(topic: NewTopic, context: CreateTopicsContext): AcceptedTopic
  * Returns an error if the name is reserved, invalid or taken, or collides with that of an existing topic.
  * Topics of one request are not compared with each other.
  */
-function nameFault(name: string, { image, collidingTopic }: ClusterView): TopicFault | undefined {
+function checkName(name: string, { image, collidingTopic }: ClusterView): ApiError | undefined {
   if (name === CLUSTER_METADATA_TOPIC) {
-    return topicFault(42, `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`); // TOP-046
+    return apiError(42, `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`); // TOP-046
   }
-  const fault = topicNameFault(name);
-  if (fault !== undefined) return topicFault(17, `Topic name is invalid: ${fault}`); // TOP-001
-  if (image.topics.has(name)) return topicFault(36, `Topic '${name}' already exists.`); // TOP-006, WIRE-024
+  const error = checkTopicName(name);
+  if (error !== undefined) return apiError(17, `Topic name is invalid: ${error}`); // TOP-001
+  if (image.topics.has(name)) return apiError(36, `Topic '${name}' already exists.`); // TOP-006, WIRE-024
   const other = collidingTopic(name);
   // TOP-014
-  if (other !== undefined) return topicFault(17, `Topic '${name}' collides with existing topic: ${other}`);
+  if (other !== undefined) return apiError(17, `Topic '${name}' collides with existing topic: ${other}`);
   return undefined;
 }
 
@@ -215,12 +216,12 @@ function recordsOf(
 }
 
 /** The result for a topic that is not created. */
-function refused(name: string, fault: TopicFault): CreatedTopic {
+function refused(name: string, error: ApiError): CreatedTopic {
   return {
     name,
     topicId: ZERO_UUID,
-    errorCode: fault.errorCode,
-    errorMessage: fault.errorMessage,
+    errorCode: error.errorCode,
+    errorMessage: error.errorMessage,
     numPartitions: -1,
     replicationFactor: -1,
     configs: [],

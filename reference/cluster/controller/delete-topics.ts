@@ -8,10 +8,11 @@
  *         Apache Kafka 4.3.1 answers
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
+import type { ApiError } from '../../core/protocol/api-error.ts';
 import type { DeletedTopic, DeleteTopicsCommand, TopicToDelete } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
-import { late, quotaFault, type TopicFault } from './topic-fault.ts';
+import { checkMutationQuota, late } from './request-limits.ts';
 
 export interface DeleteTopicsDecision {
   readonly results: readonly DeletedTopic[];
@@ -34,7 +35,7 @@ export function decideDeleteTopics(
   const records: MetadataRecord[] = [];
   for (const verdict of resolveTopics(topics, image)) {
     const topic = verdict.errorCode === 0 ? image.topicsById.get(verdict.topicId) : undefined;
-    const result = { ...verdict, ...(topic && quotaFault(quota, topic.partitions.size)) };
+    const result = { ...verdict, ...(topic && checkMutationQuota(quota, topic.partitions.size)) };
     results.push(result);
     if (result.errorCode === 0) {
       records.push({ type: 'RemoveTopicRecord', version: 0, value: { topicId: result.topicId } });
@@ -125,9 +126,9 @@ const refused = (
 ): DeletedTopic => ({ name, topicId, errorCode, errorMessage });
 
 /** The result for an entry of a request that has failed as a whole. */
-const notBegun = ({ name, topicId }: TopicToDelete, fault: TopicFault): DeletedTopic => ({
+const notBegun = ({ name, topicId }: TopicToDelete, error: ApiError): DeletedTopic => ({
   name: name ?? null,
   topicId: topicId ?? ZERO_UUID,
-  errorCode: fault.errorCode,
-  errorMessage: fault.errorMessage,
+  errorCode: error.errorCode,
+  errorMessage: error.errorMessage,
 });

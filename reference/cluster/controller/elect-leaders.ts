@@ -8,18 +8,18 @@
  *         KIP-183, KIP-460; messages as Apache Kafka 4.3.1 answers
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import type { ElectLeadersAnswer, ElectLeadersRequest } from '../metadata/admin.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { partitionChange } from './partition-changes.ts';
-import { type TopicFault, topicFault } from './topic-fault.ts';
 
 const PREFERRED = 0;
 const UNCLEAN = 1;
-const NOT_NEEDED = topicFault(84, 'Leader election not needed for topic partition.');
-const NO_PREFERRED = topicFault(80, 'The preferred leader was not available.');
-const NO_ELIGIBLE = topicFault(83, 'Eligible topic partition leaders are not available.');
+const NOT_NEEDED = apiError(84, 'Leader election not needed for topic partition.');
+const NO_PREFERRED = apiError(80, 'The preferred leader was not available.');
+const NO_ELIGIBLE = apiError(83, 'Eligible topic partition leaders are not available.');
 
 /** Runs a preferred or unclean election for each requested partition, or for all if the list is null. */
 export function decideElectLeaders(
@@ -38,7 +38,7 @@ export function decideElectLeaders(
       if (!('errorCode' in elected)) records.push(...elected);
       // The response to a request for all partitions omits those that needed no election.
       if (topicPartitions === null && elected === NOT_NEEDED) return []; // ELE-027
-      const { errorCode, errorMessage } = 'errorCode' in elected ? elected : topicFault(0, null);
+      const { errorCode, errorMessage } = 'errorCode' in elected ? elected : apiError(0, null);
       return [{ partitionId, errorCode, errorMessage }];
     }),
   }));
@@ -60,11 +60,11 @@ function electOne(
   partitionId: number,
   isPreferred: boolean,
   view: ClusterView,
-): MetadataRecord[] | TopicFault {
+): MetadataRecord[] | ApiError {
   const topic = view.image.topics.get(name);
-  if (topic === undefined) return topicFault(3, `No such topic as ${name}`);
+  if (topic === undefined) return apiError(3, `No such topic as ${name}`);
   const partition = topic.partitions.get(partitionId);
-  if (partition === undefined) return topicFault(3, `No such partition as ${name}-${partitionId}`);
+  if (partition === undefined) return apiError(3, `No such partition as ${name}-${partitionId}`);
 
   const { leader, replicas } = partition;
   if (isPreferred ? leader === replicas[0] : leader >= 0) return NOT_NEEDED; // ELE-020

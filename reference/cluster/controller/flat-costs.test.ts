@@ -74,7 +74,7 @@ function standby(topics: number): { readonly quorum: ManualQuorum; readonly cont
   };
   const controller = new Controller({
     quorum: quorum as unknown as Quorum,
-    configs: { fault: () => undefined, describe: () => [], valueOf: settingOf },
+    configs: { check: () => undefined, describe: () => [], valueOf: settingOf },
     defaults: { numPartitions: 1, replicationFactor: 2 },
     random: { draw: () => 0, bytes: () => Uint8Array.from({ length: 16 }, nextByte) },
     brokerId: 1,

@@ -26,7 +26,7 @@ export function offlineDirectoryRecords(
   view: ClusterView,
 ): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
-  if (broker === undefined || view.brokerEpochFault(brokerId, brokerEpoch) !== errorCodes.NONE) return [];
+  if (broker === undefined || view.checkBrokerEpoch(brokerId, brokerEpoch) !== errorCodes.NONE) return [];
 
   const offline = new Set(offlineLogDirs);
   const logDirs = broker.logDirs.filter((id) => !offline.has(id));
@@ -50,7 +50,7 @@ export function decideAssignReplicasToDirs(
 ): Decision<Draft<Messages['AssignReplicasToDirsResponse']>> {
   const { brokerId, brokerEpoch } = request;
   const errorCode = hasDirectoryAssignment(view.image)
-    ? view.brokerEpochFault(brokerId, brokerEpoch)
+    ? view.checkBrokerEpoch(brokerId, brokerEpoch)
     : errorCodes.UNSUPPORTED_VERSION;
   if (errorCode !== errorCodes.NONE) return { result: { errorCode }, records: [] };
 

@@ -9,6 +9,8 @@
  *         metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#createClearElrRecordsAsNeeded,
  *         #validateAlterConfig, #maybeGenerateElrSafetyRecords
  */
+
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts';
 import { ELIGIBLE_LEADER_REPLICAS, partitionRecordVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
@@ -20,7 +22,6 @@ import {
   TOPIC_RESOURCE,
 } from '../metadata/records.ts';
 import type { TopicConfigs } from './topic-configs.ts';
-import { type TopicFault, topicFault } from './topic-fault.ts';
 
 export const MIN_ISR = 'min.insync.replicas';
 /** As the name of a broker: all brokers. As the name of a topic in a ClearElrRecord: all topics. */
@@ -34,19 +35,16 @@ const minIsrChangesIn = (records: readonly MetadataRecord[]): ConfigEntry[] =>
  * With eligible leaders enabled, returns INVALID_CONFIG if the records set min.insync.replicas for one
  * broker, or remove the default of all brokers.
  */
-export function minIsrFault(
-  records: readonly MetadataRecord[],
-  image: MetadataImage,
-): TopicFault | undefined {
+export function checkMinIsr(records: readonly MetadataRecord[], image: MetadataImage): ApiError | undefined {
   if (!image.features.has(ELIGIBLE_LEADER_REPLICAS)) return undefined;
   for (const { resourceType, resourceName, value } of minIsrChangesIn(records)) {
     if (resourceType !== BROKER_RESOURCE) continue;
     // OURS: a value that is stored for one broker can be removed. Kafka never stores one.
     const isRemoval = value === null && image.configOf(BROKER_RESOURCE, resourceName).has(MIN_ISR);
     if (resourceName !== ALL && !isRemoval)
-      return topicFault(40, `Broker-level ${MIN_ISR} cannot be altered while ELR is enabled.`);
+      return apiError(40, `Broker-level ${MIN_ISR} cannot be altered while ELR is enabled.`);
     if (resourceName === ALL && value === null)
-      return topicFault(40, `Cluster-level ${MIN_ISR} cannot be removed while ELR is enabled.`);
+      return apiError(40, `Cluster-level ${MIN_ISR} cannot be removed while ELR is enabled.`);
   }
   return undefined;
 }

@@ -4,13 +4,13 @@
  *
  * Shape   one replica list per partition; the first is the preferred leader. Brokers without a rack count as
  *         one rack.
- * Errors  `TopicFault`, with Kafka's error code and message.
+ * Errors  `ApiError`, with Kafka's error code and message.
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java
  */
 import { assert } from '../../core/base/assert.ts';
 import type { Random } from '../../core/ports/random.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import type { BrokerImage, MetadataImage } from '../metadata/image.ts';
-import { type TopicFault, topicFault } from './topic-fault.ts';
 
 /** A random number below the bound. */
 type Draw = (bound: number) => number;
@@ -25,21 +25,21 @@ export function placeReplicas(
   replicationFactor: number,
   { brokers }: Pick<MetadataImage, 'brokers'>,
   random: Pick<Random, 'draw'>,
-): readonly (readonly number[])[] | TopicFault {
+): readonly (readonly number[])[] | ApiError {
   if (replicationFactor < 1) {
     const what = `Invalid replication factor ${replicationFactor}`;
-    return topicFault(38, `${what}: the replication factor must be positive.`); // TOP-038
+    return apiError(38, `${what}: the replication factor must be positive.`); // TOP-038
   }
 
   const usable = [...brokers.values()].filter((broker) => !broker.inControlledShutdown); // TOP-050
-  const fault = placementFault(replicationFactor, usable);
-  if (fault !== undefined) return topicFault(38, fault);
+  const error = checkPlacement(replicationFactor, usable);
+  if (error !== undefined) return apiError(38, error);
   const stripes = new Stripes(usable, (bound) => random.draw('placement', bound));
   return Array.from({ length: partitions }, () => stripes.next(replicationFactor));
 }
 
 /** Returns an error message if all brokers are fenced, or there are fewer than the replication factor. */
-function placementFault(replicationFactor: number, usable: readonly BrokerImage[]): string | undefined {
+function checkPlacement(replicationFactor: number, usable: readonly BrokerImage[]): string | undefined {
   const what = `Unable to replicate the partition ${replicationFactor} time(s):`;
   if (!usable.some((broker) => !broker.fenced)) return `${what} All brokers are currently fenced.`;
   if (replicationFactor <= usable.length) return undefined;

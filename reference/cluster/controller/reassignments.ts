@@ -10,6 +10,8 @@
  *         PartitionReassignmentReplicas.java, PartitionReassignmentRevert.java; KIP-455; messages as Apache
  *         Kafka 4.3.1 answers
  */
+
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type {
   ListReassignmentsAnswer,
   ListReassignmentsRequest,
@@ -18,11 +20,11 @@ import type {
 } from '../metadata/admin.ts';
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
-import { replicaListFault } from './assignment.ts';
+import { checkReplicaList } from './assignment.ts';
 import type { ClusterView, PartitionOfTopic } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { partitionChange } from './partition-changes.ts';
-import { isTopicFault, late, type TopicFault, topicFault } from './topic-fault.ts';
+import { late } from './request-limits.ts';
 
 /** Starts, changes or cancels the reassignment of each requested partition. */
 export function decideReassignments(request: ReassignRequest, view: ClusterView): Decision<ReassignAnswer> {
@@ -33,11 +35,11 @@ export function decideReassignments(request: ReassignRequest, view: ClusterView)
     name,
     partitions: partitions.map(({ partitionIndex, replicas }) => {
       const found = tooLate ?? find(name, partitionIndex, view.image);
-      const made = isTopicFault(found)
+      const made = isApiError(found)
         ? found
         : reassignmentRecords(found, replicas, allowReplicationFactorChange, view);
       if (!('errorCode' in made)) records.push(...made);
-      const { errorCode, errorMessage } = 'errorCode' in made ? made : topicFault(0, null);
+      const { errorCode, errorMessage } = 'errorCode' in made ? made : apiError(0, null);
       return { partitionIndex, errorCode, errorMessage };
     }),
   }));
@@ -45,12 +47,12 @@ export function decideReassignments(request: ReassignRequest, view: ClusterView)
 }
 
 /** Looks up a partition, or returns UNKNOWN_TOPIC_OR_PARTITION. */
-function find(name: string, number: number, image: MetadataImage): PartitionOfTopic | TopicFault {
+function find(name: string, number: number, image: MetadataImage): PartitionOfTopic | ApiError {
   const topic = image.topics.get(name);
-  if (topic === undefined) return topicFault(3, `Unable to find a topic named ${name}.`);
+  if (topic === undefined) return apiError(3, `Unable to find a topic named ${name}.`);
   const partition = topic.partitions.get(number);
   return partition === undefined
-    ? topicFault(3, `Unable to find partition ${name}:${number}.`)
+    ? apiError(3, `Unable to find partition ${name}:${number}.`)
     : { topic, partition };
 }
 
@@ -63,16 +65,16 @@ function reassignmentRecords(
   replicas: readonly number[] | null,
   mayChangeFactor: boolean,
   view: ClusterView,
-): readonly MetadataRecord[] | TopicFault {
+): readonly MetadataRecord[] | ApiError {
   if (replicas === null) return cancellationRecords(found, view);
   const { partition } = found;
-  const fault = replicaListFault(replicas, undefined, view.image);
-  if (fault !== undefined) return topicFault(39, fault); // RAS-001
+  const error = checkReplicaList(replicas, undefined, view.image);
+  if (error !== undefined) return apiError(39, error); // RAS-001
 
   const factor = partition.replicas.length - (partition.addingReplicas?.length ?? 0); // RAS-019
   if (!mayChangeFactor && factor !== replicas.length)
     // RAS-001, RAS-013
-    return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`);
+    return apiError(38, `The replication factor is changed from ${factor} to ${replicas.length}`);
 
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
   const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
@@ -89,15 +91,15 @@ function reassignmentRecords(
 function cancellationRecords(
   found: PartitionOfTopic,
   view: ClusterView,
-): readonly MetadataRecord[] | TopicFault {
+): readonly MetadataRecord[] | ApiError {
   const { partition, topic } = found;
-  if (!isReassigned(partition)) return topicFault(85, 'No partition reassignment is in progress.'); // RAS-005
+  if (!isReassigned(partition)) return apiError(85, 'No partition reassignment is in progress.'); // RAS-005
   const stays = (id: number): boolean => partition.addingReplicas?.includes(id) !== true;
   const replicas = partition.replicas.filter(stays);
   const inSync = partition.isr.filter(stays); // RAS-016
   if (inSync.length === 0 && !view.allowsUncleanElection(topic.name)) {
     const what = `Unable to revert partition assignment for ${topic.name}:${partition.partition}`;
-    return topicFault(39, `${what} because it would require an unclean leader election.`); // RAS-015
+    return apiError(39, `${what} because it would require an unclean leader election.`); // RAS-015
   }
   const isr = inSync.length > 0 ? inSync : replicas.slice(0, 1); // RAS-017
   const wanted = { replicas, isr, addingReplicas: [], removingReplicas: [] };

@@ -3,7 +3,7 @@
  * a new topic.
  *
  * Shape   an interface; the server fills it from `core/config`.
- * Errors  `fault` returns Kafka's error message; the controller adds the code INVALID_CONFIG.
+ * Errors  `check` returns Kafka's error message; the controller adds the code INVALID_CONFIG.
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
@@ -14,9 +14,9 @@ export interface TopicConfigs {
   /** The release whose definitions apply; 4.3.1 by default. */
   readonly release?: ReleaseName | undefined;
   /** Why these overrides are not valid together, or cannot follow those `before`; else `undefined`. */
-  fault(overrides: ReadonlyMap<string, string>, before?: ReadonlyMap<string, string>): string | undefined;
+  check(overrides: ReadonlyMap<string, string>, before?: ReadonlyMap<string, string>): string | undefined;
   /** Why a group cannot have these settings, or `undefined`. */
-  groupFault?(groupId: string, settings: ReadonlyMap<string, string>): ConfigError | undefined;
+  checkGroup?(groupId: string, settings: ReadonlyMap<string, string>): ConfigError | undefined;
   /**
    * The parsed value in force for a topic with these overrides, of a setting that has one name for topics and
    * brokers.

@@ -57,7 +57,7 @@ test.each<[string, number, string, number, number, number]>([
   const update = { feature, maxVersionLevel, allowDowngrade: false, upgradeType };
   const ask = (validateOnly: boolean) => {
     const request = { timeoutMs: 1_000, featureUpdates: [update], validateOnly };
-    const quorum = { kraftVersion: 0, upgradeFault: () => undefined };
+    const quorum = { kraftVersion: 0, checkUpgrade: () => undefined };
     const context = { nodeId: 4, supported, voters: [4], quorum };
     return decideUpdateFeatures(request, 2, imageAt(current), context);
   };

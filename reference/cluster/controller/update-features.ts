@@ -29,7 +29,7 @@ export interface FeatureContext {
   readonly supported: ReadonlyMap<string, LevelRange>;
   /** The voters of the metadata quorum. */
   readonly voters: readonly number[];
-  readonly quorum: Pick<Quorum, 'kraftVersion' | 'upgradeFault'>;
+  readonly quorum: Pick<Quorum, 'kraftVersion' | 'checkUpgrade'>;
 }
 
 const UPGRADE = 1;
@@ -52,9 +52,9 @@ export function decideUpdateFeatures(
 ): FeatureDecision {
   const { kraftVersion } = context.quorum;
   for (const update of featureUpdates) {
-    const fault = faultOf(update, image, context);
-    if (fault === undefined) continue;
-    const failed = `Invalid update version ${update.maxVersionLevel} for feature ${update.feature}. ${fault}`;
+    const error = checkUpdate(update, image, context);
+    if (error === undefined) continue;
+    const failed = `Invalid update version ${update.maxVersionLevel} for feature ${update.feature}. ${error}`;
     const errorMessage = `The update failed for all features since the following feature had an error: ${failed}`;
     const result = { errorCode: errorCodes.INVALID_UPDATE_VERSION, errorMessage };
     return { result, records: [], upgradesQuorum: false }; // FEA-001
@@ -81,7 +81,7 @@ const levelRecord = ({ feature, maxVersionLevel }: Update): MetadataRecord =>
     : { type: 'FeatureLevelRecord', version: 0, value: { name: feature, featureLevel: maxVersionLevel } };
 
 /** Returns why a feature cannot get this level, or `undefined` if it can. */
-function faultOf(
+function checkUpdate(
   { feature, maxVersionLevel: level, upgradeType }: Update,
   image: MetadataImage,
   context: FeatureContext,
@@ -110,7 +110,7 @@ function faultOf(
     // FEA-004
     return 'Refusing to perform the requested downgrade because it might delete metadata information.';
   if (isOfQuorum && level < current) return "Can't downgrade the version of this feature.";
-  return isOfQuorum && level > current ? quorum.upgradeFault() : undefined;
+  return isOfQuorum && level > current ? quorum.checkUpgrade() : undefined;
 }
 
 /**

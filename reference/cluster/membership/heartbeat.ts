@@ -85,7 +85,7 @@ export function decideHeartbeat(
   view: ClusterView,
   othersKnow: boolean,
 ): Decision<HeartbeatDecision> {
-  const errorCode = view.brokerEpochFault(brokerId, brokerEpoch);
+  const errorCode = view.checkBrokerEpoch(brokerId, brokerEpoch);
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || errorCode !== errorCodes.NONE) {
     const answer = { errorCode, isCaughtUp: false, isFenced: true, shouldShutDown: false };

@@ -17,7 +17,7 @@ import type { Messages } from '../../core/protocol/codec.ts';
 import type { ClusterView } from '../controller/cluster-view.ts';
 import type { Decision } from '../controller/decision.ts';
 import { withoutBroker } from '../controller/partition-changes.ts';
-import { batchFault } from '../controller/record-bounds.ts';
+import { checkBatchSize } from '../controller/record-bounds.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { migrationStateOf, migrationStates } from '../metadata/migration-state.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
@@ -59,7 +59,8 @@ export function decideRegistration(
   const { brokerId, incarnationId } = request;
   const known = view.image.brokers.get(brokerId);
   const isSame = known?.incarnationId === incarnationId; // GUA-012, GUA-085
-  const errorCode = context.isOwn === true ? errorCodes.NONE : faultOf(request, view.image, context, isSame);
+  const errorCode =
+    context.isOwn === true ? errorCodes.NONE : checkRegistration(request, view.image, context, isSame);
   if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
 
   const cleanUp = known === undefined || isSame ? [] : endPreviousIncarnation(request, view, known.epoch);
@@ -79,13 +80,13 @@ export function decideRegistration(
     logDirs: [...request.logDirs].sort(),
   });
 
-  if (batchFault([registration]) !== undefined)
+  if (checkBatchSize([registration]) !== undefined)
     return { result: { errorCode: errorCodes.INVALID_REGISTRATION, brokerEpoch: -1 }, records: [] };
   return { result: { errorCode, brokerEpoch }, records: [...cleanUp, registration] };
 }
 
 /** The error code of the first check that a registration fails, or NONE. @requirement REG-030 */
-function faultOf(
+function checkRegistration(
   request: RegistrationRequest,
   image: MetadataImage,
   context: RegistrationContext,

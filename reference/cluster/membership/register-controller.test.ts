@@ -46,7 +46,7 @@ function update({ image }: MetadataLoader): string | null | undefined {
     { feature: METADATA_VERSION, maxVersionLevel, allowDowngrade: false, upgradeType: 1 },
   ];
   const request = { timeoutMs: 1_000, featureUpdates, validateOnly: true };
-  const quorum = { kraftVersion: 1, upgradeFault: () => undefined };
+  const quorum = { kraftVersion: 1, checkUpgrade: () => undefined };
   const context = { nodeId: 4, supported: new Map([[METADATA_VERSION, levels]]), voters: [4, 5], quorum };
   return decideUpdateFeatures(request, 2, image, context).result.errorMessage;
 }

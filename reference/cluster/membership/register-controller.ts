@@ -11,7 +11,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Decision } from '../controller/decision.ts';
-import { batchFault } from '../controller/record-bounds.ts';
+import { checkBatchSize } from '../controller/record-bounds.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { hasControllerRegistrations } from '../metadata/metadata-version.ts';
 
@@ -31,7 +31,7 @@ export function decideControllerRegistration(
   }
   const value = { ...registration, endPoints };
   const records = [{ type: 'RegisterControllerRecord', version: 0, value } as const];
-  const fault = batchFault(records);
-  if (fault !== undefined) return { result: fault, records: [] };
+  const error = checkBatchSize(records);
+  if (error !== undefined) return { result: error, records: [] };
   return { result: { errorCode: errorCodes.NONE, errorMessage: null }, records };
 }

@@ -15,7 +15,7 @@ import type { MetadataDelta } from './delta.ts';
 import type { BrokerImage, MutableImage, MutableTopic, PartitionImage } from './image.ts';
 import { keepRecord, removeRecord } from './kept-records.ts';
 import { METADATA_LEVELS, METADATA_VERSION } from './metadata-version.ts';
-import { MetadataFault } from './record-framing.ts';
+import { MetadataError } from './record-framing.ts';
 import {
   BROKER_RESOURCE,
   type ConfigEntry,
@@ -101,7 +101,7 @@ function setFeature(image: MutableImage, name: string, level: number): void {
   const { max } = METADATA_LEVELS[newestRelease];
   if (name === METADATA_VERSION && level > max) {
     const what = `metadata.version is ${level}, but this release supports levels up to ${max}`;
-    throw new MetadataFault(`${what}. Start the release that wrote the metadata`); // FEA-005
+    throw new MetadataError(`${what}. Start the release that wrote the metadata`); // FEA-005
   }
   if (level === 0) image.features.delete(name);
   else image.features.set(name, level);

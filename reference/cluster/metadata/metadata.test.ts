@@ -7,9 +7,9 @@ import { partitionRecord } from '../../testing/partition-record.ts';
 import { MetadataDelta } from './delta.ts';
 import { type MetadataBatch, MetadataLoader } from './loader.ts';
 import { isReservedUuid, randomUuid } from './random-uuid.ts';
-import { frameRecord, MetadataFault, unframeRecord } from './record-framing.ts';
+import { frameRecord, MetadataError, unframeRecord } from './record-framing.ts';
 import type { MetadataRecord } from './records.ts';
-import { collisionKey, topicNameFault } from './topic-name.ts';
+import { checkTopicName, collisionKey } from './topic-name.ts';
 
 const fromHex = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
 const TOPIC = 'f0b64859eded44f191afb897e23b9bcc';
@@ -21,13 +21,13 @@ test.each([
   ['a b', "'a b' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"],
   ['é', "'é' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"],
 ])('TOP-001: rejects the topic name %j', (name, reason) => {
-  expect(topicNameFault(name)).toBe(reason);
+  expect(checkTopicName(name)).toBe(reason);
 });
 
 test('TOP-001: accepts 249 characters and rejects 250', () => {
-  expect(topicNameFault('x'.repeat(249))).toBeUndefined();
-  expect(topicNameFault('x'.repeat(250))).toContain('longer than the max allowed length 249');
-  expect(topicNameFault('...')).toBeUndefined();
+  expect(checkTopicName('x'.repeat(249))).toBeUndefined();
+  expect(checkTopicName('x'.repeat(250))).toContain('longer than the max allowed length 249');
+  expect(checkTopicName('...')).toBeUndefined();
 });
 
 test('TOP-014: dots and underscores collide', () => {
@@ -84,7 +84,7 @@ test.each([
   ['010200', 'malformed'],
   ['01', 'ends inside its frame'],
 ])('reports an incomplete record frame: %s', (hex, words) => {
-  expect(() => unframeRecord(fromHex(hex))).toThrow(MetadataFault);
+  expect(() => unframeRecord(fromHex(hex))).toThrow(MetadataError);
   expect(() => unframeRecord(fromHex(hex))).toThrow(words);
 });
 

@@ -4,8 +4,8 @@
  *
  * Shape   `frameRecord` to bytes, `unframeRecord` from bytes; a table maps the types to messages.
  * Units   positions are bytes.
- * Errors  a value that cannot be understood whole is a `MetadataFault`: a node that skipped it would serve a
- *         wrong cluster, so it must not start (or must halt). Trailing bytes are such a fault too.
+ * Errors  a value that cannot be understood whole is a `MetadataError`: a node that skipped it would serve a
+ *         wrong cluster, so it must not start (or must halt). Trailing bytes are such an error too.
  * Source  KIP-631; kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/MetadataRecordSerde.java,
  *         server-common/src/main/java/org/apache/kafka/server/common/serialization/AbstractApiMessageSerde.java
  */
@@ -22,8 +22,8 @@ const FRAME_VERSION = 1;
 const WIDE_FIELDS = ['brokerEpoch', 'epoch', 'nextProducerId'] as const;
 
 /** The metadata log holds something this node cannot read. The host ends the node with the sentence. */
-export class MetadataFault extends Error {
-  override readonly name = 'MetadataFault';
+export class MetadataError extends Error {
+  override readonly name = 'MetadataError';
 }
 
 /** A type with its codecs, by version, and its 64-bit numbers. */
@@ -39,7 +39,7 @@ function knownType(id: number): Known {
   const cached = known[id];
   if (cached !== undefined) return cached;
   const found = Object.entries(METADATA_RECORD_TYPES).find(([, one]) => one.id === id);
-  if (found === undefined) throw new MetadataFault(`metadata record type ${id} is not known`);
+  if (found === undefined) throw new MetadataError(`metadata record type ${id} is not known`);
   const type = found[0] as MetadataRecordName;
   const codecs = Array.from(
     { length: found[1].maxVersion + 1 },
@@ -71,21 +71,21 @@ export function unframeRecord(value: Uint8Array): MetadataRecord {
   const frameVersion = uvarint(frame);
   const id = uvarint(frame);
   const version = uvarint(frame);
-  if (frameVersion !== FRAME_VERSION) throw new MetadataFault(`frame version ${frameVersion} is not known`);
+  if (frameVersion !== FRAME_VERSION) throw new MetadataError(`frame version ${frameVersion} is not known`);
   const { type, codecs, wide } = knownType(id);
   const codec = codecs[version];
-  if (codec === undefined) throw new MetadataFault(`version ${version} of ${type} is not known`);
+  if (codec === undefined) throw new MetadataError(`version ${version} of ${type} is not known`);
   try {
     const decoded = codec.decode(value, frame.at);
-    if (decoded.end !== value.length) throw new MetadataFault(`trailing bytes after a ${type}`);
+    if (decoded.end !== value.length) throw new MetadataError(`trailing bytes after a ${type}`);
     const fields = decoded.value as Record<string, unknown>;
     for (const field of wide)
-      if (typeof fields[field] === 'bigint') throw new MetadataFault(`${type}.${field} is out of range`);
+      if (typeof fields[field] === 'bigint') throw new MetadataError(`${type}.${field} is out of range`);
     return { type, version, value: fields } as unknown as MetadataRecord;
-  } catch (fault) {
-    if (fault instanceof MalformedMessage)
-      throw new MetadataFault(`a ${type} is malformed: ${fault.message}`);
-    throw fault;
+  } catch (error) {
+    if (error instanceof MalformedMessage)
+      throw new MetadataError(`a ${type} is malformed: ${error.message}`);
+    throw error;
   }
 }
 
@@ -97,5 +97,5 @@ function uvarint(frame: { readonly bytes: Uint8Array; at: number }): number {
     value += (byte & 0x7f) * weight;
     if (byte < 0x80) return value;
   }
-  throw new MetadataFault('a metadata record ends inside its frame');
+  throw new MetadataError('a metadata record ends inside its frame');
 }

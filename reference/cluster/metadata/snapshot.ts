@@ -3,7 +3,7 @@
  *
  * Shape   `MetadataLoader.load` makes an image of it, `imageRecords` makes the records of an image.
  * Units   `endOffset` is exclusive: the offset of the first record that is not in the snapshot.
- * Errors  `replay` throws a `MetadataFault` for a record that cannot be read.
+ * Errors  `replay` throws a `MetadataError` for a record that cannot be read.
  * Source  KIP-630
  */
 import type { Offset } from '../../core/base/ids.ts';

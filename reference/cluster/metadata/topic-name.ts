@@ -19,7 +19,7 @@ const LEGAL_CHARACTERS = /^[a-zA-Z0-9._-]+$/;
  * Why `name` is no topic name, in Kafka's words after "Topic name is invalid: "; `undefined` when it is one.
  * @requirement TOP-001
  */
-export function topicNameFault(name: string): string | undefined {
+export function checkTopicName(name: string): string | undefined {
   if (name === '') return 'the empty string is not allowed';
   if (name === '.' || name === '..') return `'${name}' is not allowed`;
   if (name.length > MAX_NAME_LENGTH) {

@@ -4,7 +4,7 @@
  *
  * Shape   steps.
  * Errors  those of `writeGuarded`. ACLs that no znode can hold are refused when they are created
- *         (`unmirroredFault`).
+ *         (`checkMirrored`).
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkMigrationClient.scala#migrateAcls,
  *         metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java#handleAclsDelta
  */

@@ -6,7 +6,7 @@
  *         works until an event happens.
  * Units   offsets are those of metadata records.
  * Errors  work that fails is begun again after a while: the session has expired, or another controller owns
- *         the cluster. A cluster with ACLs and no authorizer is a `MetadataFault`.
+ *         the cluster. A cluster with ACLs and no authorizer is a `MetadataError`.
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java;
  *         KIP-866. OURS: the copy is one decision of the controller, and a controller that ends between the
  *         copy and its mark in ZooKeeper is continued by the next one.
@@ -27,7 +27,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 import { type MetadataBatch, MetadataLoader } from '../metadata/loader.ts';
 import { METADATA_VERSION } from '../metadata/metadata-version.ts';
 import { migrationStateOf, migrationStateRecord, migrationStates } from '../metadata/migration-state.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { MetadataSnapshot } from '../metadata/snapshot.ts';
 import { awaitCondition, call, giveUp, StepRunner, type Steps } from '../zk-controller/steps.ts';
@@ -193,14 +193,14 @@ export class MigrationDriver implements Actor {
   *#awaitBrokers(): Steps<DriverEvent | undefined> {
     const acl = authorizerSettings(this.#options.config()) === undefined ? yield* findAcl() : undefined;
     if (acl !== undefined)
-      throw new MetadataFault(
+      throw new MetadataError(
         `ZooKeeper has ${acl}, which this controller would not enforce. Start it with authorizer.class.name=${AUTHORIZER_CLASSES.kraft}`,
       );
     const brokers = [...(yield* readBrokers())];
     const isReady = brokers.every((id) => this.#image.brokers.get(id)?.isMigrating === true);
     if (brokers.length === 0 || !isReady) return yield* this.#awaitChange();
     const oversized = yield* findOversizedSetting(); // The cluster still has its controller.
-    if (oversized !== undefined) throw new MetadataFault(oversized);
+    if (oversized !== undefined) throw new MetadataError(oversized);
     return 'brokers are ready'; // MIG-023
   }
 

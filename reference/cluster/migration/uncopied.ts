@@ -7,7 +7,7 @@
  */
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig } from '../../zookeeper/znodes/config.ts';
-import { settingsFault } from '../controller/record-bounds.ts';
+import { checkSettings } from '../controller/record-bounds.ts';
 import { askAll, type Steps } from '../zk-controller/steps.ts';
 import { namesIn } from './read-cluster.ts';
 
@@ -35,9 +35,9 @@ export function* findOversizedSetting(): Steps<string | undefined> {
     const paths = (yield* namesIn(place)).map((name) => `${place}/${name}`);
     const answers = yield* askAll(paths.map((path) => ({ op: 'getData', path }) as const));
     for (const [at, answer] of answers.entries()) {
-      const fault = settingsFault((isZkFailure(answer) ? undefined : decodeConfig(answer.data)) ?? new Map());
-      if (fault !== undefined)
-        return `${paths[at]} cannot be migrated. ${fault.errorMessage} Shorten or delete it`;
+      const error = checkSettings((isZkFailure(answer) ? undefined : decodeConfig(answer.data)) ?? new Map());
+      if (error !== undefined)
+        return `${paths[at]} cannot be migrated. ${error.errorMessage} Shorten or delete it`;
     }
   }
   return undefined;

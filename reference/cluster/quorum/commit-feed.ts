@@ -3,7 +3,7 @@
  *
  * Shape   what this node has appended as leader is kept until it is committed, so that it is not read again.
  * Units   offsets count records, ends are exclusive.
- * Errors  a batch that cannot be read is a `MetadataFault`.
+ * Errors  a batch that cannot be read is a `MetadataError`.
  */
 import type { Now } from '../../core/base/actor.ts';
 import { type Offset, offset } from '../../core/base/ids.ts';

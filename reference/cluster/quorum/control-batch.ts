@@ -3,7 +3,7 @@
  *
  * Shape   a closed union with `type` as its tag; `readControlRecords` and `controlDraft` translate.
  * Units   epochs and node ids are whole numbers; directory ids are uuids of 32 hex digits.
- * Errors  a record that cannot be read is a `MetadataFault`. One of an unknown type is left out, as Kafka
+ * Errors  a record that cannot be read is a `MetadataError`. One of an unknown type is left out, as Kafka
  *         does.
  * Source  KIP-595, KIP-853;
  *         kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/ControlRecordUtils.java
@@ -11,7 +11,7 @@
 import { codec, MalformedMessage, type Messages, messageCodec } from '../../core/protocol/codec.ts';
 import type { RecordDraft } from '../../core/records/build-batch.ts';
 import { type ControlType, controlKey, controlTypeOf } from '../../core/records/control-records.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 
 const messages = {
   LEADER_CHANGE: 'LeaderChangeMessage',
@@ -29,7 +29,7 @@ const isKnown = (type: ControlType | undefined): type is Known => type !== undef
 
 /**
  * Decodes the records of a control batch that change the quorum, and leaves out the others. Throws a
- * `MetadataFault` for a malformed record or an unknown version.
+ * `MetadataError` for a malformed record or an unknown version.
  */
 export function readControlRecords(
   records: readonly { readonly key: Uint8Array | null; readonly value: Uint8Array | null }[],
@@ -41,12 +41,12 @@ export function readControlRecords(
     const version = ((value[0] ?? 0) << 8) | (value[1] ?? 0);
     const message = messageCodec(messages[type], version);
     if (message === undefined)
-      throw new MetadataFault(`version ${version} of ${messages[type]} is not known`);
+      throw new MetadataError(`version ${version} of ${messages[type]} is not known`);
     try {
       return [{ type, value: message.decode(value).value } as ControlRecord];
-    } catch (fault) {
-      if (!(fault instanceof MalformedMessage)) throw fault;
-      throw new MetadataFault(`a control record ${type} is malformed: ${fault.message}`);
+    } catch (error) {
+      if (!(error instanceof MalformedMessage)) throw error;
+      throw new MetadataError(`a control record ${type} is malformed: ${error.message}`);
     }
   });
 }

@@ -104,7 +104,7 @@ export const voteHandler =
     const newestEpoch = isPreVote ? replicaEpoch : replicaEpoch - 1;
     const isSound = lastOffset >= 0 && lastOffsetEpoch >= 0 && lastOffsetEpoch <= newestEpoch; // QUO-052
     const errorCode = isSound
-      ? senderFault(election.epoch, replicaEpoch, replicaId)
+      ? checkSender(election.epoch, replicaEpoch, replicaId)
       : errorCodes.INVALID_REQUEST;
     if (errorCode !== errorCodes.NONE) {
       answer(errorCode, false);
@@ -138,7 +138,7 @@ export const beginQuorumEpochHandler =
     }
 
     const { leaderId, leaderEpoch } = partition;
-    let errorCode = senderFault(election.epoch, leaderEpoch, leaderId);
+    let errorCode = checkSender(election.epoch, leaderEpoch, leaderId);
     if (errorCode === errorCodes.NONE) {
       election.learn(quorumEpoch(leaderEpoch), leaderIn(parts, leaderId, body.leaderEndpoints), now);
       if (isForOther(self, body.voterId, partition.voterDirectoryId))
@@ -162,7 +162,7 @@ export const endQuorumEpochHandler =
     }
 
     const { leaderId, leaderEpoch, preferredSuccessors, preferredCandidates } = partition;
-    const errorCode = senderFault(election.epoch, leaderEpoch, leaderId);
+    const errorCode = checkSender(election.epoch, leaderEpoch, leaderId);
     if (errorCode === errorCodes.NONE) {
       election.learn(quorumEpoch(leaderEpoch), leaderIn(parts, leaderId, body.leaderEndpoints), now);
       const successors =
@@ -178,7 +178,7 @@ export const endQuorumEpochHandler =
  * Returns FENCED_LEADER_EPOCH for an epoch below the own one, INVALID_REQUEST for a negative node id, and
  * otherwise NONE.
  */
-function senderFault(own: QuorumEpoch, epoch: number, nodeId: number): number {
+function checkSender(own: QuorumEpoch, epoch: number, nodeId: number): number {
   if (epoch < own) return errorCodes.FENCED_LEADER_EPOCH; // QUO-051
   return nodeId < 0 ? errorCodes.INVALID_REQUEST : errorCodes.NONE;
 }

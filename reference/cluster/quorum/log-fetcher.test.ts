@@ -16,7 +16,7 @@ import { Disconnected } from '../../network/channels/disconnected.ts';
 import { openMetadataLog } from '../../node/kraft/open-metadata-log.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 import { Election } from './election.ts';
 import { LogFetcher } from './log-fetcher.ts';
 import { MetadataLog } from './metadata-log.ts';
@@ -119,7 +119,7 @@ test('removes what the leader does not have', () => {
 test('stops when the leader lacks records that were committed', () => {
   committed = 3;
   fetcher.turn(at(0));
-  expect(() => answer({ divergingEpoch: { epoch: 1, endOffset: 2 } })).toThrow(MetadataFault);
+  expect(() => answer({ divergingEpoch: { epoch: 1, endOffset: 2 } })).toThrow(MetadataError);
   expect(log.logEndOffset).toBe(4);
 });
 

@@ -5,7 +5,7 @@
  *         the leader does not respond, every second Fetch goes to another voter, whose error response names
  *         the leader.
  * Units   offsets count records, ends are exclusive; monotonic milliseconds.
- * Errors  a log that has committed records that differ from the leader's is a `MetadataFault`.
+ * Errors  a log that has committed records that differ from the leader's is a `MetadataError`.
  * Source  KIP-595;
  *         kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchResponse,
  *         #pollFollower
@@ -25,7 +25,7 @@ import type { Messages } from '../../core/protocol/codec.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import type { Channels } from '../../network/channels/channels.ts';
 import { type Disconnected, isDisconnected } from '../../network/channels/disconnected.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 import { CLUSTER_METADATA_TOPIC_ID } from '../metadata/topic-name.ts';
 import type { Election, QuorumTimeouts } from './election.ts';
 import type { MetadataLog } from './metadata-log.ts';
@@ -224,7 +224,7 @@ export class LogFetcher {
   }
 
   /**
-   * Truncates the log where it diverges from the leader's. Throws a `MetadataFault` if that would remove
+   * Truncates the log where it diverges from the leader's. Throws a `MetadataError` if that would remove
    * committed records.
    */
   #truncate(diverging: PartitionReply['divergingEpoch'], now: Now): void {
@@ -233,7 +233,7 @@ export class LogFetcher {
     const committed = highWatermark() ?? 0;
     if (log.truncationOffset(end) < committed) {
       const where = `the leader's log diverges from it at ${end.endOffset}, and this node has seen ${committed} committed`;
-      throw new MetadataFault(
+      throw new MetadataError(
         `the metadata log is not a prefix of the leader's: ${where}. Records that a majority had are lost: a voter has lost its disk`,
       ); // QUO-006
     }

@@ -165,7 +165,7 @@ export class MetadataFetches implements Actor {
    */
   #refusal(body: Request, partition: PartitionRequest): PartitionAnswer | undefined {
     const { voter } = this.#options;
-    const errorCode = faultOf(body.maxWaitMs, partition, voter.epoch);
+    const errorCode = checkFetch(body.maxWaitMs, partition, voter.epoch);
     if (errorCode !== errorCodes.NONE) return { errorCode };
     if (!voter.isLeader) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }; // QUO-058
 
@@ -220,7 +220,7 @@ function partitionOf({ topics }: Request): PartitionRequest | undefined {
 }
 
 /** The error code for a Fetch with invalid numbers or another epoch than the quorum's, or NONE. */
-function faultOf(maxWaitMs: number, partition: PartitionRequest, epoch: number): number {
+function checkFetch(maxWaitMs: number, partition: PartitionRequest, epoch: number): number {
   const { currentLeaderEpoch, lastFetchedEpoch, fetchOffset } = partition;
   const isSound =
     maxWaitMs >= 0 && fetchOffset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch;

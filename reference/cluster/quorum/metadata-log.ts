@@ -5,7 +5,7 @@
  * Shape   one class around one `PartitionLog`. `append` writes, `flush` makes durable, and the quorum raises
  *         the high watermark.
  * Units   offsets count records and are dense; times are wall milliseconds.
- * Errors  an unreadable batch is a `MetadataFault`. A disk failure is rethrown as the original `DiskFault`,
+ * Errors  an unreadable batch is a `MetadataError`. A disk failure is rethrown as the original `DiskFault`,
  *         because a node cannot continue without its metadata log.
  * Source  KIP-595, KIP-631;
  *         kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/BatchBuilder.java,
@@ -36,7 +36,7 @@ import { readRecords } from '../../core/records/read-batch.ts';
 import { isLogError, type LogError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { MetadataBatch } from '../metadata/loader.ts';
-import { frameRecord, MetadataFault, unframeRecord } from '../metadata/record-framing.ts';
+import { frameRecord, MetadataError, unframeRecord } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { SnapshotId } from '../metadata/snapshot.ts';
 import { CLUSTER_METADATA_TOPIC } from '../metadata/topic-name.ts';
@@ -153,7 +153,7 @@ export class MetadataLog {
     }
   }
 
-  /** Decodes a batch with its metadata or control records. Throws a `MetadataFault` if it is damaged. */
+  /** Decodes a batch with its metadata or control records. Throws a `MetadataError` if it is damaged. */
   #batchAt(bytes: Uint8Array, position: number, size: number): LoggedBatch {
     const base = baseOffset(bytes, position);
     const batch = {
@@ -165,11 +165,11 @@ export class MetadataLog {
     };
 
     const { records, damage } = readRecords(bytes, position, size, this.#ports.compression);
-    if (damage !== undefined) throw new MetadataFault(`the metadata batch at ${base} is damaged: ${damage}`);
+    if (damage !== undefined) throw new MetadataError(`the metadata batch at ${base} is damaged: ${damage}`);
     if (isControlBatch(bytes, position))
       return { ...batch, records: [], control: readControlRecords(records) };
     const values = records.map(({ value }) => {
-      if (value === null) throw new MetadataFault(`a metadata record of the batch at ${base} has no value`);
+      if (value === null) throw new MetadataError(`a metadata record of the batch at ${base} has no value`);
       return unframeRecord(value);
     });
     return { ...batch, records: values, control: [] };

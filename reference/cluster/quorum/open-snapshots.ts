@@ -3,7 +3,7 @@
  *
  * Shape   one function, called at the start before anything is read from the log.
  * Errors  a log whose beginning is in no snapshot is refused with an error message. `DiskFault` and
- *         `MetadataFault` propagate.
+ *         `MetadataError` propagate.
  * Source  kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/KafkaRaftLog.java#truncateToLatestSnapshot
  */
 import type { Now } from '../../core/base/actor.ts';

@@ -23,7 +23,7 @@ import {
 import { readRecords } from '../../core/records/read-batch.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { MetadataLoader } from '../metadata/loader.ts';
-import { MetadataFault, unframeRecord } from '../metadata/record-framing.ts';
+import { MetadataError, unframeRecord } from '../metadata/record-framing.ts';
 import { METADATA_RECORD_TYPES } from '../metadata/records.ts';
 import { CLUSTER_METADATA_TOPIC } from '../metadata/topic-name.ts';
 import { readControlRecords } from './control-batch.ts';
@@ -47,7 +47,7 @@ const NEEDED: ReadonlySet<number> = new Set(
 );
 /** After the frame version, which takes one byte. */
 const TYPE_AT = 1;
-const DAMAGE = [DiskFault, MetadataFault, DecompressionFailed, InvariantBroken];
+const DAMAGE = [DiskFault, MetadataError, DecompressionFailed, InvariantBroken];
 
 /** The path of the metadata log in a log directory. */
 export const metadataLogIn = (directory: string): string => `${directory}/${CLUSTER_METADATA_TOPIC}-0`;

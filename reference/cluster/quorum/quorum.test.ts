@@ -18,7 +18,7 @@ import { joinQuorum, type OpenRaft } from '../../node/kraft/open-raft.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
 import { untar } from '../../testing/disk-untar.ts';
 import type { MetadataBatch } from '../metadata/loader.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { LoggedBatch } from './metadata-log.ts';
 import { formatQuorumState, parseQuorumState, readQuorumState, writeQuorumState } from './quorum-state.ts';
@@ -159,7 +159,7 @@ test('refuses a metadata log with an unknown record', () => {
   );
   const file = disk.open(LOG, 'write');
   file.write(file.size(), [unknown]);
-  expect(() => batches(open())).toThrow(MetadataFault);
+  expect(() => batches(open())).toThrow(MetadataError);
 });
 
 test('refuses several voters, and voters that are nowhere, with a message', () => {

@@ -8,7 +8,7 @@
  *         snapshots of a node. All calls are synchronous and come within turns.
  * Units   offsets count records, ends are exclusive.
  * Errors  `append` without leadership is a broken invariant: ask `isLeaderAnnounced` first. `DiskFault` and
- *         `MetadataFault` end the node.
+ *         `MetadataError` end the node.
  * Source  KIP-595, KIP-630; kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/RaftClient.java
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -38,7 +38,7 @@ export interface Quorum {
   /** Makes the appended records durable. With one voter they are committed when this returns. */
   flush(now: Now): void;
   /** Only as leader: why `kraft.version` cannot become 1 now. */
-  upgradeFault(): string | undefined;
+  checkUpgrade(): string | undefined;
   /** Only as leader, and if nothing prevents it: appends the voters, so that they can be changed. */
   upgradeVersion(now: Now): void;
   /** The controller gives up its leadership, because an event failed. Nothing happens if it does not lead. */

@@ -8,7 +8,7 @@
  *         `LogFetcher` (copying the log), and `RoleMessages` (requests to the others). This file decides what
  *         is committed and tells the listener.
  * Units   offsets count records, ends are exclusive; monotonic milliseconds.
- * Errors  `DiskFault` and `MetadataFault` end the node.
+ * Errors  `DiskFault` and `MetadataError` end the node.
  * Source  KIP-595; kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java
  */
 
@@ -280,12 +280,12 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   /** Returns why kraft.version cannot become 1 now, or `undefined` if it can. */
-  upgradeFault(): string | undefined {
+  checkUpgrade(): string | undefined {
     const voters = this.#completeVoters();
     return typeof voters === 'string' ? voters : undefined;
   }
 
-  /** Appends the records that raise kraft.version to 1. `upgradeFault` must have found no obstacle. */
+  /** Appends the records that raise kraft.version to 1. `checkUpgrade` must have found no obstacle. */
   upgradeVersion(now: Now): void {
     const voters = this.#completeVoters();
     assert(typeof voters !== 'string', 'kraft.version is upgraded if nothing prevents it');

@@ -3,7 +3,7 @@
  *
  * Shape   `readSnapshot` checks all batches before it gives the snapshot out; `replay` decodes them.
  * Units   positions are bytes. Offsets begin at 0 in every file and are unrelated to those of the log.
- * Errors  an incomplete or damaged file returns an error message. An unreadable record is a `MetadataFault`.
+ * Errors  an incomplete or damaged file returns an error message. An unreadable record is a `MetadataError`.
  * Source  KIP-630; kafka@4.3.1:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotReader.java.
  *         OURS: Kafka does not require a footer.
  */
@@ -17,7 +17,7 @@ import {
 } from '../../core/records/batch-header.ts';
 import { controlTypeOf } from '../../core/records/control-records.ts';
 import { readRecords, type StoredRecord } from '../../core/records/read-batch.ts';
-import { MetadataFault, unframeRecord } from '../metadata/record-framing.ts';
+import { MetadataError, unframeRecord } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { MetadataSnapshot, SnapshotId } from '../metadata/snapshot.ts';
 import { type ControlRecord, readControlRecords } from './control-batch.ts';
@@ -38,7 +38,7 @@ export interface SnapshotBatch {
 
 /**
  * Validates the bytes of a file, and returns the snapshot or an error message. A malformed control record in
- * the first batch throws a `MetadataFault`.
+ * the first batch throws a `MetadataError`.
  * @requirement BAT-013
  */
 export function readSnapshot(
@@ -114,17 +114,17 @@ function lastTimestampOf({ value }: StoredRecord): number {
   return value === null || value.length < 10 ? 0 : Number(readInt64(value, 2));
 }
 
-/** Decodes the metadata or control records of a batch. Throws a `MetadataFault` if it is damaged. */
+/** Decodes the metadata or control records of a batch. Throws a `MetadataError` if it is damaged. */
 function contentsOf(
   bytes: Uint8Array,
   { position, size }: BatchRange,
   { compression }: MetadataLogPorts,
 ): SnapshotBatch {
   const { records, damage } = readRecords(bytes, position, size, compression);
-  if (damage !== undefined) throw new MetadataFault(`a batch of the snapshot is damaged: ${damage}`);
+  if (damage !== undefined) throw new MetadataError(`a batch of the snapshot is damaged: ${damage}`);
   if (isControlBatch(bytes, position)) return { records: [], control: readControlRecords(records) };
   const values = records.map(({ value }) => {
-    if (value === null) throw new MetadataFault('a record of the snapshot has no value');
+    if (value === null) throw new MetadataError('a record of the snapshot has no value');
     return unframeRecord(value);
   });
   return { records: values, control: [] };

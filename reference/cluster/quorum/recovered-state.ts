@@ -2,7 +2,7 @@
  * The state that a node recovers at its start: its role, the known voters, and its latest snapshot.
  *
  * Shape   one function, called before the node takes part.
- * Errors  a directory of another quorum is refused with an error message. `DiskFault` and `MetadataFault`
+ * Errors  a directory of another quorum is refused with an error message. `DiskFault` and `MetadataError`
  *         propagate.
  * Source  kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#initialize
  */

@@ -74,7 +74,7 @@ function pieceOf(
   { currentLeaderEpoch, snapshotId, position }: PartitionRequest,
   maxBytes: number,
 ): PartitionAnswer {
-  const errorCode = faultOf(quorum(), currentLeaderEpoch);
+  const errorCode = checkLeadership(quorum(), currentLeaderEpoch);
   if (errorCode !== errorCodes.NONE) return { errorCode };
 
   const id = { endOffset: offset(Number(snapshotId.endOffset)), epoch: snapshotId.epoch };
@@ -87,7 +87,10 @@ function pieceOf(
 }
 
 /** The error code if the request has another epoch or this node does not lead, and otherwise NONE. */
-function faultOf({ epoch, isLeader }: ReturnType<SnapshotRequestsOptions['quorum']>, asked: number): number {
+function checkLeadership(
+  { epoch, isLeader }: ReturnType<SnapshotRequestsOptions['quorum']>,
+  asked: number,
+): number {
   if (asked < epoch) return errorCodes.FENCED_LEADER_EPOCH; // QUO-066
   if (asked > epoch) return errorCodes.UNKNOWN_LEADER_EPOCH;
   return isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER;

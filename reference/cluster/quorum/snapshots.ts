@@ -6,14 +6,14 @@
  *         the order of the log.
  * Units   sizes are bytes, `endOffset` is exclusive.
  * Errors  a log whose beginning is in no snapshot is refused with an error message; a damaged snapshot is a
- *         `MetadataFault`; `DiskFault` propagates.
+ *         `MetadataError`; `DiskFault` propagates.
  * Source  KIP-630;
  *         kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/internals/KafkaRaftLog.java#recoverSnapshots,
  *         #readSnapshot, #maybeClean
  */
 import type { FileRegion } from '../../core/ports/network.ts';
 import { readWholeFile } from '../../core/ports/whole-file.ts';
-import { MetadataFault } from '../metadata/record-framing.ts';
+import { MetadataError } from '../metadata/record-framing.ts';
 import type { SnapshotId } from '../metadata/snapshot.ts';
 import type { Refusal } from './quorum-state.ts';
 import { readSnapshot, type StoredSnapshot } from './read-snapshot.ts';
@@ -99,14 +99,14 @@ export class Snapshots {
 
   /**
    * Reads the newest snapshot, which may be the file with the initial voters of a formatted directory. Throws
-   * a `MetadataFault` if it is damaged, without trying an older one.
+   * a `MetadataError` if it is damaged, without trying an older one.
    */
   load(): StoredSnapshot | undefined {
     const id = this.#ids.at(-1);
     return id === undefined ? undefined : this.open(id);
   }
 
-  /** Reads and validates an existing snapshot. Throws a `MetadataFault` with advice if it is damaged. */
+  /** Reads and validates an existing snapshot. Throws a `MetadataError` with advice if it is damaged. */
   open(id: SnapshotId): StoredSnapshot {
     const path = this.#pathOf(id);
     const snapshot = readSnapshot(readWholeFile(this.#place.disk, path), id, this.#place.ports);
@@ -114,7 +114,7 @@ export class Snapshots {
     const advice = this.#isRedundant(id)
       ? 'Delete the file: the metadata log has the same records'
       : 'Replace it with the copy from another controller';
-    throw new MetadataFault(`${path} ${snapshot}. ${advice}`); // SNP-005
+    throw new MetadataError(`${path} ${snapshot}. ${advice}`); // SNP-005
   }
 
   /** Notes the log end offset, which decides the advice for a damaged snapshot. */

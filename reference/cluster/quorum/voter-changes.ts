@@ -93,7 +93,7 @@ export const addVoterHandler =
     const refused =
       voterDirectoryId === ZERO_UUID || address === undefined
         ? refusal(errorCodes.INVALID_REQUEST, 'A voter must have a directory id and a listener')
-        : (refusalOf(parts, clusterId) ?? duplicateVoterFault(node, voterId));
+        : (refusalOf(parts, clusterId) ?? checkDuplicateVoter(node, voterId));
     if (refused !== undefined || address === undefined) {
       respond.answer(refused ?? done);
       return;
@@ -117,7 +117,7 @@ export const addVoterHandler =
       leaderState.isAddingVoter = false;
 
       const late = node.epoch === epoch ? refusalOf(parts, null) : lost;
-      const unfit = late ?? duplicateVoterFault(node, voterId) ?? newVoterFault(node, voter, reply);
+      const unfit = late ?? checkDuplicateVoter(node, voterId) ?? checkNewVoter(node, voter, reply);
       if (unfit !== undefined) respond.answer(unfit);
       else if (ackWhenCommitted)
         change(node, node.voters.with(voter), (outcome) => respond.answer(outcome), then);
@@ -129,13 +129,13 @@ export const addVoterHandler =
   };
 
 /** Returns DUPLICATE_VOTER if the node is a voter already. */
-const duplicateVoterFault = (node: RaftNode, voterId: number): Refused | undefined =>
+const checkDuplicateVoter = (node: RaftNode, voterId: number): Refused | undefined =>
   node.voters.ids.includes(voterId)
     ? refusal(errorCodes.DUPLICATE_VOTER, `Node ${voterId} is already a voter`)
     : undefined;
 
 /** Why a new voter cannot be added. It must respond, support the quorum's kraft.version, and be caught up. */
-function newVoterFault(
+function checkNewVoter(
   node: RaftNode,
   voter: Voter,
   reply: Messages['ApiVersionsResponse'] | Disconnected,
@@ -188,7 +188,7 @@ export const updateVoterHandler =
     const address = node.isLeader ? ownAddress : leader?.address;
     const currentLeader = { leaderId: leader?.id ?? -1, leaderEpoch: epoch, host: '', port: -1, ...address };
 
-    const errorCode = updateFault(parts, body);
+    const errorCode = checkUpdate(parts, body);
     const { voterId: id, voterDirectoryId: directoryId, listeners: endpoints } = body;
     const isNew = !isSameAddress(node.voters.address(id), endpoints[0]);
     const voter = { id, directoryId, endpoints };
@@ -206,7 +206,7 @@ const isSameAddress = (one: NodeAddress | undefined, other: NodeAddress | undefi
  * Checks epoch, leadership, listeners and sender of an UpdateRaftVoter request, and returns an error code or
  * NONE.
  */
-function updateFault(parts: VoterChangeParts, body: Messages['UpdateRaftVoterRequest']): number {
+function checkUpdate(parts: VoterChangeParts, body: Messages['UpdateRaftVoterRequest']): number {
   const { node } = parts;
   const { clusterId, currentLeaderEpoch, voterId, voterDirectoryId, listeners } = body;
   if (currentLeaderEpoch < node.epoch) return errorCodes.FENCED_LEADER_EPOCH;

@@ -11,6 +11,7 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { apiError } from '../../core/protocol/api-error.ts';
 import { type Acl, aclKey, type ResourcePattern } from '../../security/authorization/acl.ts';
 import { type AclResult, SUCCESS } from '../../security/authorization/acl-store.ts';
 import { isZkFailure, type ZkCheck, type ZkErrorName, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
@@ -25,7 +26,6 @@ import {
 } from '../../zookeeper/znodes/acls.ts';
 import { decodeController } from '../../zookeeper/znodes/controller.ts';
 import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH } from '../../zookeeper/znodes/paths.ts';
-import { topicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
 import { MAX_ZNODE_BYTES } from './znode-bounds.ts';
 
@@ -109,19 +109,19 @@ export function* changeAcls(
   { added = [], removed = [] }: { readonly added?: readonly Acl[]; readonly removed?: readonly Acl[] },
 ): Steps<AclResult> {
   if (!isZnodeName(pattern.resourceName))
-    return topicFault(errorCodes.INVALID_REQUEST, 'ZooKeeper cannot store a resource with this name.');
+    return apiError(errorCodes.INVALID_REQUEST, 'ZooKeeper cannot store a resource with this name.');
 
   for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
     const fence = yield* migrationFence();
     if (fence === undefined)
-      return topicFault(errorCodes.NOT_CONTROLLER, 'ACLs are now managed by the KRaft controllers.');
+      return apiError(errorCodes.NOT_CONTROLLER, 'ACLs are now managed by the KRaft controllers.');
 
     const [znode] = yield* readAclZnodes([pattern]);
     const acls = new Map([...znode!.acls, ...added].map((acl) => [aclKey(acl), acl]));
     for (const acl of removed) acls.delete(aclKey(acl));
     const write = aclWrite(znode!, [...acls.values()]);
     if (write !== undefined && isTooLarge(write))
-      return topicFault(
+      return apiError(
         errorCodes.INVALID_REQUEST,
         `The ACLs of a resource must not exceed ${MAX_ZNODE_BYTES} bytes.`,
       );
@@ -133,7 +133,7 @@ export function* changeAcls(
     if (answer === undefined || !isZkFailure(answer)) return SUCCESS;
     if (!CONFLICTS.has(answer.failed)) break;
   }
-  return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, `The ACLs cannot be written to ${aclPath(pattern)}.`);
+  return apiError(errorCodes.UNKNOWN_SERVER_ERROR, `The ACLs cannot be written to ${aclPath(pattern)}.`);
 }
 
 /** The write that notifies all brokers of a change in the ACLs of a pattern. */

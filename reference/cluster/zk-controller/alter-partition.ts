@@ -13,7 +13,7 @@
  *         Apache Kafka makes it the leader.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { fenced } from '../../core/fencing/epoch-rules.ts';
+import { checkEpoch } from '../../core/fencing/epoch-rules.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import { ControlBatch } from '../control-requests/control-batch.ts';
 import { isSameList } from '../state-machines/assignment.ts';
@@ -140,8 +140,12 @@ function decidePartition(
 
   const isr = version >= 3 ? wanted.newIsrWithEpochs.map(({ brokerId }) => brokerId) : wanted.newIsr;
   const isRecovering = wanted.leaderRecoveryState === 1;
-  const byPartition = fenced('AlterPartition.partitionEpoch', wanted.partitionEpoch, known.partitionEpoch);
-  const byLeader = fenced('AlterPartition.leaderEpoch', wanted.leaderEpoch, known.leaderEpoch);
+  const byPartition = checkEpoch(
+    'AlterPartition.partitionEpoch',
+    wanted.partitionEpoch,
+    known.partitionEpoch,
+  );
+  const byLeader = checkEpoch('AlterPartition.leaderEpoch', wanted.leaderEpoch, known.leaderEpoch);
   if (byPartition === 'NOT_CONTROLLER') return errorCodes.NOT_CONTROLLER;
   if (byLeader !== 'NONE') return errorCodes[byLeader];
 

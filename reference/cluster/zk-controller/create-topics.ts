@@ -4,25 +4,26 @@
  *
  * Shape   steps for one topic.
  * Units   partitions count from 0.
- * Errors  per topic; the first fault is returned.
+ * Errors  per topic; the first error is returned.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#createTopics, #createPartitions,
  *         zk/AdminZkClient.scala
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Random } from '../../core/ports/random.ts';
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { readText } from '../../zookeeper/znodes/json.ts';
 import { deleteTopicPath, TOPICS_PATH, topicPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeTopic, encodeTopic } from '../../zookeeper/znodes/topic.ts';
-import { letterCaseFault } from '../controller/letter-case.ts';
+import { checkLetterCase } from '../controller/letter-case.ts';
+import { checkMutationQuota } from '../controller/request-limits.ts';
 import type { TopicConfigs, TopicDefaults } from '../controller/topic-configs.ts';
-import { isTopicFault, quotaFault, type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import type { CreatedTopic, CreatePartitionsTopic, NewTopic } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { randomUuid } from '../metadata/random-uuid.ts';
-import { CLUSTER_METADATA_TOPIC, collisionKey, topicNameFault } from '../metadata/topic-name.ts';
+import { CLUSTER_METADATA_TOPIC, checkTopicName, collisionKey } from '../metadata/topic-name.ts';
 import { assignmentOf, isReassigned } from '../state-machines/assignment.ts';
 import { type PlaceableBroker, placeReplicas } from './placement.ts';
 import { ask, type Steps } from './steps.ts';
@@ -41,9 +42,9 @@ export interface TopicCreationContext {
 
 type Replicas = readonly (readonly number[])[];
 
-const alreadyExistsFault = (name: string): TopicFault =>
-  topicFault(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
-const invalidAssignment = (why: string): TopicFault => topicFault(errorCodes.INVALID_REPLICA_ASSIGNMENT, why);
+const alreadyExistsError = (name: string): ApiError =>
+  apiError(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
+const invalidAssignment = (why: string): ApiError => apiError(errorCodes.INVALID_REPLICA_ASSIGNMENT, why);
 
 /**
  * Validates one topic, places its replicas, and writes its znodes unless `validateOnly` is set. `room` is the
@@ -55,22 +56,22 @@ export function* createTopic(
   validateOnly: boolean,
   room: number,
   quota?: MutationQuota,
-): Steps<CreatedTopic | TopicFault> {
+): Steps<CreatedTopic | ApiError> {
   const { configs, random } = context;
   const { name } = topic;
   const settings = new Map(topic.configs.map((config) => [config.name, config.value ?? '']));
-  const replicas = requestFault(context, topic) ?? chosenReplicas(context, topic, room);
-  if (isTopicFault(replicas)) return replicas;
-  const fault =
-    (yield* nameFault(name, context)) ?? assignmentFault(replicas) ?? settingsFault(configs, settings);
-  if (fault !== undefined) return fault;
+  const replicas = checkRequest(context, topic) ?? chosenReplicas(context, topic, room);
+  if (isApiError(replicas)) return replicas;
+  const error =
+    (yield* checkName(name, context)) ?? checkAssignment(replicas) ?? checkSettings(configs, settings);
+  if (error !== undefined) return error;
 
   const topicId = randomUuid(random, 'topic-id');
   const partitions = new Map(replicas.map((ids, number) => [number, assignmentOf(ids)]));
   const data = encodeTopic({ topicId, partitions });
   if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (!validateOnly) {
-    const unwritten = quotaFault(quota, replicas.length) ?? (yield* writeTopic(name, data, settings));
+    const unwritten = checkMutationQuota(quota, replicas.length) ?? (yield* writeTopic(name, data, settings));
     if (unwritten !== undefined) return unwritten;
   }
 
@@ -89,23 +90,23 @@ export function* createTopic(
  * Returns an error if the topic is reserved or known to this broker, has a null setting, or has both numbers
  * and an assignment.
  */
-function requestFault({ image }: TopicCreationContext, topic: NewTopic): TopicFault | undefined {
+function checkRequest({ image }: TopicCreationContext, topic: NewTopic): ApiError | undefined {
   if (topic.name === CLUSTER_METADATA_TOPIC) {
     const what = `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`;
-    return topicFault(errorCodes.INVALID_REQUEST, what);
+    return apiError(errorCodes.INVALID_REQUEST, what);
   }
-  if (image().topics.has(topic.name)) return alreadyExistsFault(topic.name);
+  if (image().topics.has(topic.name)) return alreadyExistsError(topic.name);
 
   const withoutValue = topic.configs.filter(({ value }) => value === null).map(({ name }) => name); // STM-039
   if (withoutValue.length > 0) {
     const what = 'Null value not supported for topic configs';
-    return topicFault(errorCodes.INVALID_CONFIG, `${what}: ${withoutValue.join(',')}`);
+    return apiError(errorCodes.INVALID_CONFIG, `${what}: ${withoutValue.join(',')}`);
   }
 
   const hasNumbers = topic.numPartitions !== -1 || topic.replicationFactor !== -1;
   if (!hasNumbers || topic.assignments.length === 0) return undefined;
   const what = 'Both numPartitions or replicationFactor and replicasAssignments were set.';
-  return topicFault(errorCodes.INVALID_REQUEST, `${what} Both cannot be used at the same time.`);
+  return apiError(errorCodes.INVALID_REQUEST, `${what} Both cannot be used at the same time.`);
 }
 
 /**
@@ -116,7 +117,7 @@ function chosenReplicas(
   { image, defaults, random }: TopicCreationContext,
   { assignments, numPartitions, replicationFactor }: NewTopic,
   room: number,
-): Replicas | TopicFault {
+): Replicas | ApiError {
   const partitions = numPartitions === -1 ? defaults().numPartitions : numPartitions;
   if ((assignments.length || partitions) > room) return TOO_MANY_PARTITIONS;
   if (assignments.length > 0) {
@@ -138,34 +139,31 @@ function chosenReplicas(
  * Returns an error if the name is invalid, or if ZooKeeper shows that it is taken, is marked for deletion, or
  * collides with another.
  */
-function* nameFault(
-  name: string,
-  { ignoresLetterCase }: TopicCreationContext,
-): Steps<TopicFault | undefined> {
-  const reason = topicNameFault(name);
+function* checkName(name: string, { ignoresLetterCase }: TopicCreationContext): Steps<ApiError | undefined> {
+  const reason = checkTopicName(name);
   if (reason !== undefined)
-    return topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${reason}`);
+    return apiError(errorCodes.INVALID_TOPIC_EXCEPTION, `Topic name is invalid: ${reason}`);
 
   const mark = yield* ask({ op: 'exists', path: deleteTopicPath(name) });
   if (!isZkFailure(mark))
-    return topicFault(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' is marked for deletion.`);
+    return apiError(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' is marked for deletion.`);
   const topic = yield* ask({ op: 'exists', path: topicPath(name) });
-  if (!isZkFailure(topic)) return alreadyExistsFault(name);
+  if (!isZkFailure(topic)) return alreadyExistsError(name);
 
   if (!/[._]/.test(name) && !ignoresLetterCase) return undefined;
   const topics = yield* ask({ op: 'getChildren', path: TOPICS_PATH });
   const all = isZkFailure(topics) ? [] : topics.children;
   const colliding = all.filter((other) => collisionKey(other) === collisionKey(name));
-  if (colliding.length === 0) return ignoresLetterCase ? letterCaseFault(name, all) : undefined;
+  if (colliding.length === 0) return ignoresLetterCase ? checkLetterCase(name, all) : undefined;
   const what = `Topic '${name}' collides with existing topics: ${colliding.join(', ')}`;
-  return topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, what);
+  return apiError(errorCodes.INVALID_TOPIC_EXCEPTION, what);
 }
 
 /**
  * Returns an error if the replica lists differ in length, repeat a broker, or are empty. Brokers that do not
  * exist are accepted: their partitions wait for them.
  */
-function assignmentFault(replicas: Replicas): TopicFault | undefined {
+function checkAssignment(replicas: Replicas): ApiError | undefined {
   if (new Set(replicas.map(({ length }) => length)).size !== 1)
     return invalidAssignment('All partitions should have the same number of replicas');
   const isDoubled = replicas.some((ids) => new Set(ids).size < ids.length);
@@ -174,9 +172,9 @@ function assignmentFault(replicas: Replicas): TopicFault | undefined {
 }
 
 /** Returns INVALID_CONFIG if the settings are not valid for a topic. */
-function settingsFault(configs: TopicConfigs, settings: ReadonlyMap<string, string>): TopicFault | undefined {
-  const fault = configs.fault(settings);
-  return fault === undefined ? undefined : topicFault(errorCodes.INVALID_CONFIG, fault);
+function checkSettings(configs: TopicConfigs, settings: ReadonlyMap<string, string>): ApiError | undefined {
+  const error = configs.check(settings);
+  return error === undefined ? undefined : apiError(errorCodes.INVALID_CONFIG, error);
 }
 
 /**
@@ -187,9 +185,9 @@ function writeTopic(
   name: string,
   data: Uint8Array,
   settings: ReadonlyMap<string, string>,
-): Steps<TopicFault | undefined> {
+): Steps<ApiError | undefined> {
   const create = { op: 'create', path: topicPath(name), data, mode: 'persistent' } as const;
-  return changeSettings('topics', name, () => settings, { create, exists: alreadyExistsFault(name) });
+  return changeSettings('topics', name, () => settings, { create, exists: alreadyExistsError(name) });
 }
 
 /**
@@ -202,22 +200,22 @@ export function* createPartitions(
   validateOnly: boolean,
   room: number,
   quota?: MutationQuota,
-): Steps<number | TopicFault> {
+): Steps<number | ApiError> {
   const path = topicPath(name);
   const answer = yield* ask({ op: 'getData', path });
   const topic = isZkFailure(answer) ? undefined : decodeTopic(answer.data);
   if (isZkFailure(answer) || topic === undefined || topic.partitions.size === 0)
-    return topicFault(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
+    return apiError(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
   if ([...topic.partitions.values()].some(isReassigned)) {
     const what = `A partition reassignment is in progress for the topic '${name}'.`;
-    return topicFault(errorCodes.REASSIGNMENT_IN_PROGRESS, what);
+    return apiError(errorCodes.REASSIGNMENT_IN_PROGRESS, what);
   }
 
   const before = topic.partitions.size;
   if (count - before > room) return TOO_MANY_PARTITIONS;
   const first = topic.partitions.get(0)?.replicas ?? [];
   const added = addedReplicas({ count, assignments }, before, first, brokers);
-  if (isTopicFault(added)) return added;
+  if (isApiError(added)) return added;
 
   const partitions = new Map(topic.partitions);
   for (const [at, replicas] of added.entries()) partitions.set(before + at, assignmentOf(replicas));
@@ -225,11 +223,11 @@ export function* createPartitions(
   if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (validateOnly) return added.length;
 
-  const exceeded = quotaFault(quota, added.length);
+  const exceeded = checkMutationQuota(quota, added.length);
   if (exceeded !== undefined) return exceeded;
   const written = yield* ask({ op: 'setData', path, data, version: answer.stat.version });
   if (!isZkFailure(written)) return added.length;
-  if (written.failed !== 'bad-version') return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null);
+  if (written.failed !== 'bad-version') return apiError(errorCodes.UNKNOWN_SERVER_ERROR, null);
 
   // Another request or the controller has changed the topic, or the answer to this write was lost.
   const current = yield* ask({ op: 'getData', path });
@@ -246,9 +244,9 @@ function addedReplicas(
   before: number,
   first: readonly number[],
   brokers: readonly PlaceableBroker[],
-): Replicas | TopicFault {
+): Replicas | ApiError {
   const added = count - before;
-  const invalidCount = (why: string): TopicFault => topicFault(errorCodes.INVALID_PARTITIONS, why);
+  const invalidCount = (why: string): ApiError => apiError(errorCodes.INVALID_PARTITIONS, why);
   if (added === 0) return invalidCount(`Topic already has ${before} partitions.`);
   if (added < 0)
     return invalidCount(
@@ -276,5 +274,5 @@ function addedReplicas(
     return invalidAssignment(
       `Inconsistent replication factor between partitions, partition 0 has ${first.length}`,
     );
-  return assignmentFault(replicas) ?? replicas;
+  return checkAssignment(replicas) ?? replicas;
 }

@@ -7,6 +7,8 @@
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateDelegationToken,
  *         #createTokenChangeNotification
  */
+
+import type { ApiError } from '../../core/protocol/api-error.ts';
 import type { DelegationToken } from '../../security/authentication/mechanisms/mechanism.ts';
 import { SCRAM_KINDS } from '../../security/authentication/mechanisms/scram-keys.ts';
 import type { ScramChange } from '../../security/authentication/stored/scram-changes.ts';
@@ -22,7 +24,6 @@ import {
 } from '../../zookeeper/znodes/credentials.ts';
 import { sanitize } from '../../zookeeper/znodes/entity-names.ts';
 import { writeText } from '../../zookeeper/znodes/json.ts';
-import type { TopicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
 import { changeSettings } from './write-settings.ts';
 
@@ -47,7 +48,7 @@ export function withCredentials(settings: Settings, changes: readonly ScramChang
 export const writeCredentials = (
   user: string,
   changes: readonly ScramChange[],
-): Steps<TopicFault | undefined> =>
+): Steps<ApiError | undefined> =>
   changeSettings('users', sanitize(user), (settings) => withCredentials(settings, changes));
 
 export function* listTokens(): Steps<readonly string[]> {

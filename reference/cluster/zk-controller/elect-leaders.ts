@@ -10,10 +10,10 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionName } from '../../core/base/ids.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodePartitions } from '../../zookeeper/znodes/notifications.ts';
 import { PREFERRED_ELECTION_PATH } from '../../zookeeper/znodes/paths.ts';
-import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import type { Partition } from '../state-machines/cluster-state.ts';
 import { bringOnline } from './change-partitions.ts';
 import { type Control, deleteAll } from './control.ts';
@@ -21,15 +21,15 @@ import { ask, type Steps } from './steps.ts';
 
 export type RequestedElection = 'preferred' | 'unclean';
 
-const UNKNOWN = topicFault(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'The partition does not exist.');
-const DELETED = topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is being deleted');
-const NOT_NEEDED = topicFault(
+const UNKNOWN = apiError(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'The partition does not exist.');
+const DELETED = apiError(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is being deleted');
+const NOT_NEEDED = apiError(
   errorCodes.ELECTION_NOT_NEEDED,
   'Leader election not needed for topic partition.',
 );
-const DONE = topicFault(errorCodes.NONE, null);
+const DONE = apiError(errorCodes.NONE, null);
 
-export interface ElectionResult extends TopicFault {
+export interface ElectionResult extends ApiError {
   /** The leader that was elected. */
   readonly leader?: number;
 }
@@ -56,7 +56,7 @@ export function* electRequested(
       refusals[at] ??
       (elected.has(partition!)
         ? { ...DONE, leader: partition!.leaderAndIsr!.leader }
-        : noCandidateFault(kind, partition!)),
+        : noCandidateError(kind, partition!)),
   );
 }
 
@@ -68,7 +68,7 @@ function electionRefusal(
   { cluster }: Control,
   kind: RequestedElection,
   partition?: Partition,
-): TopicFault | undefined {
+): ApiError | undefined {
   if (partition === undefined) return UNKNOWN;
   if (cluster.deletedTopics.has(partition.topic.name)) return DELETED; // STM-020
   const leader = partition.leaderAndIsr?.leader ?? -1;
@@ -77,13 +77,13 @@ function electionRefusal(
   return hasWantedLeader ? NOT_NEEDED : undefined;
 }
 
-function noCandidateFault(kind: RequestedElection, { topic, number }: Partition): TopicFault {
+function noCandidateError(kind: RequestedElection, { topic, number }: Partition): ApiError {
   const errorCode =
     kind === 'preferred'
       ? errorCodes.PREFERRED_LEADER_NOT_AVAILABLE
       : errorCodes.ELIGIBLE_LEADERS_NOT_AVAILABLE;
   const strategy = kind === 'preferred' ? 'PreferredReplica' : 'Offline';
-  return topicFault(
+  return apiError(
     errorCode,
     `Failed to elect leader for partition ${topic.name}-${number} under strategy ${strategy}PartitionLeaderElectionStrategy${kind === 'unclean' ? '(true)' : ''}`,
   );

@@ -9,7 +9,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionName } from '../../core/base/ids.ts';
-import { topicFault } from '../controller/topic-fault.ts';
+import { apiError } from '../../core/protocol/api-error.ts';
 import type {
   ElectLeadersAnswer,
   ElectLeadersRequest,
@@ -60,7 +60,7 @@ export function* electLeadersCommand(
   const shown = asked.map((partition, at) => {
     const result = results[at]!;
     const { errorCode, errorMessage } = isMissing(result, at)
-      ? topicFault(errorCodes.REQUEST_TIMED_OUT, null)
+      ? apiError(errorCodes.REQUEST_TIMED_OUT, null)
       : result;
     return { ...partition, errorCode, errorMessage };
   });

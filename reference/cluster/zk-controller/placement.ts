@@ -11,7 +11,7 @@
  *         KIP-36
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 
 export interface PlaceableBroker {
   readonly id: number;
@@ -34,9 +34,9 @@ export function placeReplicas(
   replicationFactor: number,
   brokers: readonly PlaceableBroker[],
   { startIndex, shift, firstPartition = 0 }: PlacementStart,
-): readonly (readonly number[])[] | TopicFault {
-  const fault = placementFault(partitions, replicationFactor, brokers);
-  if (fault !== undefined) return fault;
+): readonly (readonly number[])[] | ApiError {
+  const error = checkPlacement(partitions, replicationFactor, brokers);
+  if (error !== undefined) return error;
 
   const hasRacks = brokers.some(({ rack }) => rack != null);
   const list = hasRacks ? alternatingRacks(brokers) : brokers;
@@ -56,14 +56,14 @@ export function placeReplicas(
 /**
  * Returns an error if a number is not positive, there are too few brokers, or only some brokers have a rack.
  */
-function placementFault(
+function checkPlacement(
   partitions: number,
   replicationFactor: number,
   brokers: readonly PlaceableBroker[],
-): TopicFault | undefined {
+): ApiError | undefined {
   if (partitions <= 0)
-    return topicFault(errorCodes.INVALID_PARTITIONS, 'Number of partitions must be larger than 0.');
-  const invalid = (why: string): TopicFault => topicFault(errorCodes.INVALID_REPLICATION_FACTOR, why);
+    return apiError(errorCodes.INVALID_PARTITIONS, 'Number of partitions must be larger than 0.');
+  const invalid = (why: string): ApiError => apiError(errorCodes.INVALID_REPLICATION_FACTOR, why);
   if (replicationFactor <= 0) return invalid('Replication factor must be larger than 0.');
   if (replicationFactor > brokers.length)
     return invalid(
@@ -73,7 +73,7 @@ function placementFault(
   const withRack = brokers.filter(({ rack }) => rack != null).length;
   if (withRack === 0 || withRack === brokers.length) return undefined; // STM-026
   const what = 'Not all brokers have rack information for replica rack aware assignment.';
-  return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, what);
+  return apiError(errorCodes.UNKNOWN_SERVER_ERROR, what);
 }
 
 /**

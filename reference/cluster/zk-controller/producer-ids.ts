@@ -8,7 +8,7 @@
  *         KIP-730
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { fenced } from '../../core/fencing/epoch-rules.ts';
+import { checkEpoch } from '../../core/fencing/epoch-rules.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { PRODUCER_IDS_PATH } from '../../zookeeper/znodes/paths.ts';
@@ -28,7 +28,7 @@ export function* allocateProducerIds(
 ): Steps<ProducerIdsAnswer> {
   const broker = cluster.brokers.get(brokerId);
   if (broker === undefined) return { errorCode: errorCodes.BROKER_ID_NOT_REGISTERED };
-  const stale = fenced('brokerEpoch', Number(brokerEpoch), broker.epoch);
+  const stale = checkEpoch('brokerEpoch', Number(brokerEpoch), broker.epoch);
   if (stale !== 'NONE') return { errorCode: errorCodes[stale] }; // STM-019
 
   for (;;) {

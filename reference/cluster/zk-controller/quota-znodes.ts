@@ -2,10 +2,12 @@
  * Reads and changes the quotas in ZooKeeper.
  *
  * Shape   steps. Any broker writes them, and notifies all brokers.
- * Errors  for each entity: INVALID_REQUEST if it is invalid, or the fault of `changeSettings`.
+ * Errors  for each entity: INVALID_REQUEST if it is invalid, or the error of `changeSettings`.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#describeClientQuotas,
  *         #alterClientQuotas, core/src/main/scala/kafka/zk/AdminZkClient.scala#changeConfigs
  */
+
+import type { ApiError } from '../../core/protocol/api-error.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import { type Alteration, type AlteredEntity, alterationsOf } from '../../security/quotas/alterations.ts';
 import type { EntityQuotas } from '../../security/quotas/quota-table.ts';
@@ -13,7 +15,6 @@ import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig } from '../../zookeeper/znodes/config.ts';
 import { configPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeQuotas, type QuotaZnode, withQuotas, znodeOf } from '../../zookeeper/znodes/quotas.ts';
-import type { TopicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
 import { changeSettings } from './write-settings.ts';
 
@@ -73,7 +74,7 @@ export function* alterQuotas({
 }
 
 /** Applies the quota changes of one entity to its znode, and creates missing parents. @requirement QTA-032 */
-function* writeQuotas({ entity, changes }: Alteration): Steps<TopicFault | undefined> {
+function* writeQuotas({ entity, changes }: Alteration): Steps<ApiError | undefined> {
   const znode = znodeOf(entity);
   if (changes.some(({ remove }) => !remove))
     for (const path of parentsOf(znode)) yield* ask({ op: 'create', path, data: null, mode: 'persistent' });

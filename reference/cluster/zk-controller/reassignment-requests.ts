@@ -10,11 +10,11 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionName } from '../../core/base/ids.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeReassignments } from '../../zookeeper/znodes/notifications.ts';
 import { REASSIGN_PATH } from '../../zookeeper/znodes/paths.ts';
 import type { ReplicaAssignment } from '../../zookeeper/znodes/topic.ts';
-import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { isReassigned, originReplicas, reassignedTo } from '../state-machines/assignment.ts';
 import type { Partition } from '../state-machines/cluster-state.ts';
 import type { Control } from './control.ts';
@@ -27,13 +27,13 @@ export interface RequestedReassignment extends PartitionName {
   readonly replicas: readonly number[] | null;
 }
 
-const DONE = topicFault(errorCodes.NONE, null);
-const UNKNOWN = topicFault(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'The partition does not exist.');
-const DROPS_WHOLE_ISR = topicFault(
+const DONE = apiError(errorCodes.NONE, null);
+const UNKNOWN = apiError(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'The partition does not exist.');
+const DROPS_WHOLE_ISR = apiError(
   errorCodes.INVALID_REPLICA_ASSIGNMENT,
   'The new assignment has none of the replicas that are in sync.',
 );
-const NOTHING_TO_CANCEL = topicFault(
+const NOTHING_TO_CANCEL = apiError(
   errorCodes.NO_REASSIGNMENT_IN_PROGRESS,
   'No partition reassignment is in progress.',
 );
@@ -45,21 +45,21 @@ const NOTHING_TO_CANCEL = topicFault(
 export function* reassignRequested(
   control: Control,
   asked: readonly RequestedReassignment[],
-): Steps<readonly TopicFault[]> {
+): Steps<readonly ApiError[]> {
   const { cluster } = control;
   const orders = asked.map((order) => {
     const partition = cluster.partition(order.topic, order.partition);
-    return { ...order, partition, fault: reassignmentFault(control, partition, order.replicas) };
+    return { ...order, partition, error: checkReassignment(control, partition, order.replicas) };
   });
 
   const accepted = new Set(
-    orders.flatMap(({ partition, fault }) => (fault === undefined ? [partition] : [])),
+    orders.flatMap(({ partition, error }) => (error === undefined ? [partition] : [])),
   );
   yield* removeFromReassignZnode(control, (partition) => partition !== undefined && accepted.has(partition));
 
-  const results: TopicFault[] = [];
-  for (const { partition, replicas, fault } of orders)
-    results.push(fault ?? (yield* beginReassignment(control, partition!, replicas)));
+  const results: ApiError[] = [];
+  for (const { partition, replicas, error } of orders)
+    results.push(error ?? (yield* beginReassignment(control, partition!, replicas)));
   return results;
 }
 
@@ -71,7 +71,7 @@ function* beginReassignment(
   control: Control,
   partition: Partition,
   replicas: readonly number[] | null,
-): Steps<TopicFault> {
+): Steps<ApiError> {
   const { assignment } = partition;
   const next = reassignedTo(assignment, replicas ?? originReplicas(assignment));
   if (yield* dropsWholeIsr(control, partition, next)) return DROPS_WHOLE_ISR;
@@ -93,12 +93,12 @@ function* dropsWholeIsr(control: Control, partition: Partition, next: ReplicaAss
  * Returns an error if the replicas are invalid or not alive, there is nothing to cancel, or the partition is
  * unknown or being deleted.
  */
-function reassignmentFault(
+function checkReassignment(
   { cluster }: Control,
   partition: Partition | undefined,
   replicas: readonly number[] | null,
-): TopicFault | undefined {
-  const invalid = (why: string): TopicFault => topicFault(errorCodes.INVALID_REPLICA_ASSIGNMENT, why);
+): ApiError | undefined {
+  const invalid = (why: string): ApiError => apiError(errorCodes.INVALID_REPLICA_ASSIGNMENT, why);
   if (replicas !== null) {
     if (replicas.length === 0) return invalid('Empty replica list specified in partition reassignment.');
     if (new Set(replicas).size < replicas.length)

@@ -12,10 +12,11 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { deleteTopicPath, topicPath } from '../../zookeeper/znodes/paths.ts';
-import { quotaFault, type TopicFault, topicFault } from '../controller/topic-fault.ts';
+import { checkMutationQuota } from '../controller/request-limits.ts';
 import type {
   CreatedTopic,
   CreatePartitionsCommand,
@@ -34,8 +35,8 @@ export interface TopicCommandContext extends TopicCreationContext {
   readonly controller: ZkController;
 }
 
-export const NOT_CONTROLLER: TopicFault = topicFault(errorCodes.NOT_CONTROLLER, null);
-const TIMED_OUT = topicFault(errorCodes.REQUEST_TIMED_OUT, null);
+export const NOT_CONTROLLER: ApiError = apiError(errorCodes.NOT_CONTROLLER, null);
+const TIMED_OUT = apiError(errorCodes.REQUEST_TIMED_OUT, null);
 
 /**
  * Creates the topics in ZooKeeper, and waits until this broker knows their leaders or the timeout has passed.
@@ -51,10 +52,10 @@ export function* createTopicsCommand(
   let room = MAX_NEW_PARTITIONS;
   for (const topic of topics) {
     const isRefused = client === undefined && !controller.isActive;
-    let created: CreatedTopic | TopicFault;
+    let created: CreatedTopic | ApiError;
     if (isRefused) created = NOT_CONTROLLER;
     else if (isDoubled(topic.name))
-      created = topicFault(errorCodes.INVALID_REQUEST, 'Found multiple entries for this topic.'); // TOP-017
+      created = apiError(errorCodes.INVALID_REQUEST, 'Found multiple entries for this topic.'); // TOP-017
     else created = yield* createTopic(context, topic, validateOnly, room, quota);
     if ('name' in created) room -= created.numPartitions;
     results.push('name' in created ? created : refusedTopic(topic.name, created));
@@ -71,7 +72,7 @@ export function* createTopicsCommand(
 }
 
 /** The result for a topic that is not created. */
-const refusedTopic = (name: string, { errorCode, errorMessage }: TopicFault): CreatedTopic => ({
+const refusedTopic = (name: string, { errorCode, errorMessage }: ApiError): CreatedTopic => ({
   name,
   topicId: ZERO_UUID,
   errorCode,
@@ -107,15 +108,15 @@ export function* createPartitionsCommand(
 ): Steps<readonly CreatePartitionsResult[]> {
   const { controller, image } = context;
   const isDoubled = duplicates(topics);
-  const counts = new Map<string, number | TopicFault>();
+  const counts = new Map<string, number | ApiError>();
   let room = MAX_NEW_PARTITIONS;
   for (const topic of topics) {
     const { name } = topic;
     if (!controller.isActive) counts.set(name, NOT_CONTROLLER);
     else if (isDoubled(name))
-      counts.set(name, topicFault(errorCodes.INVALID_REQUEST, 'Duplicate topic in request.'));
+      counts.set(name, apiError(errorCodes.INVALID_REQUEST, 'Duplicate topic in request.'));
     else if (controller.isDeleted(name))
-      counts.set(name, topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is queued for deletion.'));
+      counts.set(name, apiError(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is queued for deletion.'));
     else {
       const brokers = [...image().brokers.values()].sort((a, b) => a.id - b.id); // STM-024
       const added = yield* createPartitions(topic, brokers, validateOnly, room, quota);
@@ -181,7 +182,7 @@ function* markForDeletion(
   if (partitions === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
   const topic = yield* ask({ op: 'exists', path: topicPath(name) });
   if (isZkFailure(topic)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
-  const exceeded = quotaFault(quota, partitions);
+  const exceeded = checkMutationQuota(quota, partitions);
   if (exceeded !== undefined) return exceeded.errorCode;
   yield* ask({ op: 'create', path: deleteTopicPath(name), data: null, mode: 'persistent' });
   return errorCodes.NONE;

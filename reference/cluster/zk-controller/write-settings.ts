@@ -10,6 +10,7 @@
  *         #createConfigChangeNotification
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import { isZkFailure, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, encodeConfig, encodeConfigChange } from '../../zookeeper/znodes/config.ts';
 import { decodeController } from '../../zookeeper/znodes/controller.ts';
@@ -19,7 +20,6 @@ import {
   configPath,
   NEXT_CONFIG_CHANGE_PATH,
 } from '../../zookeeper/znodes/paths.ts';
-import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { ask, type Steps } from './steps.ts';
 import { MAX_ZNODE_BYTES, TOO_MANY_SETTINGS } from './znode-bounds.ts';
 
@@ -30,13 +30,13 @@ type Creation = Extract<ZkWrite, { op: 'create' }>;
  * Returns the new settings, an error, or `undefined` if there is nothing to write. It may be called again
  * after its write was applied.
  */
-export type SettingsChange = (before: Settings) => Settings | TopicFault | undefined;
+export type SettingsChange = (before: Settings) => Settings | ApiError | undefined;
 
 /** A znode that is created in the same transaction as the settings. */
 interface Companion {
   readonly create: Creation;
   /** The error if it already exists. */
-  readonly exists?: TopicFault;
+  readonly exists?: ApiError;
 }
 
 /**
@@ -62,7 +62,7 @@ export function* changeSettings(
   name: string,
   change: SettingsChange,
   companion: Companion = { create: settingsNotification(type, name) },
-): Steps<TopicFault | undefined> {
+): Steps<ApiError | undefined> {
   const path = configPath(type, name);
   // An attempt is repeated only after another write has succeeded.
   for (;;) {
@@ -73,7 +73,7 @@ export function* changeSettings(
     if (data.length + (companion.create.data?.length ?? 0) > MAX_ZNODE_BYTES) return TOO_MANY_SETTINGS;
 
     const controllerVersion = yield* readControllerVersion();
-    if (controllerVersion === undefined) return controllerMovedFault(type, name);
+    if (controllerVersion === undefined) return controllerMovedError(type, name);
     const check = { op: 'check', path: CONTROLLER_PATH, version: controllerVersion } as const;
     const write: ZkWrite =
       version === undefined
@@ -83,13 +83,10 @@ export function* changeSettings(
     if (!isZkFailure(answer)) return undefined;
 
     const failedAt = answer.results?.findIndex(({ failed }) => failed === answer.failed);
-    if (failedAt === 0) return controllerMovedFault(type, name);
+    if (failedAt === 0) return controllerMovedError(type, name);
     const conflicts = version === undefined ? ['node-exists'] : ['bad-version', 'no-node'];
     if (failedAt === 1 && conflicts.includes(answer.failed)) continue;
-    const unwritten = topicFault(
-      errorCodes.UNKNOWN_SERVER_ERROR,
-      `The settings cannot be written to ${path}.`,
-    );
+    const unwritten = apiError(errorCodes.UNKNOWN_SERVER_ERROR, `The settings cannot be written to ${path}.`);
     return (answer.failed === 'node-exists' ? companion.exists : undefined) ?? unwritten;
   }
 }
@@ -103,8 +100,8 @@ function* readControllerVersion(): Steps<number | undefined> {
 }
 
 /** STALE_CONTROLLER_EPOCH, for settings that are written while the controller is absent or changes. */
-const controllerMovedFault = (type: string, name: string): TopicFault =>
-  topicFault(
+const controllerMovedError = (type: string, name: string): ApiError =>
+  apiError(
     errorCodes.STALE_CONTROLLER_EPOCH,
     `Cannot set entity configs for ${type} ${name} when there is no controller.`,
   );

@@ -16,9 +16,9 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { type MonotonicMs, ZERO_UUID } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Random } from '../../core/ports/random.ts';
+import { apiError } from '../../core/protocol/api-error.ts';
 import type { ZooKeeper } from '../../zookeeper/api/zookeeper.ts';
 import type { TopicConfigs, TopicDefaults } from '../controller/topic-configs.ts';
-import { topicFault } from '../controller/topic-fault.ts';
 import type {
   AlterConfigsCommand,
   AlteredResource,
@@ -63,7 +63,7 @@ export interface ZkAdministratorOptions {
 }
 
 /** The session has expired before ZooKeeper responded. */
-const LOST = topicFault(errorCodes.UNKNOWN_SERVER_ERROR, 'The session with ZooKeeper has expired.');
+const LOST = apiError(errorCodes.UNKNOWN_SERVER_ERROR, 'The session with ZooKeeper has expired.');
 
 export class ZkAdministrator implements Actor, ControllerChannel {
   readonly name = 'zk-administrator';

@@ -8,20 +8,20 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type ApiError, apiError } from '../../core/protocol/api-error.ts';
 import { MAX_ZNODE_BYTES } from '../../zookeeper/znodes/json.ts';
-import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 
 export { MAX_ZNODE_BYTES };
 
 /** New partitions in one request. */
 export const MAX_NEW_PARTITIONS = 50_000;
 
-export const TOO_MANY_PARTITIONS: TopicFault = topicFault(
+export const TOO_MANY_PARTITIONS: ApiError = apiError(
   errorCodes.POLICY_VIOLATION,
   `Excessively large number of partitions: a request can add at most ${MAX_NEW_PARTITIONS}, and the replicas of a topic must not exceed ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
 );
 
-export const TOO_MANY_SETTINGS: TopicFault = topicFault(
+export const TOO_MANY_SETTINGS: ApiError = apiError(
   errorCodes.INVALID_CONFIG,
   `The settings of a topic or broker must not exceed ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
 );

@@ -84,18 +84,18 @@ function add(
       numbers.map((partition) => ({ topic, partition })),
     ),
   );
-  const faults = new Map(
-    [...partitions].map(([name, partition]) => [name, faultOf(partition, mayWrite, image())]),
+  const errors = new Map(
+    [...partitions].map(([name, partition]) => [name, checkPartition(partition, mayWrite, image())]),
   );
   if (asked.transactionalId === '') done(errorCodes.INVALID_REQUEST);
-  else if ([...faults.values()].some((fault) => fault !== undefined))
+  else if ([...errors.values()].some((error) => error !== undefined))
     // TXN-007
-    done(new Map([...faults].map(([name, fault]) => [name, fault ?? errorCodes.OPERATION_NOT_ATTEMPTED])));
+    done(new Map([...errors].map(([name, error]) => [name, error ?? errorCodes.OPERATION_NOT_ATTEMPTED])));
   else if (asked.verifyOnly) done(verified(transactions.missing(asked, partitions), partitions));
   else transactions.add(asked, partitions, now, done);
 }
 
-function faultOf(
+function checkPartition(
   { topic, partition }: PartitionName,
   mayWrite: (topic: string) => boolean,
   image: MetadataImage,

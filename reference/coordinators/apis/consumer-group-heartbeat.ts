@@ -10,7 +10,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { accessOf } from '../../security/authorization/access.ts';
-import { faultOf } from '../consumer-groups/check-heartbeat.ts';
+import { checkHeartbeat } from '../consumer-groups/check-heartbeat.ts';
 import { isConsumerProtocolEnabled, offeredAssignors } from '../consumer-groups/settings.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
@@ -22,9 +22,15 @@ export const consumerGroupHeartbeatHandler =
       respond.answer({ errorCode: errorCodes.UNSUPPORTED_VERSION });
       return;
     }
-    const fault = faultOf(body, apiVersion, offeredAssignors(config()), expressions, image().topics.keys());
-    if (fault !== undefined) {
-      respond.answer(fault);
+    const error = checkHeartbeat(
+      body,
+      apiVersion,
+      offeredAssignors(config()),
+      expressions,
+      image().topics.keys(),
+    );
+    if (error !== undefined) {
+      respond.answer(error);
       return;
     }
     const memberId = body.memberId === '' ? groups.newMemberId() : body.memberId; // CGP-033

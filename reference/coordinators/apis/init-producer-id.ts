@@ -24,7 +24,7 @@ const FENCED_SINCE = 4;
 export const initProducerIdHandler =
   ({ config, transactions }: CoordinatorContext): ApiHandler<'InitProducerId'> =>
   ({ apiVersion, body }, respond, now) => {
-    const errorCode = faultOf(body, config().number('transaction.max.timeout.ms'));
+    const errorCode = checkRequest(body, config().number('transaction.max.timeout.ms'));
     const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = body;
     if (errorCode !== errorCodes.NONE) respond.answer(refusedWith(errorCode));
     else if (transactionalId === null)
@@ -40,7 +40,7 @@ export const initProducerIdHandler =
     }
   };
 
-function faultOf(body: Messages['InitProducerIdRequest'], maxTimeoutMs: number): number {
+function checkRequest(body: Messages['InitProducerIdRequest'], maxTimeoutMs: number): number {
   const { transactionalId, transactionTimeoutMs } = body;
   // TOP-025: a producer names both its id and its epoch, or neither.
   const half = (Number(body.producerId) === -1) !== (body.producerEpoch === -1);

@@ -5,27 +5,24 @@
  * Source  Apache Kafka 4.3.1,
  *         org.apache.kafka.coordinator.group.GroupCoordinatorService#throwIfConsumerGroupHeartbeatRequestIsInvalid
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';
+import type { ApiError } from '../../core/protocol/api-error.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
-
-export interface HeartbeatFault {
-  readonly errorCode: number;
-  readonly errorMessage: string;
-}
 
 /** Since this version the client makes up the member id. */
 const OWN_ID_SINCE = 1;
 const SMALLEST_EPOCH = -2;
 
 /** @requirement CGP-009 CGP-034 CGP-055 */
-export function faultOf(
+export function checkHeartbeat(
   request: Messages['ConsumerGroupHeartbeatRequest'],
   apiVersion: number,
   assignors: readonly string[],
   expressions: Expressions,
   topics: Iterable<string>,
-): HeartbeatFault | undefined {
+): ApiError | undefined {
   const { memberId, memberEpoch, instanceId, serverAssignor, subscribedTopicRegex } = request;
   const needsId = apiVersion >= OWN_ID_SINCE || memberEpoch > 0 || memberEpoch === -1;
   if (needsId && isBlank(memberId)) return invalid('The member id must not be empty.');
@@ -35,8 +32,8 @@ export function faultOf(
   if (memberEpoch < SMALLEST_EPOCH) return invalid(`The member epoch ${memberEpoch} is invalid.`);
   if (memberEpoch === SMALLEST_EPOCH && instanceId === null)
     return invalid('Only a member with an instance id can leave with epoch -2.');
-  const fault = memberEpoch === 0 ? faultOfJoin(request) : undefined;
-  if (fault !== undefined) return invalid(fault);
+  const error = memberEpoch === 0 ? checkJoin(request) : undefined;
+  if (error !== undefined) return invalid(error);
   if (serverAssignor !== null && !assignors.includes(serverAssignor))
     return {
       errorCode: errorCodes.UNSUPPORTED_ASSIGNOR,
@@ -50,7 +47,7 @@ export function faultOf(
   return undefined;
 }
 
-function faultOfJoin(request: Messages['ConsumerGroupHeartbeatRequest']): string | undefined {
+function checkJoin(request: Messages['ConsumerGroupHeartbeatRequest']): string | undefined {
   if (request.rebalanceTimeoutMs === -1) return 'A member that joins must send its rebalance timeout.';
   if (request.topicPartitions?.length !== 0)
     return 'A member that joins must send an empty list of partitions.';
@@ -62,7 +59,7 @@ function faultOfJoin(request: Messages['ConsumerGroupHeartbeatRequest']): string
 /** Java takes all characters up to the space for blanks. */
 const isBlank = (text: string | null): boolean => text !== null && !/[!-\uffff]/.test(text);
 
-const invalid = (errorMessage: string): HeartbeatFault => ({
+const invalid = (errorMessage: string): ApiError => ({
   errorCode: errorCodes.INVALID_REQUEST,
   errorMessage,
 });

@@ -32,7 +32,7 @@ export function syncGroup(
   reply: (answer: SyncAnswer) => void,
 ): void {
   const member = group.named(command.memberId, command.instanceId);
-  const refused = typeof member === 'number' ? member : faultOf(group, command);
+  const refused = typeof member === 'number' ? member : checkSync(group, command);
   if (typeof member === 'number' || refused !== errorCodes.NONE) {
     reply(syncError(refused));
     return;
@@ -51,7 +51,7 @@ export function syncGroup(
   if (group.leaderId === member.id) assign(group, command, tools, now);
 }
 
-function faultOf(group: Group, { generation, protocolType, protocolName }: SyncCommand): number {
+function checkSync(group: Group, { generation, protocolType, protocolName }: SyncCommand): number {
   if (generation !== group.generation) return errorCodes.ILLEGAL_GENERATION; // GRP-014
   if (protocolType !== undefined && protocolType !== group.protocolType)
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL;

@@ -42,7 +42,7 @@ export function authorizerSettings(config: BrokerConfig): AuthorizerSettings | u
  * Why a node cannot start with these settings, or `undefined`. OURS: either class works in either mode, since
  * both decide alike.
  */
-export function authorizerFault(config: BrokerConfig): string | undefined {
+export function checkAuthorizer(config: BrokerConfig): string | undefined {
   const name = classOf(config);
   if (name === '') return undefined;
   if (!Object.values<string>(AUTHORIZER_CLASSES).includes(name))

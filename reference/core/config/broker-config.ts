@@ -26,10 +26,10 @@ import {
 } from './config-value.ts';
 import { brokenRule } from './cross-checks.ts';
 import { brokerDefinition, CONFIG_RELEASE, similarBrokerName } from './definitions.ts';
-import { listenerValueFault, securesListener, securitySettingIn } from './listener-settings.ts';
-import { isPlugInSetting, remoteSettingsFault } from './remote-settings.ts';
-import { topicDefaultFault } from './topic-config.ts';
-import { protectionFault, warnOfUnserved } from './unserved-settings.ts';
+import { checkListenerValue, securesListener, securitySettingIn } from './listener-settings.ts';
+import { checkRemoteSettings, isPlugInSetting } from './remote-settings.ts';
+import { checkTopicDefaults } from './topic-config.ts';
+import { checkProtection, warnOfUnserved } from './unserved-settings.ts';
 
 export type { BrokerConfig, BrokerLayers } from './broker-values.ts';
 
@@ -42,7 +42,7 @@ export function parseBrokerConfig(
   const file = new Map(Object.entries(texts));
   const config = parseBrokerLayers({ own: new Map(), cluster: new Map(), file, release, warn });
   if (isConfigError(config)) return config;
-  const unprotected = protectionFault(config) ?? listenerValueFault(config) ?? remoteSettingsFault(config);
+  const unprotected = checkProtection(config) ?? checkListenerValue(config) ?? checkRemoteSettings(config);
   if (unprotected !== undefined) return configError(unprotected);
   warnOfUnserved(
     [...file.keys()].map((name) => settingFor(name, config)),
@@ -53,9 +53,9 @@ export function parseBrokerConfig(
       warn?.(unknownName(name, release)); // CFG-031
   const broken = brokenRule(config);
   if (broken !== undefined) return configError(broken.sentence);
-  const fault = topicDefaultFault(config);
-  if (fault === undefined) return config;
-  return configError(`The settings result in invalid topic defaults: ${fault.sentence}`);
+  const error = checkTopicDefaults(config);
+  if (error === undefined) return config;
+  return configError(`The settings result in invalid topic defaults: ${error.sentence}`);
 }
 
 /** The name without the prefix of a listener that has TLS or SASL. */

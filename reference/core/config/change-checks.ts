@@ -2,15 +2,15 @@
  * What a running broker asks of a change beyond what its file must obey: threads change in steps, and some
  * limits cannot be switched off.
  *
- * Shape   `changeFault(current, next)`: both configurations as a whole; the first fault, or `undefined`.
+ * Shape   `checkChange(current, next)`: both configurations as a whole; the first error, or `undefined`.
  * Units   threads, bytes, milliseconds.
- * Errors  a fault is a sentence of Kafka's.
+ * Errors  the messages are those of Kafka.
  * Source  kafka 4.3.1, 3.9.2: DynamicBrokerConfig.scala#DynamicThreadPool, DynamicLogConfig,
  *         DynamicRemoteLogConfig; LogCleaner#validateReconfiguration; SocketServer.scala#DataPlaneAcceptor,
  *         ConnectionQuotas
  */
 import type { BrokerConfig } from './broker-values.ts';
-import { localRetentionFault } from './tiered-topic.ts';
+import { checkLocalRetention } from './tiered-topic.ts';
 import { storedTopicConfig } from './topic-config.ts';
 
 /** May be at most doubled and at most halved by one change. */
@@ -31,21 +31,21 @@ type Check = (current: BrokerConfig, next: BrokerConfig) => string | undefined;
 
 const CHECKS: readonly (readonly [names: readonly string[], check: Check])[] = [
   ...THREAD_COUNTS.map((name) => [[name], threadCheck(name)] as const),
-  [['log.cleaner.threads'], cleanerThreadFault],
+  [['log.cleaner.threads'], checkCleanerThreads],
   ...['max.connections', 'max.connection.creation.rate'].map((name) => [[name], atLeastOne(name)] as const),
-  [['log.local.retention.ms', 'log.retention.ms'], localTimeFault],
-  [['log.local.retention.bytes', 'log.retention.bytes'], localSizeFault],
+  [['log.local.retention.ms', 'log.retention.ms'], checkLocalTime],
+  [['log.local.retention.bytes', 'log.retention.bytes'], checkLocalSize],
 ];
 
 /** Why a broker that runs with one configuration does not go over to the other, or `undefined`. */
-export function changeFault(current: BrokerConfig, next: BrokerConfig): string | undefined {
+export function checkChange(current: BrokerConfig, next: BrokerConfig): string | undefined {
   for (const [names, check] of CHECKS) {
     // What stays is not asked about: the file may say what a change may not.
     const changes = names.some(
       (name) => current.definition(name)?.dynamic !== undefined && current.value(name) !== next.value(name),
     );
-    const fault = changes ? check(current, next) : undefined;
-    if (fault !== undefined) return fault;
+    const error = changes ? check(current, next) : undefined;
+    if (error !== undefined) return error;
   }
   return undefined;
 }
@@ -66,7 +66,7 @@ function atLeastOne(name: string): Check {
   return (_, next) => (next.number(name) < 1 ? `Invalid ${name} ${next.number(name)}` : undefined);
 }
 
-function cleanerThreadFault(before: BrokerConfig, next: BrokerConfig): string | undefined {
+function checkCleanerThreads(before: BrokerConfig, next: BrokerConfig): string | undefined {
   const [current, wanted] = [before.number('log.cleaner.threads'), next.number('log.cleaner.threads')];
   if (wanted < 1) return 'Log cleaner threads should be at least 1'; // CFG-025
   if (wanted < Math.trunc(current / 2))
@@ -76,14 +76,14 @@ function cleanerThreadFault(before: BrokerConfig, next: BrokerConfig): string | 
   return undefined;
 }
 
-function localTimeFault(_: BrokerConfig, next: BrokerConfig): string | undefined {
+function checkLocalTime(_: BrokerConfig, next: BrokerConfig): string | undefined {
   const { retentionMs } = storedTopicConfig(new Map(), next);
   const name = 'log.local.retention.ms';
-  return localRetentionFault(name, next.number(name), 'log.retention.ms', retentionMs);
+  return checkLocalRetention(name, next.number(name), 'log.retention.ms', retentionMs);
 }
 
-function localSizeFault(_: BrokerConfig, next: BrokerConfig): string | undefined {
+function checkLocalSize(_: BrokerConfig, next: BrokerConfig): string | undefined {
   const { retentionBytes } = storedTopicConfig(new Map(), next);
   const name = 'log.local.retention.bytes';
-  return localRetentionFault(name, next.number(name), 'log.retention.bytes', retentionBytes);
+  return checkLocalRetention(name, next.number(name), 'log.retention.bytes', retentionBytes);
 }

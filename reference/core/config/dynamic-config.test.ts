@@ -8,7 +8,7 @@ import { type BrokerConfig, parseBrokerConfig } from './broker-config.ts';
 import { changedSettings, SET } from './change-config.ts';
 import { isConfigError } from './config-value.ts';
 import { describeBroker, describeClusterDefault, describeTopic } from './describe-config.ts';
-import { type DynamicLayer, dynamicFault, layered } from './dynamic-config.ts';
+import { checkDynamicConfig, type DynamicLayer, layered } from './dynamic-config.ts';
 import { BROKER, TOPIC } from './resource.ts';
 
 const [DELETE, APPEND, SUBTRACT] = [1, 2, 3];
@@ -58,47 +58,50 @@ test('CFG-007, CFG-008, CFG-027: SET, DELETE and their errors', () => {
 });
 
 test('CFG-005, CFG-024, CFG-025: rejects invalid broker settings', () => {
-  const fault = (layer: DynamicLayer, name: string, text: string) =>
-    dynamicFault(new Map([[name, text]]), layer, file({ 'num.io.threads': '5' }));
-  expect(fault('own', 'num.partitions', '5')).toBe(
+  const errorOf = (layer: DynamicLayer, name: string, text: string) =>
+    checkDynamicConfig(new Map([[name, text]]), layer, file({ 'num.io.threads': '5' }));
+  expect(errorOf('own', 'num.partitions', '5')).toBe(
     'Cannot update these configs dynamically: [num.partitions]',
   );
-  expect(fault('own', 'ssl.keystore.location', 'x')).toBe(
+  expect(errorOf('own', 'ssl.keystore.location', 'x')).toBe(
     'These security configs can be dynamically updated only per-listener using the listener prefix: [ssl.keystore.location]',
   );
-  expect(fault('own', 'num.io.threads', 'x')).toBe(
+  expect(errorOf('own', 'num.io.threads', 'x')).toBe(
     'Invalid value x for configuration num.io.threads: Not a number of type INT',
   );
-  expect(fault('own', 'message.max.bytes', '-5')).toBe(
+  expect(errorOf('own', 'message.max.bytes', '-5')).toBe(
     'Invalid value -5 for configuration message.max.bytes: Value must be at least 0',
   );
-  expect(fault('own', 'log.retention.ms', '0')).toBe(
+  expect(errorOf('own', 'log.retention.ms', '0')).toBe(
     'requirement failed: log.retention.ms must be unlimited (-1) or, greater than or equal to 1',
   );
-  expect(fault('cluster', 'listeners', 'PLAINTEXT://:1')).toBe(
+  expect(errorOf('cluster', 'listeners', 'PLAINTEXT://:1')).toBe(
     'Cannot update these configs at default cluster level, broker id must be specified: [listeners]',
   );
-  for (const count of ['2', '10']) expect(fault('own', 'num.io.threads', count)).toBeUndefined();
-  for (const count of ['1', '11']) expect(fault('own', 'num.io.threads', count)).toContain('num.io.threads');
-  expect(fault('own', 'log.cleaner.min.compaction.lag.ms', '9')).toBeUndefined();
-  expect(fault('own', 'no.such.config', 'x')).toBeUndefined();
+  for (const count of ['2', '10']) expect(errorOf('own', 'num.io.threads', count)).toBeUndefined();
+  for (const count of ['1', '11'])
+    expect(errorOf('own', 'num.io.threads', count)).toContain('num.io.threads');
+  expect(errorOf('own', 'log.cleaner.min.compaction.lag.ms', '9')).toBeUndefined();
+  expect(errorOf('own', 'no.such.config', 'x')).toBeUndefined();
 });
 
 test('CFG-025, CFG-029: settings that do not fit together are refused with those that are there', () => {
-  const fault = (name: string, text: string, texts: Record<string, string> = {}) =>
-    dynamicFault(new Map([[name, text]]), 'cluster', file(texts));
+  const errorOf = (name: string, text: string, texts: Record<string, string> = {}) =>
+    checkDynamicConfig(new Map([[name, text]]), 'cluster', file(texts));
   const tooSmall =
     'requirement failed: log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.';
-  expect(fault('log.cleaner.dedupe.buffer.size', '10')).toBe(tooSmall);
-  expect(fault('log.cleaner.dedupe.buffer.size', '1048577')).toBeUndefined();
-  expect(fault('log.cleaner.threads', '2', { 'log.cleaner.dedupe.buffer.size': '2097152' })).toBe(tooSmall);
-  expect(fault('log.cleaner.threads', '0')).toBe('Log cleaner threads should be at least 1');
-  expect(fault('log.cleaner.threads', '2')).toBeUndefined();
-  expect(fault('log.cleaner.threads', '3')).toContain('more than double');
-  expect(fault('max.connections.per.ip', '0')).toContain('max.connections.per.ip.overrides');
-  expect(fault('log.local.retention.ms', '-1')).toContain('must not be -1 as log.retention.ms value is set');
-  expect(fault('log.cleaner.backoff.ms', '1', { 'max.connections': '0' })).toBeUndefined();
-  expect(fault('log.local.retention.bytes', '2', { 'log.retention.bytes': '1' })).toContain('more than');
+  expect(errorOf('log.cleaner.dedupe.buffer.size', '10')).toBe(tooSmall);
+  expect(errorOf('log.cleaner.dedupe.buffer.size', '1048577')).toBeUndefined();
+  expect(errorOf('log.cleaner.threads', '2', { 'log.cleaner.dedupe.buffer.size': '2097152' })).toBe(tooSmall);
+  expect(errorOf('log.cleaner.threads', '0')).toBe('Log cleaner threads should be at least 1');
+  expect(errorOf('log.cleaner.threads', '2')).toBeUndefined();
+  expect(errorOf('log.cleaner.threads', '3')).toContain('more than double');
+  expect(errorOf('max.connections.per.ip', '0')).toContain('max.connections.per.ip.overrides');
+  expect(errorOf('log.local.retention.ms', '-1')).toContain(
+    'must not be -1 as log.retention.ms value is set',
+  );
+  expect(errorOf('log.cleaner.backoff.ms', '1', { 'max.connections': '0' })).toBeUndefined();
+  expect(errorOf('log.local.retention.bytes', '2', { 'log.retention.bytes': '1' })).toContain('more than');
 });
 
 test('CFG-032: a stored setting that is refused is left out and told, the others count', () => {

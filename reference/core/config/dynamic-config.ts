@@ -2,21 +2,21 @@
  * The broker's configuration while it runs: what was changed for this broker and for all brokers, over the
  * file.
  *
- * Shape   `dynamicFault` says whether settings may be made in one of the two layers; `layered` is the
+ * Shape   `checkDynamicConfig` says whether settings may be made in one of the two layers; `layered` is the
  *         configuration with both of them, as they are stored.
  * Units   as the names say.
- * Errors  a fault is a message; Kafka returns it with INVALID_REQUEST, not INVALID_CONFIG (KAFKA-13609).
+ * Errors  an error is a message; Kafka returns it with INVALID_REQUEST, not INVALID_CONFIG (KAFKA-13609).
  * Source  kafka@4.3.1:server/src/main/java/org/apache/kafka/server/config/DynamicBrokerConfig.java#validateConfigs,
  *         updateCurrentConfig; KIP-226
  */
 import { assert } from '../base/assert.ts';
 import { parseBrokerLayers } from './broker-config.ts';
 import type { BrokerConfig, BrokerLayers } from './broker-values.ts';
-import { changeFault } from './change-checks.ts';
+import { checkChange } from './change-checks.ts';
 import { isConfigError, parseConfigValue } from './config-value.ts';
 import { brokenRule } from './cross-checks.ts';
 import { securesListener } from './listener-settings.ts';
-import { topicDefaultFault } from './topic-config.ts';
+import { checkTopicDefaults } from './topic-config.ts';
 
 /** Whose settings: one broker's own, or the default of all brokers. */
 export type DynamicLayer = 'own' | 'cluster';
@@ -29,7 +29,7 @@ const OF_ONE_BROKERS_LISTENER =
  * Why these settings may not be made in the layer, in Kafka's order of asking, or `undefined`.
  * @requirement CFG-025
  */
-export function dynamicFault(
+export function checkDynamicConfig(
   settings: ReadonlyMap<string, string>,
   layer: DynamicLayer,
   broker: BrokerConfig,
@@ -44,7 +44,7 @@ export function dynamicFault(
       `[${perListener.join(', ')}]`
     );
   }
-  const [invalid] = valueFaults(settings, broker); // CFG-024
+  const [invalid] = valueErrors(settings, broker); // CFG-024
   if (invalid !== undefined) return invalid.reason;
   const perBroker = names.filter((name) => broker.definition(name)?.dynamic === 'per-broker');
   // CFG-045
@@ -58,7 +58,7 @@ export function dynamicFault(
   const next = parsedLayers({ ...broker.layers, [layer]: settings });
   const broken = brokenRule(next);
   if (broken !== undefined) return `requirement failed: ${broken.sentence}`; // CFG-029
-  return topicDefaultFault(next)?.sentence ?? changeFault(broker, next); // CFG-040
+  return checkTopicDefaults(next)?.sentence ?? checkChange(broker, next); // CFG-040
 }
 
 /** A stored setting that has no effect. */
@@ -85,14 +85,14 @@ export function layered(
     ignored?.({ layer, name, reason });
   };
   for (const layer of ['own', 'cluster'] as const)
-    for (const { name, reason } of storedFaults(layers[layer], file)) leaveOut(layer, name, reason);
+    for (const { name, reason } of storedErrors(layers[layer], file)) leaveOut(layer, name, reason);
   for (;;) {
     const config = parsedLayers(layers);
-    const fault = brokenRule(config) ?? topicDefaultFault(config);
+    const error = brokenRule(config) ?? checkTopicDefaults(config);
     // Without any stored setting the file is left, which was checked at the start: there is an end.
-    const blamed = fault?.names.find((name) => layers.own.has(name) || layers.cluster.has(name));
-    if (fault === undefined || blamed === undefined) return config;
-    leaveOut(layers.own.has(blamed) ? 'own' : 'cluster', blamed, fault.sentence);
+    const blamed = error?.names.find((name) => layers.own.has(name) || layers.cluster.has(name));
+    if (error === undefined || blamed === undefined) return config;
+    leaveOut(layers.own.has(blamed) ? 'own' : 'cluster', blamed, error.sentence);
   }
 }
 
@@ -102,16 +102,16 @@ function parsedLayers(layers: BrokerLayers): BrokerConfig {
   return config;
 }
 
-interface NamedFault {
+interface SettingError {
   readonly name: string;
   readonly reason: string;
 }
 
-function storedFaults(settings: ReadonlyMap<string, string>, broker: BrokerConfig): NamedFault[] {
+function storedErrors(settings: ReadonlyMap<string, string>, broker: BrokerConfig): SettingError[] {
   const fixed = [...settings.keys()].filter((name) => !mayChange(name, broker));
   return [
     ...fixed.map((name) => ({ name, reason: 'it can only be set in the properties file' })),
-    ...valueFaults(settings, broker).filter(({ name }) => !fixed.includes(name)),
+    ...valueErrors(settings, broker).filter(({ name }) => !fixed.includes(name)),
   ];
 }
 
@@ -121,7 +121,7 @@ function mayChange(name: string, broker: BrokerConfig): boolean {
   return definition === undefined || definition.dynamic !== undefined;
 }
 
-function valueFaults(settings: ReadonlyMap<string, string>, broker: BrokerConfig): NamedFault[] {
+function valueErrors(settings: ReadonlyMap<string, string>, broker: BrokerConfig): SettingError[] {
   return [...settings].flatMap(([name, text]) => {
     const definition = broker.definition(name);
     const parsed = definition === undefined ? undefined : parseConfigValue(definition, text);

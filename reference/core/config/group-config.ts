@@ -39,7 +39,7 @@ const definitionsOf = ({ layers }: BrokerConfig): ReadonlyMap<string, ConfigDefi
 export const hasGroupSettings = (broker: BrokerConfig): boolean => definitionsOf(broker).size > 0;
 
 /** Why a group cannot have these settings. @requirement CFG-042 */
-export function groupSettingsFault(
+export function checkGroupSettings(
   groupId: string,
   settings: Settings,
   broker: BrokerConfig,

@@ -4,7 +4,7 @@
  * that before `<setting>`.
  *
  * Shape   pure functions. OURS: only the file counts; these settings cannot be changed while the node runs.
- * Errors  `listenerValueFault` finds invalid values before anything reads them.
+ * Errors  `checkListenerValue` finds invalid values before anything reads them.
  * Source  kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/network/ListenerName.java,
  *         clients/src/main/java/org/apache/kafka/common/config/AbstractConfig.java#valuesWithPrefixOverride;
  *         KIP-103
@@ -60,7 +60,7 @@ export function securesListener(name: string, config: BrokerConfig): boolean {
 }
 
 /** Why the map of protocols or a setting for one listener is invalid, or `undefined`. */
-export function listenerValueFault(config: BrokerConfig): string | undefined {
+export function checkListenerValue(config: BrokerConfig): string | undefined {
   const entries = entriesOf(config);
   for (const [at, entry] of entries.entries()) {
     if (entry.length !== 2 || protocolNamed(entry[1]) === undefined)

@@ -87,7 +87,7 @@ export function isUnusedPlugInSetting(name: string, config: BrokerConfig): boole
 }
 
 /** Why the broker must not start with these settings, or `undefined`. */
-export function remoteSettingsFault(config: BrokerConfig): string | undefined {
+export function checkRemoteSettings(config: BrokerConfig): string | undefined {
   if (!hasRemoteTier(config)) return undefined;
   const manager = config.text(METADATA_MANAGER);
   const builtIn = config.definition(METADATA_MANAGER)?.default;

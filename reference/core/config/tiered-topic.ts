@@ -3,7 +3,7 @@
  *
  * Shape   pure functions of the values in force.
  * Units   milliseconds and bytes. A retention of −1 has no limit; a local retention of −2 is the total one.
- * Errors  a fault is a message; the controller returns it with INVALID_CONFIG.
+ * Errors  an error is a message; the controller returns it with INVALID_CONFIG.
  * Source  kafka 4.3.1, 3.9.2:
  *         storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java#validateTopicLogConfigValues;
  *         KIP-405, KIP-950
@@ -18,7 +18,7 @@ export const AS_TOTAL_RETENTION = -2;
 const RETENTIONS = ['retention.bytes', 'retention.ms'];
 
 /** Why a topic cannot have these values, or `undefined`. */
-export function tieredTopicFault(values: Values, broker: BrokerConfig): string | undefined {
+export function checkTieredTopic(values: Values, broker: BrokerConfig): string | undefined {
   if (values.get('remote.storage.enable') !== true) return undefined;
   // TIR-005
   if (!hasRemoteTier(broker))
@@ -29,8 +29,8 @@ export function tieredTopicFault(values: Values, broker: BrokerConfig): string |
   const isCopyDisabled = values.get('remote.log.copy.disable') === true;
   for (const name of RETENTIONS) {
     const [local, total] = [Number(values.get(`local.${name}`)), Number(values.get(name))];
-    const fault = localRetentionFault(`local.${name}`, local, name, total);
-    if (fault !== undefined) return fault;
+    const error = checkLocalRetention(`local.${name}`, local, name, total);
+    if (error !== undefined) return error;
     // TIR-003
     if (isCopyDisabled && local !== AS_TOTAL_RETENTION && local !== total)
       return `With remote.log.copy.disable=true all segments stay local, so local.${name} must be -2 or equal to ${name}.`;
@@ -39,7 +39,7 @@ export function tieredTopicFault(values: Values, broker: BrokerConfig): string |
 }
 
 /** What a tiered topic keeps on the broker is part of what it keeps. */
-export function localRetentionFault(
+export function checkLocalRetention(
   name: string,
   local: number,
   totalName: string,
@@ -59,7 +59,7 @@ interface Tiering {
 }
 
 /** Why a topic cannot go over to these values, or `undefined`. */
-export function disablingFault(
+export function checkDisabling(
   wasTiered: boolean,
   next: Tiering,
   isZooKeeperMode: boolean,

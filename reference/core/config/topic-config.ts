@@ -24,7 +24,7 @@ import {
 } from './config-value.ts';
 import { topicDefinitions } from './definitions.ts';
 import { hasRemoteTier } from './remote-settings.ts';
-import { AS_TOTAL_RETENTION, tieredTopicFault } from './tiered-topic.ts';
+import { AS_TOTAL_RETENTION, checkTieredTopic } from './tiered-topic.ts';
 
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 export type TimestampType = 'CreateTime' | 'LogAppendTime';
@@ -89,10 +89,10 @@ export type TopicOverrides = Readonly<Record<string, string | null>>;
 
 /** Checks a topic's own settings and merges them with the broker's. `null` means "not set". */
 export function parseTopicConfig(overrides: TopicOverrides, broker: BrokerConfig): LogConfig | ConfigError {
-  const fault = Object.entries(overrides)
-    .map(([name, text]) => settingFault(name, text, broker))
+  const error = Object.entries(overrides)
+    .map(([name, text]) => checkSetting(name, text, broker))
     .find((each) => each !== undefined);
-  if (fault !== undefined) return fault;
+  if (error !== undefined) return error;
   const values = merge(overrides, broker);
   if (isConfigError(values)) return values;
   return contradiction(values, broker) ?? toLogConfig(values, broker);
@@ -121,10 +121,10 @@ export function validSettings(
 ): ReadonlyMap<string, string> {
   const valid = new Map(overrides);
   for (const [name, text] of overrides) {
-    const fault = settingFault(name, text, broker);
-    if (fault === undefined) continue;
+    const error = checkSetting(name, text, broker);
+    if (error === undefined) continue;
     valid.delete(name); // CFG-032
-    ignored?.(name, fault.message);
+    ignored?.(name, error.message);
   }
   return valid;
 }
@@ -141,7 +141,7 @@ export function storedValue(
   return isConfigError(parsed) ? undefined : parsed.value;
 }
 
-function settingFault(name: string, text: string | null, broker: BrokerConfig): ConfigError | undefined {
+function checkSetting(name: string, text: string | null, broker: BrokerConfig): ConfigError | undefined {
   const definition = topicDefinitions(broker.layers.release).get(name);
   if (definition === undefined) return configError(`Unknown topic config name: ${name}`);
   const parsed = parseConfigValue(definition, text);
@@ -165,7 +165,7 @@ export function topicConfigEntries(overrides: TopicOverrides, broker: BrokerConf
  * A broker setting that gives topics a default which none may have, with the names that it may stand under.
  * OURS: Kafka accepts such a change and then fails to carry it out.
  */
-export function topicDefaultFault(
+export function checkTopicDefaults(
   broker: BrokerConfig,
 ): { readonly names: readonly string[]; readonly sentence: string } | undefined {
   for (const definition of topicDefinitions(broker.layers.release).values()) {
@@ -220,7 +220,7 @@ function contradiction(
       `conflict topic config setting min.compaction.lag.ms (${minLag}) > max.compaction.lag.ms (${maxLag})`,
     );
   }
-  const ofTiers = tieredTopicFault(values, broker);
+  const ofTiers = checkTieredTopic(values, broker);
   return ofTiers === undefined ? undefined : configError(ofTiers);
 }
 

@@ -6,7 +6,7 @@
  * Errors  a refusal is a sentence.
  * Source  OURS
  */
-import { authorizerFault } from './authorizer-settings.ts';
+import { checkAuthorizer } from './authorizer-settings.ts';
 import type { BrokerConfig } from './broker-values.ts';
 import { isUnusedPlugInSetting } from './remote-settings.ts';
 
@@ -22,10 +22,10 @@ const refusal = (what: string, consequence: string): string =>
   `The setting ${what} cannot be honoured: this broker ${consequence}. Remove the setting, or use Apache Kafka`;
 
 /** Why the broker must not start with these settings, or `undefined`. */
-export function protectionFault(config: BrokerConfig): string | undefined {
+export function checkProtection(config: BrokerConfig): string | undefined {
   for (const [name, consequence] of Object.entries(PROTECTIONS))
     if (config.definition(name) !== undefined && config.value(name)) return refusal(name, consequence);
-  return authorizerFault(config);
+  return checkAuthorizer(config);
 }
 
 /** A test compares this list with the settings that the code reads. */

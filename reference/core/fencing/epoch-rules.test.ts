@@ -1,6 +1,6 @@
 /** Tests the table of epochs in requests at its edges. */
 import { expect, test } from 'vitest';
-import { type EpochField, fenced } from './epoch-rules.ts';
+import { checkEpoch, type EpochField } from './epoch-rules.ts';
 
 test.each([
   [-1, 7, 'NONE'],
@@ -13,7 +13,7 @@ test.each([
   [8, 7, 'UNKNOWN_LEADER_EPOCH'],
   [2_147_483_647, 0, 'UNKNOWN_LEADER_EPOCH'],
 ])('a request of epoch %i at a leader of epoch %i: %s', (requested, current, answer) => {
-  expect(fenced('currentLeaderEpoch', requested, current)).toBe(answer);
+  expect(checkEpoch('currentLeaderEpoch', requested, current)).toBe(answer);
 });
 
 test.each<[EpochField, string, string, string]>([
@@ -26,6 +26,10 @@ test.each<[EpochField, string, string, string]>([
   ['StopReplica.leaderEpoch', 'FENCED_LEADER_EPOCH', 'NONE', 'NONE'],
   ['AlterPartition.isr.brokerEpoch', 'INELIGIBLE_REPLICA', 'INELIGIBLE_REPLICA', 'NONE'],
 ])('%s: lower %s, higher %s, −1 %s', (field, lower, higher, absent) => {
-  expect(fenced(field, 5, 5)).toBe('NONE');
-  expect([fenced(field, 4, 5), fenced(field, 6, 5), fenced(field, -1, 5)]).toEqual([lower, higher, absent]);
+  expect(checkEpoch(field, 5, 5)).toBe('NONE');
+  expect([checkEpoch(field, 4, 5), checkEpoch(field, 6, 5), checkEpoch(field, -1, 5)]).toEqual([
+    lower,
+    higher,
+    absent,
+  ]);
 });

@@ -64,7 +64,7 @@ const rules = {
 export type EpochField = keyof typeof rules;
 
 /** Compares an epoch in a request with the receiver's own, and returns the error of that field, or `NONE`. */
-export function fenced(field: EpochField, given: number, own: number): ErrorName {
+export function checkEpoch(field: EpochField, given: number, own: number): ErrorName {
   const rule: EpochRule = rules[field];
   if (given === own || given === rule.absent) return 'NONE';
   return given < own ? rule.lower : rule.higher;

@@ -7,7 +7,7 @@
  * Errors  whatever a turn throws ends the node, as it would end a process; `exit` says why. So does work
  *         without an end, which would stop the virtual clock.
  */
-import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
+import { MetadataError } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { InvariantBroken } from '../../core/base/assert.ts';
 import type { NodeAddress, PeerListener } from '../../core/ports/network.ts';
@@ -162,7 +162,7 @@ export class SimNode {
       this.#core = made;
       return undefined;
     } catch (error) {
-      if (!(error instanceof MetadataFault)) throw error;
+      if (!(error instanceof MetadataError)) throw error;
       this.disk.kill(); // It may have opened files.
       return error.message;
     }
@@ -241,7 +241,7 @@ export class SimNode {
     try {
       move();
     } catch (error) {
-      if (error instanceof MetadataFault && this.#core?.state === 'starting') this.refusal = error.message;
+      if (error instanceof MetadataError && this.#core?.state === 'starting') this.refusal = error.message;
       this.exit = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#core = undefined;
       this.disk.kill();

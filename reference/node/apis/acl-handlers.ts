@@ -13,7 +13,7 @@ import type { ApiHandler } from '../../network/requests/define-api.ts';
 import {
   type Acl,
   type AclFilter,
-  aclFault,
+  checkAcl,
   groupAcls,
   hasFilterCode,
   hasZeroCode,
@@ -55,11 +55,11 @@ export const createAclsHandler =
     if (acls.some(hasZeroCode)) return respond.close(ZERO_CODE);
     if (store === undefined) return respond.answer({ results: acls.map(() => NO_AUTHORIZER) });
     if (acls.some(hasFilterCode)) return respond.answer({ results: acls.map(() => FILTER_CODE) });
-    const faults = acls.map(aclFault);
-    const valid = acls.filter((_, at) => faults[at] === undefined);
+    const errors = acls.map(checkAcl);
+    const valid = acls.filter((_, at) => errors[at] === undefined);
     store.create(valid, (created) => {
       const rest = created[Symbol.iterator]();
-      const results = faults.map((errorMessage) =>
+      const results = errors.map((errorMessage) =>
         errorMessage === undefined
           ? (rest.next().value as AclResult)
           : { errorCode: errorCodes.INVALID_REQUEST, errorMessage },

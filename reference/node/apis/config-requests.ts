@@ -11,7 +11,7 @@
 import type { AlteredResource } from '../../cluster/metadata/admin.ts';
 import { changedSettings, DELETE, type ResourceChange } from '../../core/config/change-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
-import { dynamicFault } from '../../core/config/dynamic-config.ts';
+import { checkDynamicConfig } from '../../core/config/dynamic-config.ts';
 import { GROUP_RESOURCE, hasGroupSettings } from '../../core/config/group-config.ts';
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../core/config/resource.ts';
 import type { Request, Respond } from '../../network/requests/handler.ts';
@@ -74,7 +74,7 @@ function preprocessed(
 ): AlteredResource | undefined {
   const same = all.get(identityOf(resource))!;
   if (same.length > 1) return refused(42, 'Each resource must appear at most once.'); // CFG-012
-  const form = formFault(resource);
+  const form = checkForm(resource);
   if (form !== undefined) return refused(42, form); // CFG-012
   switch (resource.type) {
     case TOPIC:
@@ -82,10 +82,10 @@ function preprocessed(
     case GROUP_RESOURCE:
       return hasGroupSettings(context.config()) ? undefined : unknownType(resource);
     case BROKER:
-      return brokerFault(context, resource);
+      return checkBroker(context, resource);
     case BROKER_LOGGER:
       if (resource.replace) return unknownType(resource);
-      return configRefusal(access, 'AlterConfigs', resource) ?? loggerFault(context, resource);
+      return configRefusal(access, 'AlterConfigs', resource) ?? checkLogger(context, resource);
     default:
       return unknownType(resource); // CFG-012
   }
@@ -94,7 +94,7 @@ function preprocessed(
 const unknownType = ({ type }: ResourceChange): AlteredResource =>
   refused(42, `Unknown resource type ${type}`);
 
-function formFault({ changes }: ResourceChange): string | undefined {
+function checkForm({ changes }: ResourceChange): string | undefined {
   const names = changes.map(({ name }) => name);
   if (new Set(names).size < names.length) return 'Error due to duplicate config keys';
   const nulls = changes.filter(({ operation, value }) => operation !== DELETE && value === null);
@@ -102,15 +102,15 @@ function formFault({ changes }: ResourceChange): string | undefined {
   return `Null value not supported for : ${nulls.map(({ name }) => name).join(', ')}`;
 }
 
-function brokerFault(context: BrokerContext, resource: ResourceChange): AlteredResource | undefined {
+function checkBroker(context: BrokerContext, resource: ResourceChange): AlteredResource | undefined {
   const { name } = resource;
   const named = name === '' ? undefined : nodeFault(context.nodeId, name);
   if (named !== undefined) return refused(42, named); // CFG-023
   const config = context.config();
   const settings = changedSettings(context.image().configOf(BROKER, name), resource, config.layers.release);
   if (isConfigError(settings)) return refused(settings.error, settings.message);
-  const fault = dynamicFault(settings, name === '' ? 'cluster' : 'own', config);
-  return fault === undefined ? undefined : refused(42, fault); // CFG-024
+  const error = checkDynamicConfig(settings, name === '' ? 'cluster' : 'own', config);
+  return error === undefined ? undefined : refused(42, error); // CFG-024
 }
 
 /** OURS: Kafka also accepts "01" as 1, and then stores settings that no broker reads. */
@@ -122,7 +122,7 @@ function nodeFault(nodeId: number, name: string): string | undefined {
 }
 
 /** OURS: this broker has no loggers whose level could be changed. */
-function loggerFault({ nodeId }: BrokerContext, { name, changes }: ResourceChange): AlteredResource {
+function checkLogger({ nodeId }: BrokerContext, { name, changes }: ResourceChange): AlteredResource {
   if (name !== String(nodeId)) {
     return refused(42, `Unexpected node id. Expected ${nodeId}, but received ${name}`);
   }

@@ -7,7 +7,7 @@
  * Source  kafka@4.3.1:core/src/main/scala/kafka/server/ConfigHelper.scala#describeConfigs
  */
 
-import { topicNameFault } from '../../cluster/metadata/topic-name.ts';
+import { checkTopicName } from '../../cluster/metadata/topic-name.ts';
 import {
   type DescribedConfig,
   describeBroker,
@@ -16,6 +16,7 @@ import {
 } from '../../core/config/describe-config.ts';
 import { describeGroup, GROUP_RESOURCE, hasGroupSettings } from '../../core/config/group-config.ts';
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../core/config/resource.ts';
+import { type ApiError, apiError, isApiError } from '../../core/protocol/api-error.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { accessOf } from '../../security/authorization/access.ts';
@@ -24,14 +25,6 @@ import { configRefusal } from './config-permissions.ts';
 
 type DescribeRequest = Messages['DescribeConfigsRequest'];
 type Resource = DescribeRequest['resources'][number];
-
-interface Fault {
-  readonly errorCode: number;
-  readonly errorMessage: string;
-}
-const fault = (errorCode: number, errorMessage: string): Fault => ({ errorCode, errorMessage });
-const isFault = (described: readonly DescribedConfig[] | Fault): described is Fault =>
-  'errorCode' in described;
 
 export function describeConfigsHandler(context: BrokerContext): ApiHandler<'DescribeConfigs'> {
   return (request, respond) => {
@@ -44,9 +37,9 @@ export function describeConfigsHandler(context: BrokerContext): ApiHandler<'Desc
         name: resourceName,
       });
       const described = hasUnknownType
-        ? fault(42, 'One of the resources has an unknown type.')
+        ? apiError(42, 'One of the resources has an unknown type.')
         : (refusal ?? describe(resource, context));
-      if (isFault(described)) return { ...described, resourceType, resourceName, configs: [] };
+      if (isApiError(described)) return { ...described, resourceType, resourceName, configs: [] };
       const configs = selected(described, resource).map((entry) => shown(entry, body));
       return { errorCode: 0, errorMessage: '', resourceType, resourceName, configs };
     });
@@ -60,18 +53,19 @@ const isKnown = (type: number, { config }: BrokerContext): boolean =>
 function describe(
   { resourceType, resourceName }: Resource,
   context: BrokerContext,
-): readonly DescribedConfig[] | Fault {
+): readonly DescribedConfig[] | ApiError {
   if (resourceType === TOPIC) return describeNamedTopic(resourceName, context);
   if (resourceType === GROUP_RESOURCE) return describeNamedGroup(resourceName, context);
   if (resourceType === BROKER && resourceName === '') return describeClusterDefault(context.config());
-  if (resourceType === BROKER_LOGGER && resourceName === '') return fault(42, 'Broker id must not be empty');
+  if (resourceType === BROKER_LOGGER && resourceName === '')
+    return apiError(42, 'Broker id must not be empty');
   if (!/^[+-]?\d+$/.test(resourceName)) {
-    return fault(42, `Broker id must be an integer, but it is: ${resourceName}`); // CFG-051
+    return apiError(42, `Broker id must be an integer, but it is: ${resourceName}`); // CFG-051
   }
   if (Number(resourceName) !== context.nodeId) {
     const or = resourceType === BROKER ? ' or empty string,' : '';
     // CFG-051
-    return fault(42, `Unexpected broker id, expected ${context.nodeId}${or} but received ${resourceName}`);
+    return apiError(42, `Unexpected broker id, expected ${context.nodeId}${or} but received ${resourceName}`);
   }
   // OURS: this broker has no loggers.
   return resourceType === BROKER ? describeBroker(context.config()) : [];
@@ -80,19 +74,19 @@ function describe(
 function describeNamedTopic(
   name: string,
   { image, config }: BrokerContext,
-): readonly DescribedConfig[] | Fault {
-  const nameFault = topicNameFault(name);
-  if (nameFault !== undefined) return fault(17, `Topic name is invalid: ${nameFault}`);
-  if (!image().topics.has(name)) return fault(3, ''); // CFG-020
+): readonly DescribedConfig[] | ApiError {
+  const nameError = checkTopicName(name);
+  if (nameError !== undefined) return apiError(17, `Topic name is invalid: ${nameError}`);
+  if (!image().topics.has(name)) return apiError(3, ''); // CFG-020
   return describeTopic(image().topicConfig(name), config());
 }
 
 const describeNamedGroup = (
   name: string,
   { image, config }: BrokerContext,
-): readonly DescribedConfig[] | Fault =>
+): readonly DescribedConfig[] | ApiError =>
   name === ''
-    ? fault(42, 'Group name must not be empty')
+    ? apiError(42, 'Group name must not be empty')
     : describeGroup(image().configOf(GROUP_RESOURCE, name), config());
 
 /** Null and an empty list select all. */

@@ -12,7 +12,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
-import { isInternalTopic, topicNameFault } from '../../cluster/metadata/topic-name.ts';
+import { checkTopicName, isInternalTopic } from '../../cluster/metadata/topic-name.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Cursor } from '../../core/protocol/generated/DescribeTopicPartitionsRequest.ts';
 import type {
@@ -80,7 +80,7 @@ function page(names: readonly string[], cursor: Cursor, limit: number, view: Cli
 
 const missingTopic = (name: string, { access }: ClientView): TopicAnswer => ({
   errorCode:
-    topicNameFault(name) === undefined
+    checkTopicName(name) === undefined
       ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
       : errorCodes.INVALID_TOPIC_EXCEPTION,
   name,

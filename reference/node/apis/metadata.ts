@@ -21,7 +21,7 @@ import {
   type TopicImage,
 } from '../../cluster/metadata/image.ts';
 import { isInOnlineDirectory } from '../../cluster/metadata/replica-directories.ts';
-import { isInternalTopic, topicNameFault } from '../../cluster/metadata/topic-name.ts';
+import { checkTopicName, isInternalTopic } from '../../cluster/metadata/topic-name.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
@@ -128,7 +128,7 @@ function byName(names: readonly string[], view: ClientView): RequestedTopics {
     if (!view.access.allows('Describe', 'Topic', name)) return forbiddenTopic(name); // ACL-011
     const topic = view.image.topics.get(name); // GUA-002, GUA-097
     if (topic !== undefined) return topicAnswer(topic, view);
-    const bad = topicNameFault(name) !== undefined; // META-012
+    const bad = checkTopicName(name) !== undefined; // META-012
     if (!bad) missing.push(name);
     // META-006
     const errorCode = bad ? errorCodes.INVALID_TOPIC_EXCEPTION : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;

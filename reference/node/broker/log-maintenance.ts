@@ -67,7 +67,7 @@ export class LogMaintenance implements Actor {
   /** The fault that ends the node: of the last directory, or of the one with the metadata log. */
   #fatal(): DiskFault | undefined {
     const { logs, metadataDirectory } = this.#options;
-    if (metadataDirectory === undefined) return logs.lastFault;
-    return logs.lastFault ?? logs.failureOf(metadataDirectory); // RCV-011, DIR-004
+    if (metadataDirectory === undefined) return logs.lastDiskFault;
+    return logs.lastDiskFault ?? logs.failureOf(metadataDirectory); // RCV-011, DIR-004
   }
 }

@@ -1,5 +1,5 @@
 /** What a node needs from its host, and its refusal to start. */
-import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
+import { MetadataError } from '../../cluster/metadata/record-framing.ts';
 import type { DriverState } from '../../cluster/migration/driver-states.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
@@ -34,7 +34,7 @@ export class NodeUnavailable extends Error {
 
 /** A refusal in a turn ends the node. */
 export const failureOf = ({ refused, unavailable = false }: Refused): Error =>
-  unavailable ? new NodeUnavailable(refused) : new MetadataFault(refused);
+  unavailable ? new NodeUnavailable(refused) : new MetadataError(refused);
 
 /** The lifecycle of a node that starts and stops in several turns. */
 export interface Lifecycle {

@@ -42,11 +42,11 @@ export interface StoredPlace {
 const REMOTE_FOLDER = /^(remote-log-index-cache|__remote_log_metadata-\d+)$/;
 
 /** Why a node in KRaft mode must not open these directories. */
-export function storedStateFault(place: StoredPlace, metadataDirectory: string): Refused | undefined {
+export function checkStoredState(place: StoredPlace, metadataDirectory: string): Refused | undefined {
   const { ports, directories } = place;
   const { disk } = ports;
   if (peek(() => disk.exists(metadataLogIn(metadataDirectory))) !== false)
-    return metadataFault(previewLog(ports, metadataDirectory).image, place);
+    return checkStoredMetadata(previewLog(ports, metadataDirectory).image, place);
   // A broker that migrates has a metadata log before it changes its mode.
   const ofZooKeeper = directories.find((path) => peek(() => readMetaProperties(disk, path))?.version === 0);
   if (ofZooKeeper === undefined) return undefined;
@@ -56,14 +56,17 @@ export function storedStateFault(place: StoredPlace, metadataDirectory: string):
 }
 
 /** Why no node may serve a cluster with these metadata. */
-export const metadataFault = (image: MetadataImage, place: StoredPlace): Refused | undefined =>
-  aclFault(image, place) ??
-  listenerFault(image, place) ??
-  tieredFault(image, place) ??
-  featureFault(image, place);
+export const checkStoredMetadata = (image: MetadataImage, place: StoredPlace): Refused | undefined =>
+  checkAcls(image, place) ??
+  checkListeners(image, place) ??
+  checkTieredTopics(image, place) ??
+  checkFeatures(image, place);
 
 /** The controller would refuse the broker, but only after it has written to the metadata log. */
-function featureFault({ features }: MetadataImage, { config, isCombined }: StoredPlace): Refused | undefined {
+function checkFeatures(
+  { features }: MetadataImage,
+  { config, isCombined }: StoredPlace,
+): Refused | undefined {
   if (!isCombined) return undefined;
   const supported = supportedLevels(supportedFeatures(config.layers.release));
   const lacking = [...features].filter(([name, level]) => {
@@ -76,7 +79,7 @@ function featureFault({ features }: MetadataImage, { config, isCombined }: Store
   };
 }
 
-function aclFault({ kept }: MetadataImage, { config }: StoredPlace): Refused | undefined {
+function checkAcls({ kept }: MetadataImage, { config }: StoredPlace): Refused | undefined {
   if (authorizerSettings(config) !== undefined) return undefined;
   const [acl] = keptOfType(kept, 'AccessControlEntryRecord');
   return acl && unenforcedAcls('the metadata log', AUTHORIZER_CLASSES.kraft);
@@ -88,7 +91,7 @@ export const unenforcedAcls = (place: string, authorizer: string): Refused => ({
 });
 
 /** Apache Kafka takes these settings before those of its file, for example to ask for certificates. */
-function listenerFault(image: MetadataImage, { config, nodeId }: StoredPlace): Refused | undefined {
+function checkListeners(image: MetadataImage, { config, nodeId }: StoredPlace): Refused | undefined {
   const names = ['', String(nodeId)].flatMap((broker) => [...image.configOf(BROKER_RESOURCE, broker).keys()]);
   const name = names.find((one) => securesListener(one, config));
   if (name === undefined) return undefined;
@@ -101,7 +104,10 @@ function listenerFault(image: MetadataImage, { config, nodeId }: StoredPlace): R
  * Without the remote tier a broker would take the local start of a log for its start, and remove the leader
  * epochs before it.
  */
-function tieredFault(image: MetadataImage, { ports, config, directories }: StoredPlace): Refused | undefined {
+function checkTieredTopics(
+  image: MetadataImage,
+  { ports, config, directories }: StoredPlace,
+): Refused | undefined {
   if (hasRemoteTier(config)) return undefined;
   const prefix = `${TOPIC_RESOURCE}:`;
   const [resource] =

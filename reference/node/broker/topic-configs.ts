@@ -3,7 +3,7 @@
  *
  * Shape   adapters over `core/config` that read the current configuration of the broker.
  * Units   as the names of the configurations say.
- * Errors  a fault is a message of Kafka. An invalid stored setting is ignored with a warning.
+ * Errors  an error is a message of Kafka. An invalid stored setting is ignored with a warning.
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/metadata/KafkaConfigSchema.java
  */
 
@@ -12,10 +12,10 @@ import type { TopicConfigValue } from '../../cluster/metadata/admin.ts';
 import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
-import { groupSettingsFault } from '../../core/config/group-config.ts';
+import { checkGroupSettings } from '../../core/config/group-config.ts';
 import { hasRemoteTier } from '../../core/config/remote-settings.ts';
 import { SOURCE_NUMBERS } from '../../core/config/resource.ts';
-import { disablingFault } from '../../core/config/tiered-topic.ts';
+import { checkDisabling } from '../../core/config/tiered-topic.ts';
 import {
   type LogConfig,
   parseTopicConfig,
@@ -31,14 +31,14 @@ export function topicConfigs(broker: () => BrokerConfig, { isZooKeeperMode = fal
     get release() {
       return broker().layers.release;
     },
-    fault(overrides, before = new Map()) {
+    check(overrides, before = new Map()) {
       const parsed = parseTopicConfig(Object.fromEntries(overrides), broker());
       if (isConfigError(parsed)) return parsed.message;
       const wasTiered =
         hasRemoteTier(broker()) && storedValue(before, 'remote.storage.enable', broker()) === true;
-      return disablingFault(wasTiered, parsed, isZooKeeperMode);
+      return checkDisabling(wasTiered, parsed, isZooKeeperMode);
     },
-    groupFault: (groupId, settings) => groupSettingsFault(groupId, settings, broker()),
+    checkGroup: (groupId, settings) => checkGroupSettings(groupId, settings, broker()),
     valueOf: (overrides, name) => storedValue(overrides, name, broker()) ?? broker().value(name),
     describe(overrides) {
       const entries = topicConfigEntries(Object.fromEntries(overrides), broker()).map(

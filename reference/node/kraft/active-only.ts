@@ -12,9 +12,9 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiDefinition } from '../../network/requests/define-api.ts';
 import type { Handler, Request, Respond } from '../../network/requests/handler.ts';
 import { administrativeRefusals } from '../../network/requests/refusals/administration.ts';
-import type { Fault } from '../../network/requests/refusals/refusal.ts';
+import type { RequestError } from '../../network/requests/refusals/refusal.ts';
 
-type Refusal = (body: never, fault: Fault, version: number) => object;
+type Refusal = (body: never, error: RequestError, version: number) => object;
 
 const atTop: Refusal = (_body, { errorCode }) => ({ errorCode });
 
@@ -65,8 +65,8 @@ export class ActiveOnly {
   #guarded({ name, handler }: ApiDefinition, refusal: Refusal): Handler {
     return (request: Request<never>, respond: Respond<never>, now) => {
       const refuse = (): void => {
-        const fault = { errorCode: errorCodes.NOT_CONTROLLER, errorMessage: null };
-        const response = refusal(request.body, fault, request.apiVersion);
+        const error = { errorCode: errorCodes.NOT_CONTROLLER, errorMessage: null };
+        const response = refusal(request.body, error, request.apiVersion);
         this.#refused.add(response);
         respond.answer(response as never);
       };

@@ -5,12 +5,12 @@
  * Shape   an actor that follows the table `TRANSITIONS`, mostly when the controller has answered.
  * Units   monotonic milliseconds; the metadata offset is that of the last record applied.
  * Errors  a controller that does not answer is asked again. A registration that can never succeed is a
- *         `MetadataFault`, one that takes too long is `NodeUnavailable`.
+ *         `MetadataError`, one that takes too long is `NodeUnavailable`.
  * Source  kafka@4.3.1:server/src/main/java/org/apache/kafka/server/BrokerLifecycleManager.java,
  *         BrokerServer.scala#startup, #shutdown
  */
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
-import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
+import { MetadataError } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
@@ -198,7 +198,7 @@ export class BrokerLifecycle implements Actor {
       [errorCodes.UNSUPPORTED_VERSION]: `. The cluster has a feature or a level that this broker lacks. It supports ${features.map(({ name, maxSupportedVersion }) => `${name} up to ${maxSupportedVersion}`).join(', ')}`,
     };
     const hint = hints[errorCode] ?? '';
-    throw new MetadataFault(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
+    throw new MetadataError(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
   }
 
   /** Stops waiting for a controller: a stopping broker exits, and a starting one throws. */

@@ -121,7 +121,7 @@ const producerIdsHandler =
   ({ body }, respond) =>
     controller.submit(
       (view) => {
-        const errorCode = view.brokerEpochFault(body.brokerId, body.brokerEpoch);
+        const errorCode = view.checkBrokerEpoch(body.brokerId, body.brokerEpoch);
         if (errorCode !== errorCodes.NONE)
           return { result: { errorCode, producerIdStart: -1, producerIdLen: -1 }, records: [] };
         const { block, records } = decideProducerIds(view.image, body.brokerId);

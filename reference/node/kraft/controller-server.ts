@@ -9,7 +9,7 @@
  *     // … turns, until node.state is 'stopped' …
  *     node.close();
  *
- * Errors  a refusal to start is a value. A `DiskFault` of the metadata log, a `MetadataFault` and a broken
+ * Errors  a refusal to start is a value. A `DiskFault` of the metadata log, a `MetadataError` and a broken
  *         invariant are thrown and end the node.
  * Source  kafka@4.3.1:core/src/main/scala/kafka/server/ControllerServer.scala#startup, #shutdown
  */
@@ -21,7 +21,7 @@ import type { SocketServer } from '../../network/requests/socket-server.ts';
 import { claimDirectories, type Refused } from '../../storage/directories/claimed-directories.ts';
 import { clusterIdOf } from '../broker/identity.ts';
 import type { KRaftNodeOptions, Lifecycle } from '../broker/node.ts';
-import { storedStateFault } from '../broker/stored-state.ts';
+import { checkStoredState } from '../broker/stored-state.ts';
 import { controllerDirectory } from './directories.ts';
 import { snapshotUpkeep } from './metadata-snapshots.ts';
 import { type OpenController, openController } from './open-controller.ts';
@@ -79,7 +79,7 @@ export class ControllerServer implements Lifecycle {
   static start(options: KRaftNodeOptions, now: Now): ControllerServer | Refused {
     const { ports, nodeId } = options;
     const directory = controllerDirectory(options);
-    const refused = storedStateFault({ ...options, directories: [directory] }, directory);
+    const refused = checkStoredState({ ...options, directories: [directory] }, directory);
     if (refused !== undefined) return refused;
     const clusterId = options.clusterId ?? clusterIdOf(ports.disk, [directory], ports.random);
     const opened = claimDirectories([directory], { ports, clusterId, nodeId });

@@ -13,7 +13,7 @@ import { claimDirectories, type Refused } from '../../storage/directories/claime
 import { LogManager } from '../../storage/directories/log-manager.ts';
 import { clusterIdOf, peek } from '../broker/identity.ts';
 import type { NodePorts } from '../broker/node.ts';
-import { storedStateFault } from '../broker/stored-state.ts';
+import { checkStoredState } from '../broker/stored-state.ts';
 
 export interface DirectoryOptions {
   readonly ports: NodePorts;
@@ -40,7 +40,7 @@ export function openDirectories(options: DirectoryOptions): OpenDirectories | Re
   const isCombined = options.controllerNetwork !== undefined;
   const refused =
     metadataElsewhere(ports, all, metadataDirectory) ??
-    storedStateFault({ ports, config, directories: all, isCombined }, metadataDirectory);
+    checkStoredState({ ports, config, directories: all, isCombined }, metadataDirectory);
   if (refused !== undefined) return refused;
   const clusterId = options.clusterId ?? clusterIdOf(ports.disk, all, ports.random);
   const owner = { ports, clusterId, nodeId };

@@ -34,7 +34,7 @@ import { IsrChanges } from '../broker/isr-changes.ts';
 import { failureOf, type KRaftNodeOptions, type Lifecycle } from '../broker/node.ts';
 import { type Broker, type BrokerParts, openBroker } from '../broker/open-broker.ts';
 import { lastCleanEpoch, registrationOf } from '../broker/registration-body.ts';
-import { metadataFault } from '../broker/stored-state.ts';
+import { checkStoredMetadata } from '../broker/stored-state.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';
 import { type ControllerChannels, ControllerLink, ownController } from './controller-link.ts';
 import { type OpenDirectories, openDirectories } from './directories.ts';
@@ -225,7 +225,7 @@ export class KRaftBroker implements Lifecycle {
     this.#applyStoredSettings();
     // The controllers may have more than the log of this node had at its start.
     const refused =
-      metadataFault(this.#metadata.image, options) ?? loadLogs(this.#parts, this.#metadata, now);
+      checkStoredMetadata(this.#metadata.image, options) ?? loadLogs(this.#parts, this.#metadata, now);
     if (refused !== undefined) throw failureOf(refused);
     return lastEpoch;
   }

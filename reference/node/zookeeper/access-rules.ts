@@ -12,7 +12,7 @@ import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Refused } from '../../storage/directories/claimed-directories.ts';
 import { unenforcedAcls } from '../broker/stored-state.ts';
 
-export function* accessRulesFault(config: BrokerConfig): Steps<Refused | undefined> {
+export function* checkAccessRules(config: BrokerConfig): Steps<Refused | undefined> {
   const acl = authorizerSettings(config) === undefined ? yield* findAcl() : undefined;
   return acl === undefined ? undefined : unenforcedAcls(acl, AUTHORIZER_CLASSES.zk);
 }

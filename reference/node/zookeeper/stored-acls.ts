@@ -72,15 +72,15 @@ export class StoredAcls extends NotifiedStore implements AclStore {
     yield* this.follow(); // Another broker may have created ACLs a moment ago.
     const deletions = deletionsOf(filters, this.#index);
     const matched = deletions.flatMap(({ acls }) => acls);
-    const faults = new Map<string, AclResult>();
+    const errors = new Map<string, AclResult>();
     for (const [key, removed] of groupAcls(matched, patternKey)) {
       const result = yield* changeAcls(removed[0], { removed });
-      if (result.errorCode !== errorCodes.NONE) faults.set(key, result);
+      if (result.errorCode !== errorCodes.NONE) errors.set(key, result);
     }
     yield* this.follow();
     return deletions.map((deletion) => {
-      const [fault] = deletion.acls.flatMap((acl) => faults.get(patternKey(acl)) ?? []);
-      return fault === undefined ? deletion : { ...fault, acls: [] };
+      const [error] = deletion.acls.flatMap((acl) => errors.get(patternKey(acl)) ?? []);
+      return error === undefined ? deletion : { ...error, acls: [] };
     });
   }
 

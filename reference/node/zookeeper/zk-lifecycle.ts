@@ -5,7 +5,7 @@
  * Shape   an actor. Each new session after the first registers the broker again; it serves its clients all
  *         the time.
  * Units   the broker epoch is the czxid of its znode.
- * Errors  a refusal ends the node with a `MetadataFault`.
+ * Errors  a refusal ends the node with a `MetadataError`.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala#startup, #shutdown;
  *         controller/KafkaController.scala#processRegisterBrokerAndReelect
  */
@@ -23,8 +23,8 @@ import type { ZkSessionListener } from '../../zookeeper/api/zookeeper.ts';
 import { type BrokerJsonVersion, encodeBroker } from '../../zookeeper/znodes/broker.ts';
 import { failureOf, type Lifecycle, NodeUnavailable } from '../broker/node.ts';
 import { endPointsOf } from '../broker/registration-body.ts';
-import { metadataFault } from '../broker/stored-state.ts';
-import { accessRulesFault } from './access-rules.ts';
+import { checkStoredMetadata } from '../broker/stored-state.ts';
+import { checkAccessRules } from './access-rules.ts';
 import { type BrokerIdentity, identify } from './broker-identity.ts';
 import { type OpenZkBroker, openZkBroker, type ZkBrokerOptions } from './open-zk-broker.ts';
 import { checkAddresses, register } from './registration.ts';
@@ -132,10 +132,10 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   }
 
   *#preparation(): Steps<BrokerIdentity | Refused> {
-    const identity = (yield* accessRulesFault(this.#options.config)) ?? (yield* identify(this.#options));
+    const identity = (yield* checkAccessRules(this.#options.config)) ?? (yield* identify(this.#options));
     if ('refused' in identity) return identity;
     yield* loadSettings(this.#cache.image, identity.nodeId);
-    const unserved = metadataFault(this.#cache.image, { ...this.#options, nodeId: identity.nodeId });
+    const unserved = checkStoredMetadata(this.#cache.image, { ...this.#options, nodeId: identity.nodeId });
     if (unserved !== undefined) return unserved;
     if (authorizerSettings(this.#options.config) !== undefined) this.#acls = yield* loadAcls();
     const taken = yield* checkAddresses(identity.nodeId, endPointsOf(this.#options));

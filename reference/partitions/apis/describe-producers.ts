@@ -10,7 +10,7 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { topicNameFault } from '../../cluster/metadata/topic-name.ts';
+import { checkTopicName } from '../../cluster/metadata/topic-name.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { type Access, accessOf } from '../../security/authorization/access.ts';
@@ -41,10 +41,10 @@ function describePartition(
   topic: string,
   partitionIndex: number,
 ): PartitionAnswer {
-  const fault = topicNameFault(topic);
-  if (fault !== undefined) {
+  const error = checkTopicName(topic);
+  if (error !== undefined) {
     const errorCode = errorCodes.INVALID_TOPIC_EXCEPTION; // MARK-022
-    return { partitionIndex, errorCode, errorMessage: fault, activeProducers: [] };
+    return { partitionIndex, errorCode, errorMessage: error, activeProducers: [] };
   }
   if (!access.allows('Read', 'Topic', topic))
     return { partitionIndex, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };

@@ -17,7 +17,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { NO_LEADER_EPOCH, ZERO_UUID } from '../../core/base/ids.ts';
-import { fenced } from '../../core/fencing/epoch-rules.ts';
+import { checkEpoch } from '../../core/fencing/epoch-rules.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 
 /** The fields that all three requests have. */
@@ -56,9 +56,9 @@ export class ControlFence {
   check({ isKRaftController, controllerEpoch, brokerEpoch }: ControlRequest): number {
     const ownEpoch = this.#ownEpochFor(isKRaftController);
     if (ownEpoch === undefined) return errorCodes.INVALID_REQUEST;
-    const life = fenced('control.brokerEpoch', Number(brokerEpoch), ownEpoch());
+    const life = checkEpoch('control.brokerEpoch', Number(brokerEpoch), ownEpoch());
     if (life !== 'NONE') return errorCodes[life]; // CTL-010
-    const controller = fenced('control.controllerEpoch', controllerEpoch, this.#controllerEpoch);
+    const controller = checkEpoch('control.controllerEpoch', controllerEpoch, this.#controllerEpoch);
     if (controller === 'NONE') this.#controllerEpoch = controllerEpoch; // CTL-011
     if (controller === 'NONE') this.#noteAcceptedEpochs(`${controllerEpoch} ${brokerEpoch}`);
     return errorCodes[controller];

@@ -11,7 +11,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
-import { fenced } from '../../core/fencing/epoch-rules.ts';
+import { checkEpoch } from '../../core/fencing/epoch-rules.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { Partition } from '../replication/partition.ts';
@@ -87,7 +87,7 @@ function checkStop(replicas: ReplicaManager, { topic, partition, leaderEpoch }: 
     return found === errorCodes.KAFKA_STORAGE_ERROR ? found : errorCodes.NONE; // CTL-022
   if (found.log.offline) return errorCodes.KAFKA_STORAGE_ERROR;
   const given = leaderEpoch === EPOCH_DURING_DELETE ? NO_EPOCH : leaderEpoch;
-  return errorCodes[fenced('StopReplica.leaderEpoch', given, found.leaderEpoch)]; // CTL-020
+  return errorCodes[checkEpoch('StopReplica.leaderEpoch', given, found.leaderEpoch)]; // CTL-020
 }
 
 /**

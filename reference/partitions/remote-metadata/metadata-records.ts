@@ -7,7 +7,7 @@
  *         segment is `undefined`.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/serialization/RemoteLogMetadataSerde.java
  */
-import { topicNameFault } from '../../cluster/metadata/topic-name.ts';
+import { checkTopicName } from '../../cluster/metadata/topic-name.ts';
 import { leaderEpoch, offset } from '../../core/base/ids.ts';
 import { codec, MalformedMessage, type Messages } from '../../core/protocol/codec.ts';
 import { type Int64, safeInt64 } from '../../core/protocol/int64.ts';
@@ -119,7 +119,7 @@ function newSegmentIn(record: SegmentRecord): SegmentEvent | undefined {
  */
 function idIn({ remoteLogSegmentId }: UpdateRecord): RemoteSegmentId | undefined {
   const { name: topic, id: topicId, partition } = remoteLogSegmentId.topicIdPartition;
-  const isLegal = topicNameFault(topic) === undefined && partition >= 0;
+  const isLegal = checkTopicName(topic) === undefined && partition >= 0;
   return isLegal ? { topic, topicId, partition, id: remoteLogSegmentId.id } : undefined;
 }
 

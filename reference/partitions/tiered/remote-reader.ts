@@ -27,7 +27,7 @@ import { type RemoteQuery, type RemoteRecords, readRemote } from '../../storage/
 import type { RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
 import { findRemoteByTimestamp } from '../../storage/tiered/remote-timestamp-lookup.ts';
-import { RemoteFault, type RemoteWork } from '../../storage/tiered/remote-work.ts';
+import { RemoteError, type RemoteWork } from '../../storage/tiered/remote-work.ts';
 import { remoteSnapshotAt } from '../../storage/tiered/restore-producers.ts';
 import { LARGEST_RANGE_BYTES } from '../../storage/tiered/segment-walk.ts';
 import { type StateAfterSegment, stateAfter } from '../../storage/tiered/state-after-segment.ts';
@@ -179,7 +179,7 @@ export class RemoteReader implements Actor {
   }
 
   /**
-   * Runs `work` on the partition's log and remote segments. Throws a `RemoteFault` if these are not read yet.
+   * Runs `work` on the partition's log and remote segments. Throws a `RemoteError` if these are not read yet.
    */
   *#withTieredLog<Query, Result>(
     partition: Partition,
@@ -190,7 +190,7 @@ export class RemoteReader implements Actor {
     const segments = segmentsOf(partition);
     // TIR-040
     if (segments === undefined)
-      throw new RemoteFault('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE);
+      throw new RemoteError('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE);
 
     const { digest, compression } = ports;
     const tiered = {

@@ -4,7 +4,7 @@
  *
  * Shape   a task begins and continues only in `turn`, so its `done` is never called from `run`.
  * Units   monotonic milliseconds.
- * Errors  a `RemoteFault`, a store that fails and a call without an answer end the task with a `LogError`.
+ * Errors  a `RemoteError`, a store that fails and a call without an answer end the task with a `LogError`.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/storage/internals/log/RemoteStorageThreadPool.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -12,7 +12,7 @@ import type { Now } from '../../core/base/actor.ts';
 import { earliest, later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { RemoteCall, RemoteReadResult, RemoteStore } from '../../core/ports/remote-store.ts';
 import { type LogError, logError } from '../../storage/log/log-results.ts';
-import { RemoteFault, type RemoteGet, type RemoteWork } from '../../storage/tiered/remote-work.ts';
+import { RemoteError, type RemoteGet, type RemoteWork } from '../../storage/tiered/remote-work.ts';
 
 export interface RemoteTasksOptions {
   readonly store: RemoteStore;
@@ -143,7 +143,7 @@ export class RemoteTasks {
   }
 }
 
-/** Runs the work up to its next read. A `RemoteFault` or a changed replica ends it with a `LogError`. */
+/** Runs the work up to its next read. A `RemoteError` or a changed replica ends it with a `LogError`. */
 function resumeWork(
   job: RemoteJob<unknown>,
   bytes: Uint8Array | undefined,
@@ -153,7 +153,7 @@ function resumeWork(
   try {
     return job.work.next(bytes);
   } catch (failure) {
-    if (!(failure instanceof RemoteFault)) throw failure;
+    if (!(failure instanceof RemoteError)) throw failure;
     return { done: true, value: logError(failure.errorCode, failure.message) };
   }
 }

@@ -5,7 +5,7 @@
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java#deleteAcls
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { type Acl, type AclFilter, filterFault, matches } from './acl.ts';
+import { type Acl, type AclFilter, checkFilter, matches } from './acl.ts';
 import type { AclIndex } from './acl-index.ts';
 
 export interface AclResult {
@@ -46,8 +46,8 @@ export function deletionsOf<Stored extends Acl>(
   let room = MAX_ACLS_PER_REQUEST;
   let compared = 0;
   return filters.map((filter) => {
-    const fault = filterFault(filter);
-    if (fault !== undefined) return refused(fault);
+    const error = checkFilter(filter);
+    if (error !== undefined) return refused(error);
     if (compared > MAX_COMPARED_ACLS)
       return refused(
         `The filters before this one were compared with more than ${MAX_COMPARED_ACLS} ACLs. Send it in another request.`,

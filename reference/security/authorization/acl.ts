@@ -3,7 +3,7 @@
  *
  * Shape   pure functions. The fields are those of an AccessControlEntryRecord, with the codes of the
  *         protocol.
- * Errors  a fault is a message; handlers return it with INVALID_REQUEST.
+ * Errors  an error is a message; handlers return it with INVALID_REQUEST.
  * Source  kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/acl,
  *         common/resource/ResourcePatternFilter.java,
  *         metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java#validateNewAcl; KIP-140,
@@ -78,7 +78,7 @@ const isFilterCode = (acl: AclFilter, field: keyof typeof CODES): boolean =>
 export const hasFilterCode = (acl: Acl): boolean => CODED_FIELDS.some((field) => isFilterCode(acl, field));
 
 /** Why the ACL cannot be created, or `undefined`. @requirement ACL-022 */
-export function aclFault(acl: Acl): string | undefined {
+export function checkAcl(acl: Acl): string | undefined {
   const unknown = CODED_FIELDS.find((field) => !CODES[field].includes(acl[field]));
   if (unknown !== undefined) return `The ${unknown} ${acl[unknown]} does not exist.`;
   if (acl.resourceName === '') return 'The name of the resource is empty.';
@@ -90,7 +90,7 @@ export function aclFault(acl: Acl): string | undefined {
 }
 
 /** Why nothing may be deleted with the filter, or `undefined`. @requirement ACL-034 */
-export function filterFault(filter: AclFilter): string | undefined {
+export function checkFilter(filter: AclFilter): string | undefined {
   const unknown = CODED_FIELDS.find(
     (field) => !CODES[field].includes(filter[field]) && !isFilterCode(filter, field),
   );

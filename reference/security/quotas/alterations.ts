@@ -50,14 +50,14 @@ export function alterationsOf(entries: readonly Entry[]): Alteration[] {
     // Of two parts of one type the last counts.
     const names = new Map(parts.map(({ entityType, entityName }) => [entityType, entityName]));
     const entity = [...names].map(([entityType, entityName]) => ({ entityType, entityName }));
-    const fault = byEntity.has(entityKey(entity))
+    const error = byEntity.has(entityKey(entity))
       ? 'The request has the entity twice.'
-      : (entityFault(entity) ?? operationsFault(entity, ops));
+      : (checkEntity(entity) ?? checkOperations(entity, ops));
     byEntity.set(entityKey(entity), {
       entity,
-      errorCode: fault === undefined ? errorCodes.NONE : errorCodes.INVALID_REQUEST,
-      errorMessage: fault ?? null,
-      changes: fault === undefined ? ops.map((operation) => changeOf(entity, operation)) : [],
+      errorCode: error === undefined ? errorCodes.NONE : errorCodes.INVALID_REQUEST,
+      errorMessage: error ?? null,
+      changes: error === undefined ? ops.map((operation) => changeOf(entity, operation)) : [],
     });
   }
   return [...byEntity.values()];
@@ -70,7 +70,7 @@ const changeOf = (entity: QuotaEntity, { key, value, remove }: Operation): Quota
   remove,
 });
 
-function entityFault(entity: QuotaEntity): string | undefined {
+function checkEntity(entity: QuotaEntity): string | undefined {
   if (entity.length === 0) return 'Invalid empty client quota entity';
   for (const { entityType, entityName } of entity) {
     if (![USER, CLIENT_ID, IP].includes(entityType))
@@ -92,21 +92,21 @@ function isAddress(text: string): boolean {
 export const keysOf = (entity: QuotaEntity): readonly string[] =>
   nameIn(entity, IP) === undefined ? CLIENT_KEYS : [CONNECTION_RATE];
 
-function operationsFault(entity: QuotaEntity, operations: readonly Operation[]): string | undefined {
+function checkOperations(entity: QuotaEntity, operations: readonly Operation[]): string | undefined {
   const seen = new Set<string>();
   for (const { key, value, remove } of operations) {
     if (seen.has(key)) return `Duplicate quota key ${key}`;
     seen.add(key);
     if (remove) continue;
     if (!keysOf(entity).includes(key)) return `Invalid configuration key ${key}`;
-    const fault = valueFault(key, value);
-    if (fault !== undefined) return fault;
+    const error = checkValue(key, value);
+    if (error !== undefined) return error;
   }
   return undefined;
 }
 
 /** @requirement QTA-036 */
-function valueFault(key: string, value: number): string | undefined {
+function checkValue(key: string, value: number): string | undefined {
   if (!(value > 0)) return `Quota ${key} must be greater than 0`;
   const largest = LARGEST_WHOLE_VALUE.get(key);
   if (largest === undefined) return undefined;

@@ -320,7 +320,7 @@ export class LogManager {
   }
 
   /** Why the last directory went offline; `undefined` while there is one left. */
-  get lastFault(): DiskFault | undefined {
+  get lastDiskFault(): DiskFault | undefined {
     const working = this.#claimed.some(({ directory }) => !directory.offline);
     return working ? undefined : this.#claimed.at(-1)!.directory.failure;
   }

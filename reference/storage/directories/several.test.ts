@@ -103,11 +103,11 @@ describe('a lost directory', () => {
     expect(() => put(one!, bytes())).toThrow('56');
     expect(() => put(one!, bytes())).toThrow('56');
     put(other!, bytes());
-    expect(manager.lastFault).toBeUndefined();
+    expect(manager.lastDiskFault).toBeUndefined();
     expect(manager.failureOf('a')?.code).toBe('ENOSPC');
     disk.inject({ code: 'EIO', under: 'b' });
     expect(() => put(other!, bytes())).toThrow('56');
-    expect(manager.lastFault?.code).toBe('EIO');
+    expect(manager.lastDiskFault?.code).toBe('EIO');
   });
 });
 

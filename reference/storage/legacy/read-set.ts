@@ -2,9 +2,9 @@
  * A message set as an old client sends it: looked at from the outside in, before anything of it is believed.
  *
  * Shape   `readMessageSet(bytes, maxMessageBytes, compression)` gives its records in order, or the first
- *         fault.
+ *         error.
  * Units   sizes are bytes; timestamps are wall milliseconds.
- * Errors  `SetFault` as a value: MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_RECORD, and UNKNOWN_SERVER_ERROR
+ * Errors  `SetError` as a value: MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_RECORD, and UNKNOWN_SERVER_ERROR
  *         for an unknown codec; `DecompressionFailed` of the port.
  * Source  kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/UnifiedLog.java#analyzeAndValidateRecords,
  *         clients/src/main/java/org/apache/kafka/common/record/internal/AbstractLegacyRecordBatch.java#DeepRecordsIterator
@@ -22,7 +22,7 @@ import {
 } from '../../core/records/legacy.ts';
 
 /** What is wrong with a set. */
-export interface SetFault {
+export interface SetError {
   readonly error: number;
   readonly reason: string;
 }
@@ -35,7 +35,7 @@ export interface MessageSet {
   readonly entries: readonly LegacyBatch[];
 }
 
-const fault = (error: number, reason: string): SetFault => ({ error, reason });
+const setError = (error: number, reason: string): SetError => ({ error, reason });
 
 /** True when the bytes begin with a message of format 0 or 1. */
 export const isOldSet = (bytes: Uint8Array): boolean => batchSizeAt(bytes, 0) > 0 && magic(bytes, 0) < 2;
@@ -50,22 +50,22 @@ export function readMessageSet(
   bytes: Uint8Array,
   maxMessageBytes: number,
   compression: Compression,
-): MessageSet | SetFault {
+): MessageSet | SetError {
   const places = placesIn(bytes, maxMessageBytes);
   if ('error' in places) return places;
   if (places.wrappers > 0 && places.found.length > 1) {
-    return fault(errorCodes.INVALID_RECORD, 'a compressed wrapper is mixed with other messages'); // OLD-006
+    return setError(errorCodes.INVALID_RECORD, 'a compressed wrapper is mixed with other messages'); // OLD-006
   }
   const entries: LegacyBatch[] = [];
   for (const { at, size } of places.found) {
     if (magic(bytes, at) !== magic(bytes, 0)) {
-      return fault(errorCodes.INVALID_RECORD, 'messages of two formats in one set'); // OLD-006
+      return setError(errorCodes.INVALID_RECORD, 'messages of two formats in one set'); // OLD-006
     }
     const entry = readLegacy(bytes, at, size, compression, undefined, 'checked');
     if (entry.damage !== undefined) {
       // OLD-005, OLD-006, OLD-007
       const damaged = INNER_DAMAGE.has(entry.damage);
-      return fault(damaged ? errorCodes.CORRUPT_MESSAGE : errorCodes.INVALID_RECORD, entry.damage);
+      return setError(damaged ? errorCodes.CORRUPT_MESSAGE : errorCodes.INVALID_RECORD, entry.damage);
     }
     entries.push(entry);
   }
@@ -78,7 +78,7 @@ interface Places {
 }
 
 /** Where the messages are; size comes before checksum, and a cut tail is not seen. */
-function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetFault {
+function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetError {
   const found: { at: number; size: number }[] = [];
   let wrappers = 0;
   let at = 0;
@@ -86,13 +86,13 @@ function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetFault
   for (; size >= 0; size = batchSizeAt(bytes, at)) {
     // OLD-009
     if (size > maxMessageBytes)
-      return fault(errorCodes.MESSAGE_TOO_LARGE, 'a message exceeds max.message.bytes');
+      return setError(errorCodes.MESSAGE_TOO_LARGE, 'a message exceeds max.message.bytes');
     if (magic(bytes, at) < 2 && !isIntactLegacy(bytes, at, size)) {
-      return fault(errorCodes.CORRUPT_MESSAGE, 'a message has a wrong checksum'); // OLD-005
+      return setError(errorCodes.CORRUPT_MESSAGE, 'a message has a wrong checksum'); // OLD-005
     }
     const codec = compressionByNumber(codecNumberOf(bytes, at));
     if (codec === undefined) {
-      return fault(errorCodes.UNKNOWN_SERVER_ERROR, 'a message has an unknown compression codec'); // OLD-007
+      return setError(errorCodes.UNKNOWN_SERVER_ERROR, 'a message has an unknown compression codec'); // OLD-007
     }
     if (codec !== 'none') wrappers += 1;
     found.push({ at, size });
@@ -100,6 +100,6 @@ function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetFault
   }
   // OLD-010: what is cut is dropped.
   return size === CORRUPT_BATCH
-    ? fault(errorCodes.CORRUPT_MESSAGE, 'a message header is invalid')
+    ? setError(errorCodes.CORRUPT_MESSAGE, 'a message header is invalid')
     : { found, wrappers };
 }

@@ -1,6 +1,6 @@
 /**
  * Goal    numbers that Kafka would not read make a checkpoint count as absent; numbers that only this
- *         broker cannot count to are a fault of the directory, and never a broken invariant.
+ *         broker cannot count to are an error of the directory, and never a broken invariant.
  * Method  small files on the simulated disk.
  */
 import { expect, test } from 'vitest';

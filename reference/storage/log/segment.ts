@@ -77,9 +77,9 @@ export class LogSegment extends IndexedSegment {
     const segment = new LogSegment(disk, directory, base, { ...made, fresh: true });
     try {
       segment.#initializeFiles(made.config);
-    } catch (fault) {
+    } catch (error) {
       segment.close(); // Otherwise its file handle would leak.
-      throw fault;
+      throw error;
     }
     return segment;
   }

@@ -81,7 +81,7 @@ export class IndexCache {
 
   put(name: string, bytes: Uint8Array): void {
     const { disk, digest, directory } = this.#options;
-    ignoringFaults(() => {
+    ignoringDiskFaults(() => {
       if (!disk.exists(directory)) disk.makeDirectory(directory);
       const file = disk.open(`${directory}/${name}`, 'create');
       try {
@@ -98,19 +98,19 @@ export class IndexCache {
   remove(name: string): void {
     if (!this.#files.has(name)) return;
     this.#forget(name);
-    ignoringFaults(() => this.#options.disk.remove(`${this.#options.directory}/${name}`));
+    ignoringDiskFaults(() => this.#options.disk.remove(`${this.#options.directory}/${name}`));
   }
 
   #read(name: string, checksum: number | undefined): Uint8Array | undefined {
     const { disk, digest, directory, mostBytes } = this.#options;
-    const bytes = ignoringFaults(() => readWholeFile(disk, `${directory}/${name}`, mostBytes()));
+    const bytes = ignoringDiskFaults(() => readWholeFile(disk, `${directory}/${name}`, mostBytes()));
     return bytes !== undefined && digest.crc32c(bytes) === checksum ? bytes : undefined; // TIR-038
   }
 
   #list(): void {
     const { disk, directory } = this.#options;
     this.#isListed = true;
-    ignoringFaults(() => {
+    ignoringDiskFaults(() => {
       for (const entry of disk.exists(directory) ? disk.list(directory) : [])
         if (!entry.directory) this.#enter(entry.name, disk.sizeOf(`${directory}/${entry.name}`), undefined);
     });
@@ -159,7 +159,7 @@ export class IndexCache {
 }
 
 /** The cache holds only copies, so its faults do not take the log directory offline. */
-function ignoringFaults<Result>(work: () => Result): Result | undefined {
+function ignoringDiskFaults<Result>(work: () => Result): Result | undefined {
   try {
     return work();
   } catch (failure) {

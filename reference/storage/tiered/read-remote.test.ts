@@ -1,5 +1,5 @@
 /**
- * Goal:   a read from the remote tier gives what the log gave while it was local, or a fault; never other
+ * Goal:   a read from the remote tier gives what the log gave while it was local, or an error; never other
  *         records.
  * Method: a real log is copied to objects in a map, and loses its local segments. Then every object is
  *         damaged in turn.
@@ -20,7 +20,7 @@ import { readRemote } from './read-remote.ts';
 import { type ObjectKind, objectKey, type RemoteSegment } from './remote-segment.ts';
 import { RemoteSegments } from './remote-segments.ts';
 import { findRemoteByTimestamp } from './remote-timestamp-lookup.ts';
-import { RemoteFault, type RemoteWork } from './remote-work.ts';
+import { RemoteError, type RemoteWork } from './remote-work.ts';
 import { nextToCopy, readSegmentCopy } from './segment-copy.ts';
 import { stateAfter } from './state-after-segment.ts';
 
@@ -88,7 +88,7 @@ function tieredLog(steps: readonly Step[], isForeign = false) {
     cache.tick(monotonicMs(0));
     return { log, segments, cache, memory: new ReadMemory(), digest, compression };
   };
-  function run<Result>(work: RemoteWork<Result>): Result | RemoteFault {
+  function run<Result>(work: RemoteWork<Result>): Result | RemoteError {
     try {
       let step = work.next(undefined);
       while (!step.done) {
@@ -98,7 +98,7 @@ function tieredLog(steps: readonly Step[], isForeign = false) {
       }
       return step.value;
     } catch (failure) {
-      if (failure instanceof RemoteFault) return failure;
+      if (failure instanceof RemoteError) return failure;
       throw failure;
     }
   }
@@ -116,7 +116,7 @@ const text = (value: unknown) =>
   );
 
 /** Whether a read has what the local log has from that offset on, with its aborted transactions. */
-function isRight({ local }: Rig, from: number, read: Exclude<ReturnType<Rig['read']>, RemoteFault>) {
+function isRight({ local }: Rig, from: number, read: Exclude<ReturnType<Rig['read']>, RemoteError>) {
   const count = batchesIn(read.batches).positions.length;
   const batches = Buffer.concat(logs.batchesFrom(local, offset(from)).slice(0, count));
   const indexes = local.segments.map(({ txnIndex }) => txnIndex);
@@ -139,7 +139,7 @@ test('records, aborted transactions and lookups by time are those of the local l
     const tiered = rig.open();
     for (let from = 0; from < rig.log.localLogStartOffset; from++) {
       const read = rig.read(tiered, from, maxBytes);
-      if (read instanceof RemoteFault) throw read;
+      if (read instanceof RemoteError) throw read;
       expect(isRight(rig, from, read)).toBe(true);
       expect(read.batches.length <= maxBytes || batchesIn(read.batches).positions.length === 1).toBe(true);
     }
@@ -188,14 +188,14 @@ describe.each([
   ['without checksums', true],
 ])('a segment %s', (_, isForeign) => {
   test.each(['log', 'index', 'timeindex', 'txnindex', 'snapshot'] as const)(
-    'gives the right answer or a fault if its %s is missing, shortened or has a changed bit',
+    'gives the right answer or an error if its %s is missing, shortened or has a changed bit',
     (kind) => {
       const rig = tieredLog(EXAMPLE, isForeign);
       rig.limits.mostBytes = 1;
       const segment = segmentsOf(rig)[kind === 'txnindex' ? 1 : 0]!;
       const key = objectKey(segment, kind);
       const whole = rig.objects.get(key)!;
-      let faults = 0;
+      let errors = 0;
       for (const bytes of damaged(whole)) {
         // Nothing but a checksum shows a changed producer id or offset in a transaction index.
         if (isForeign && kind === 'txnindex' && bytes?.length === whole.length) continue;
@@ -203,13 +203,13 @@ describe.each([
         else rig.objects.set(key, bytes);
         for (const from of [0, 5, 8]) {
           const read = rig.read(rig.open(), from);
-          if (read instanceof RemoteFault) faults += 1;
+          if (read instanceof RemoteError) errors += 1;
           else if (!isRight(rig, from, read)) expect.fail(`from ${from} with ${text(bytes)}: ${text(read)}`);
         }
         const found = rig.run(findRemoteByTimestamp(rig.open(), T0 - 8));
-        if (!(found instanceof RemoteFault)) expect(found).toEqual(rig.local.offsetForTimestamp(T0 - 8));
+        if (!(found instanceof RemoteError)) expect(found).toEqual(rig.local.offsetForTimestamp(T0 - 8));
       }
-      expect(faults > 0).toBe(kind !== 'timeindex' && kind !== 'snapshot');
+      expect(errors > 0).toBe(kind !== 'timeindex' && kind !== 'snapshot');
     },
   );
 
@@ -225,7 +225,7 @@ describe.each([
       const whole = rig.objects.get(key)!;
       for (let length = 0; length < whole.length; length++) {
         rig.objects.set(key, whole.slice(0, length));
-        expect(rig.run(stateAfter(segment!, digest))).toBeInstanceOf(RemoteFault);
+        expect(rig.run(stateAfter(segment!, digest))).toBeInstanceOf(RemoteError);
       }
       rig.objects.set(key, whole);
     }

@@ -4,7 +4,7 @@
  * Shape   `readRemote` reads; `withinLimit` cuts its batches when the response is made and the limit is
  *         known.
  * Units   offsets count records, ends are exclusive; sizes are bytes.
- * Errors  `RemoteFault`.
+ * Errors  `RemoteError`.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#read; KAFKA-15388
  */
 import { type Offset, offset } from '../../core/base/ids.ts';

@@ -6,7 +6,7 @@
  *         records are decided. OURS: the producer snapshot of a segment tells that too, so the search does
  *         not visit every later segment of a log without aborts.
  * Units   offsets count records, ends are exclusive.
- * Errors  `RemoteFault`.
+ * Errors  `RemoteError`.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#collectAbortedTransactions
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -28,7 +28,7 @@ import { abortedBetween } from '../markers/transaction-index.ts';
 import { checksumOf } from './index-checksums.ts';
 import { abortedFrom, loadIndex } from './remote-indexes.ts';
 import type { RemoteSegment } from './remote-segment.ts';
-import { findObject, objectFault, RemoteFault, type RemoteWork } from './remote-work.ts';
+import { findObject, objectError, RemoteError, type RemoteWork } from './remote-work.ts';
 import { LARGEST_RANGE_BYTES, SegmentWalk } from './segment-walk.ts';
 import { type Span, spanAt, type TieredLog } from './tiered-log.ts';
 
@@ -55,10 +55,10 @@ export function* abortedAcrossTiers(
 
 function abortedLocally({ log }: TieredLog, from: Offset, upTo: Offset): AbortedTransaction[] {
   if (log.lacksProducers)
-    throw new RemoteFault('the producers are being restored', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-060
+    throw new RemoteError('the producers are being restored', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-060
   const indexes = log.segments.map(({ txnIndex }) => txnIndex);
   const aborted = log.logDir.guard(() => abortedBetween(indexes, from, upTo));
-  if (isLogError(aborted)) throw new RemoteFault(aborted.reason, aborted.error);
+  if (isLogError(aborted)) throw new RemoteError(aborted.reason, aborted.error);
   return aborted;
 }
 
@@ -100,7 +100,7 @@ function* fetchTransactionIndex(tiered: TieredLog, segment: RemoteSegment): Remo
     checksum === undefined
       ? yield* hasAbortMarker(tiered, segment)
       : checksum !== tiered.digest.crc32c(index);
-  if (isLost) throw objectFault(segment, 'txnindex', 'is missing or empty'); // TIR-034
+  if (isLost) throw objectError(segment, 'txnindex', 'is missing or empty'); // TIR-034
   return index;
 }
 

@@ -5,7 +5,7 @@
  * Shape   the formats are those of `storage/index` and `storage/markers`. An index is checked by its checksum
  *         if the metadata has one, and always by its size and the order and range of its entries.
  * Units   positions are bytes; timestamps are wall milliseconds.
- * Errors  `RemoteFault` for an index that is missing or damaged.
+ * Errors  `RemoteError` for an index that is missing or damaged.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/storage/internals/log/RemoteIndexCache.java
  */
 import { offset } from '../../core/base/ids.ts';
@@ -16,7 +16,7 @@ import { firstEntry } from './first-entry.ts';
 import { cachedName } from './index-cache.ts';
 import { checksumOf, type IndexKind } from './index-checksums.ts';
 import type { RemoteSegment } from './remote-segment.ts';
-import { getObject, objectFault, type RemoteWork } from './remote-work.ts';
+import { getObject, objectError, type RemoteWork } from './remote-work.ts';
 import type { TieredLog } from './tiered-log.ts';
 
 const OFFSET_ENTRY_BYTES = 8;
@@ -83,7 +83,7 @@ export function* loadIndex(
   if (cached !== undefined) return cached;
   const bytes = yield* fetch;
   if (!hasChecksum(tiered, segment, kind, bytes) || !isOrdered[kind](bytes, segment))
-    throw objectFault(segment, kind, 'is damaged');
+    throw objectError(segment, kind, 'is damaged');
   tiered.cache.put(name, bytes);
   return bytes;
 }

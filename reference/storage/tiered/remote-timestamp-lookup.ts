@@ -5,7 +5,7 @@
  * Shape   only finished copies with records of this log are searched. The caller searches the local segments
  *         if nothing is found here.
  * Units   timestamps are wall milliseconds; offsets count records.
- * Errors  `RemoteFault`.
+ * Errors  `RemoteError`.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#findOffsetByTimestamp;
  *         KAFKA-15802
  */
@@ -19,7 +19,7 @@ import { readRecords, type StoredRecord } from '../../core/records/read-batch.ts
 import type { TimestampedOffset } from '../log/log-results.ts';
 import { timeHint } from './remote-indexes.ts';
 import type { RemoteSegment } from './remote-segment.ts';
-import { RemoteFault, type RemoteWork } from './remote-work.ts';
+import { RemoteError, type RemoteWork } from './remote-work.ts';
 import { SegmentWalk } from './segment-walk.ts';
 import { type Span, spanAt, spanOf, type TieredLog } from './tiered-log.ts';
 
@@ -43,7 +43,7 @@ export function* findRemoteByTimestamp(
       if (found === undefined) from = span.endOffset;
     } catch (failure) {
       const isDeleted = segments.get(span.segment.id)?.state !== 'copy-finished'; // TIR-032
-      if (!(failure instanceof RemoteFault && isDeleted)) throw failure;
+      if (!(failure instanceof RemoteError && isDeleted)) throw failure;
     }
     from = offset(Math.max(from, log.logStartOffset));
   }
@@ -112,6 +112,6 @@ function recordsAt(batches: Uint8Array, at: number, compression: Compression): r
   try {
     return read(batches, at, sizeInBytes(batches, at), compression).records;
   } catch (failure) {
-    throw failure instanceof DecompressionFailed ? new RemoteFault(failure.message) : failure;
+    throw failure instanceof DecompressionFailed ? new RemoteError(failure.message) : failure;
   }
 }

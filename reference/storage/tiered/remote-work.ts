@@ -5,7 +5,7 @@
  *
  * Shape   a generator yields each read that it needs, and continues in a later turn with the result. The log
  *         can change at every `yield`.
- * Errors  `RemoteFault`, which `partitions/tiered/remote-tasks.ts` turns into an error of the partition.
+ * Errors  `RemoteError`, which `partitions/tiered/remote-tasks.ts` turns into an error of the partition.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ByteRange } from '../../core/ports/remote-store.ts';
@@ -19,9 +19,9 @@ export interface RemoteGet {
 /** A read gives `undefined` for a missing object. If the store fails, the work does not continue. */
 export type RemoteWork<Result> = Generator<RemoteGet, Result, Uint8Array | undefined>;
 
-/** The remote tier does not have what its metadata promises. Like `DiskFault` it is a fault of a port. */
-export class RemoteFault extends Error {
-  override readonly name = 'RemoteFault';
+/** The remote tier does not have what its metadata promises. Like `DiskFault` it is thrown, and not returned. */
+export class RemoteError extends Error {
+  override readonly name = 'RemoteError';
   readonly errorCode: number;
 
   constructor(message: string, errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR) {
@@ -30,8 +30,8 @@ export class RemoteFault extends Error {
   }
 }
 
-export const objectFault = (segment: RemoteSegment, kind: ObjectKind, problem: string): RemoteFault =>
-  new RemoteFault(`the remote object ${objectKey(segment, kind)} ${problem}`);
+export const objectError = (segment: RemoteSegment, kind: ObjectKind, problem: string): RemoteError =>
+  new RemoteError(`the remote object ${objectKey(segment, kind)} ${problem}`);
 
 /** An object that may be missing. */
 export function* findObject(
@@ -49,6 +49,6 @@ export function* getObject(
   range?: ByteRange,
 ): RemoteWork<Uint8Array> {
   const bytes = yield* findObject(segment, kind, range);
-  if (bytes === undefined) throw objectFault(segment, kind, 'is missing'); // TIR-034
+  if (bytes === undefined) throw objectError(segment, kind, 'is missing'); // TIR-034
   return bytes;
 }

@@ -5,7 +5,7 @@
  * Shape   replicas roll at different offsets, so the snapshot of an earlier remote segment is taken, and the
  *         remote batches from its end to the local start are replayed.
  * Units   ends are exclusive.
- * Errors  `RemoteFault`. A remote snapshot that is missing or damaged is none: an earlier one is taken.
+ * Errors  `RemoteError`. A remote snapshot that is missing or damaged is none: an earlier one is taken.
  * Source  OURS. Apache Kafka 4.3.1 goes on without these producers, and serves their aborted records.
  */
 import { type Offset, offset } from '../../core/base/ids.ts';

@@ -6,7 +6,7 @@
  *
  * Shape   every batch that it returns is whole and checked. The segment ends at the size in its metadata.
  * Units   positions and sizes are bytes.
- * Errors  `RemoteFault` at the first batch that is lost or damaged, after the batches before it were
+ * Errors  `RemoteError` at the first batch that is lost or damaged, after the batches before it were
  *         returned.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#findFirstBatch
  */
@@ -15,7 +15,7 @@ import { type BatchBoundary, lastOffsetAt, soundEnd } from './checked-batches.ts
 import { cachedName } from './index-cache.ts';
 import { positionHint } from './remote-indexes.ts';
 import type { RemoteSegment } from './remote-segment.ts';
-import { getObject, objectFault, type RemoteFault, type RemoteWork } from './remote-work.ts';
+import { getObject, objectError, type RemoteError, type RemoteWork } from './remote-work.ts';
 import type { TieredLog } from './tiered-log.ts';
 
 /** One range is no longer than this, unless one batch is. */
@@ -70,7 +70,7 @@ export class SegmentWalk {
       let first = 0;
       while (first < batches.length && lastOffsetAt(batches, first) < this.#from)
         first += sizeInBytes(batches, first);
-      if (this.#isHinted && first === 0) throw this.#fault('index', 'does not fit the segment');
+      if (this.#isHinted && first === 0) throw this.#error('index', 'does not fit the segment');
       this.#isHinted = false;
       if (first < batches.length) {
         this.#skippedBytes = 0;
@@ -89,16 +89,16 @@ export class SegmentWalk {
     this.#at = soundEnd(bytes, this.#at, segment, this.#from, this.#tiered.digest);
     if (this.#at.position > position) return bytes.subarray(0, this.#at.position - position);
     // TIR-035
-    if (bytes.length < length) throw this.#fault('log', `is shorter than ${segment.sizeBytes} bytes`);
+    if (bytes.length < length) throw this.#error('log', `is shorter than ${segment.sizeBytes} bytes`);
     const firstBytes = length < LOG_OVERHEAD_BYTES ? 0 : sizeInBytes(bytes, 0);
     const isPossible = firstBytes <= Math.min(segment.sizeBytes - position, LARGEST_BATCH_BYTES);
     if (firstBytes > wantedBytes && isPossible) return yield* this.#readBatches(firstBytes); // TIR-023
-    throw this.#fault('log', `has no valid batch at position ${position}`); // TIR-057
+    throw this.#error('log', `has no valid batch at position ${position}`); // TIR-057
   }
 
   /** The copy of the index may be the cause, so the next read fetches it again. */
-  #fault(kind: 'log' | 'index', problem: string): RemoteFault {
+  #error(kind: 'log' | 'index', problem: string): RemoteError {
     if (this.#isHinted) this.#tiered.cache.remove(cachedName(this.#segment, 'index'));
-    return objectFault(this.#segment, kind, problem);
+    return objectError(this.#segment, kind, problem);
   }
 }

@@ -4,7 +4,7 @@
  *
  * Shape   both are objects of the segment, in the formats of the files `leader-epoch-checkpoint` and
  *         `.snapshot`.
- * Errors  `RemoteFault` if one is missing or damaged.
+ * Errors  `RemoteError` if one is missing or damaged.
  * Source  kafka@3.9:core/src/main/java/kafka/server/TierStateMachine.java#buildRemoteLogAuxState
  */
 import { leaderEpoch, offset } from '../../core/base/ids.ts';
@@ -16,7 +16,7 @@ import type { LocalStart } from '../log/local-start.ts';
 import { epochAt } from './lineage.ts';
 import { hasChecksum } from './remote-indexes.ts';
 import type { RemoteSegment } from './remote-segment.ts';
-import { getObject, objectFault, type RemoteWork } from './remote-work.ts';
+import { getObject, objectError, type RemoteWork } from './remote-work.ts';
 
 export type StateAfterSegment = Omit<LocalStart, 'logStartOffset'>;
 
@@ -25,10 +25,10 @@ export function* stateAfter(segment: RemoteSegment, digest: Digest): RemoteWork<
   const checkpoint = yield* getObject(segment, kind);
   const epochs = hasChecksum({ digest }, segment, kind, checkpoint) ? parseEpochs(checkpoint) : undefined;
   // TIR-056
-  if (epochs === undefined || !endsLike(epochs, segment)) throw objectFault(segment, kind, 'is damaged');
+  if (epochs === undefined || !endsLike(epochs, segment)) throw objectError(segment, kind, 'is damaged');
   const producerSnapshot = yield* getObject(segment, 'snapshot');
   if (decodeSnapshot(producerSnapshot, digest) === undefined)
-    throw objectFault(segment, 'snapshot', 'is damaged');
+    throw objectError(segment, 'snapshot', 'is damaged');
   return { localLogStartOffset: segment.endOffset, epochs, producerSnapshot }; // TIR-043, TIR-044
 }
 

@@ -4,7 +4,7 @@
  * Shape   `spanAt` finds the segment that agrees with the leader epochs of the log furthest beyond an offset.
  *         The epoch of the offset alone does not do: in a gap of a compacted log, replicas differ in it.
  * Units   ends are exclusive.
- * Errors  `RemoteFault` with the retriable REPLICA_NOT_AVAILABLE for an offset without a segment: its
+ * Errors  `RemoteError` with the retriable REPLICA_NOT_AVAILABLE for an offset without a segment: its
  *         metadata has not arrived yet, or the log start offset is about to pass it.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#read, #findNextSegmentMetadata
  */
@@ -17,7 +17,7 @@ import { agreedEndOffset } from './lineage.ts';
 import type { ReadMemory } from './read-memory.ts';
 import type { RemoteSegment } from './remote-segment.ts';
 import type { RemoteSegments } from './remote-segments.ts';
-import { RemoteFault } from './remote-work.ts';
+import { RemoteError } from './remote-work.ts';
 
 export interface TieredLog {
   readonly log: PartitionLog;
@@ -48,7 +48,7 @@ export function spanAt(tiered: TieredLog, at: Offset): Span {
     if (span.endOffset > (found?.endOffset ?? at)) found = span;
   }
   if (found !== undefined) return found;
-  throw new RemoteFault(
+  throw new RemoteError(
     `no remote segment of ${log.topic}-${log.partition} is known for offset ${at}`,
     errorCodes.REPLICA_NOT_AVAILABLE, // TIR-040
   );

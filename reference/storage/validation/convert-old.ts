@@ -4,7 +4,7 @@
  * Shape   `convertOldMessages(records, context)` gives what `validateClientBatch` gives: the bytes to write,
  *         or why not. The bytes are always new.
  * Units   offsets count records; timestamps are wall milliseconds; sizes are bytes.
- * Errors  `Rejection`: the faults of the set, then INVALID_RECORD and INVALID_TIMESTAMP of its records, then
+ * Errors  `Rejection`: the errors of the set, then INVALID_RECORD and INVALID_TIMESTAMP of its records, then
  *         MESSAGE_TOO_LARGE of the batch; UNKNOWN_SERVER_ERROR for records that cannot be decompressed.
  * Source  kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#convertAndAssignOffsetsNonCompressed,
  *         #validateMessagesAndAssignOffsetsCompressed; KIP-32

@@ -12,7 +12,7 @@ import { metadataLogIn, previewLog } from '../../../cluster/quorum/preview-log.t
 import { readQuorumState } from '../../../cluster/quorum/quorum-state.ts';
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import { peek } from '../../../node/broker/identity.ts';
-import { storedStateFault } from '../../../node/broker/stored-state.ts';
+import { checkStoredState } from '../../../node/broker/stored-state.ts';
 import { META_PROPERTIES, readMetaProperties } from '../../../storage/directories/meta-properties.ts';
 import { nodeCompression } from '../ports/compression.ts';
 import { nodeDigest } from '../ports/digest.ts';
@@ -54,8 +54,8 @@ export function checkKRaftDirectory(
   const ports = { disk: nodeDisk('/'), digest: nodeDigest(), compression: nodeCompression() };
   const all = nodeDirectories(directory);
   for (const path of all) {
-    const fault = storedStateFault({ ports, config, directories: [path] }, path);
-    if (fault !== undefined) refuse(fault.refused);
+    const error = checkStoredState({ ports, config, directories: [path] }, path);
+    if (error !== undefined) refuse(error.refused);
   }
   const withLog = all.filter((path) => fs.existsSync(metadataLogIn(path)));
   const own = controllerIds

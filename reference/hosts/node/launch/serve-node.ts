@@ -5,7 +5,7 @@
  * Errors  what a turn throws before the node serves, and the reason of an aborted signal; a later failure is
  *         in `failed`.
  */
-import { MetadataFault } from '../../../cluster/metadata/record-framing.ts';
+import { MetadataError } from '../../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../../core/base/actor.ts';
 import { earliest, type MonotonicMs } from '../../../core/base/ids.ts';
 import { type Lifecycle, NodeUnavailable } from '../../../node/broker/node.ts';
@@ -113,7 +113,7 @@ export async function serveNode(
   if (failure === undefined) return { failed, loop, stop, kill };
   // A node that was refused gives its directories back, so that this process can try again.
   if (failure === 'aborted') await stop();
-  else if (failure instanceof MetadataFault || failure instanceof NodeUnavailable) node.close(clock.now());
+  else if (failure instanceof MetadataError || failure instanceof NodeUnavailable) node.close(clock.now());
   throw failure === 'aborted' ? signal?.reason : failure;
 }
 

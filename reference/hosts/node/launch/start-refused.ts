@@ -5,7 +5,7 @@
  * Errors  this is the error.
  */
 
-import { MetadataFault } from '../../../cluster/metadata/record-framing.ts';
+import { MetadataError } from '../../../cluster/metadata/record-framing.ts';
 import { DiskFault } from '../../../core/ports/disk.ts';
 import { NodeUnavailable } from '../../../node/broker/node.ts';
 
@@ -48,7 +48,7 @@ export function refusalOf(error: unknown): unknown {
   if (error instanceof DiskFault)
     return new StartRefused('unavailable', sentence(`the disk failed: ${error.message}`));
   if (error instanceof NodeUnavailable) return new StartRefused('unavailable', sentence(error.message));
-  if (error instanceof MetadataFault) return new StartRefused('data', sentence(error.message));
+  if (error instanceof MetadataError) return new StartRefused('data', sentence(error.message));
   return error;
 }
 

@@ -21,8 +21,8 @@ export function temporaryDirectory(prefix: string): TemporaryDirectory {
   return {
     path,
     async remove() {
-      const fault = tryToRemove(path);
-      if (fault !== undefined) process.stderr.write(`Warning: ${fault}\n`);
+      const error = tryToRemove(path);
+      if (error !== undefined) process.stderr.write(`Warning: ${error}\n`);
       await cancelCleanup();
     },
   };

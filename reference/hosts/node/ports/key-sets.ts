@@ -38,7 +38,7 @@ export class LoadedKeySets implements KeySets {
 
   async load(url: string, refreshMs: number): Promise<void> {
     const keys = await keysFrom(url, this.#closed.signal).catch((error: Error) =>
-      refuse(faultOf(url, error)),
+      refuse(failureMessage(url, error)),
     );
     const set = { keys, missedAt: Number.NEGATIVE_INFINITY, refreshMs };
     this.#sets.set(url, set);
@@ -74,13 +74,13 @@ export class LoadedKeySets implements KeySets {
       set.keys = await keysFrom(url, this.#closed.signal);
       this.#plan(url, set, set.refreshMs);
     } catch (error) {
-      if (!this.#closed.signal.aborted) this.#warn(faultOf(url, error as Error));
+      if (!this.#closed.signal.aborted) this.#warn(failureMessage(url, error as Error));
       this.#plan(url, set, Math.min(set.refreshMs, LEAST_MS_BETWEEN_MISSES));
     }
   }
 }
 
-const faultOf = (url: string, error: Error): string =>
+const failureMessage = (url: string, error: Error): string =>
   `The keys at ${url} (sasl.oauthbearer.jwks.endpoint.url) cannot be loaded: ${error instanceof SyntaxError ? 'they are not JSON' : reasonOf(error)}`;
 
 /** `fetch` says only that it has failed. */

@@ -53,7 +53,7 @@ class NodeFile implements DiskFile {
       }
       return filled;
     } catch (cause) {
-      throw asFault(this.path, cause);
+      throw asDiskFault(this.path, cause);
     }
   }
 
@@ -68,7 +68,7 @@ class NodeFile implements DiskFile {
         at += part.length;
       }
     } catch (cause) {
-      throw asFault(this.path, cause);
+      throw asDiskFault(this.path, cause);
     }
   }
 
@@ -94,7 +94,7 @@ export function descriptorOf(file: DiskFile): number {
   return descriptor;
 }
 
-function asFault(path: string, cause: unknown): DiskFault {
+function asDiskFault(path: string, cause: unknown): DiskFault {
   const { code, message } = cause as NodeJS.ErrnoException;
   return new DiskFault(code ?? 'EIO', path, withoutCode(message));
 }

@@ -1,6 +1,6 @@
 /** Error responses to the administrative requests that the controller handles. */
 
-import type { Fault, Refusals } from './refusal.ts';
+import type { Refusals, RequestError } from './refusal.ts';
 import { type SecurityChange, securityChangeRefusals } from './security.ts';
 
 export type AdministrativeApi =
@@ -20,51 +20,51 @@ export type AdministrativeApi =
   | SecurityChange;
 
 export const administrativeRefusals: Refusals<AdministrativeApi> = {
-  CreateTopics: ({ topics }, fault) => ({ topics: topics.map(({ name }) => ({ name, ...fault })) }),
+  CreateTopics: ({ topics }, error) => ({ topics: topics.map(({ name }) => ({ name, ...error })) }),
   /** Versions before 6 have names only. */
-  DeleteTopics: ({ topics, topicNames }, fault) => ({
+  DeleteTopics: ({ topics, topicNames }, error) => ({
     responses: [
-      ...topics.map(({ name, topicId }) => ({ name, topicId, ...fault })),
-      ...topicNames.map((name) => ({ name, ...fault })),
+      ...topics.map(({ name, topicId }) => ({ name, topicId, ...error })),
+      ...topicNames.map((name) => ({ name, ...error })),
     ],
   }),
-  CreatePartitions: ({ topics }, fault) => ({ results: topics.map(({ name }) => ({ name, ...fault })) }),
-  ElectLeaders: ({ topicPartitions }, fault, version) => ({
-    ...(version === 0 ? {} : { errorCode: fault.errorCode }),
+  CreatePartitions: ({ topics }, error) => ({ results: topics.map(({ name }) => ({ name, ...error })) }),
+  ElectLeaders: ({ topicPartitions }, error, version) => ({
+    ...(version === 0 ? {} : { errorCode: error.errorCode }),
     replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
-      partitionResult: partitions.map((partitionId) => ({ partitionId, ...fault })),
+      partitionResult: partitions.map((partitionId) => ({ partitionId, ...error })),
     })),
   }),
-  AlterPartitionReassignments: ({ topics }, fault) => ({
-    ...fault,
+  AlterPartitionReassignments: ({ topics }, error) => ({
+    ...error,
     responses: topics.map(({ name, partitions }) => ({
       name,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...fault })),
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...error })),
     })),
   }),
-  ListPartitionReassignments: ({ topics }, fault) => ({
-    ...fault,
+  ListPartitionReassignments: ({ topics }, error) => ({
+    ...error,
     topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
       name,
       partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
     })),
   }),
-  AlterConfigs: ({ resources }, fault) => ({ responses: resources.map(resourceWith(fault)) }),
-  IncrementalAlterConfigs: ({ resources }, fault) => ({ responses: resources.map(resourceWith(fault)) }),
-  UpdateFeatures: (_body, fault) => fault,
-  UnregisterBroker: (_body, fault) => fault,
-  DescribeQuorum: (_body, fault) => fault,
-  AddRaftVoter: (_body, fault) => fault,
-  RemoveRaftVoter: (_body, fault) => fault,
+  AlterConfigs: ({ resources }, error) => ({ responses: resources.map(resourceWith(error)) }),
+  IncrementalAlterConfigs: ({ resources }, error) => ({ responses: resources.map(resourceWith(error)) }),
+  UpdateFeatures: (_body, error) => error,
+  UnregisterBroker: (_body, error) => error,
+  DescribeQuorum: (_body, error) => error,
+  AddRaftVoter: (_body, error) => error,
+  RemoveRaftVoter: (_body, error) => error,
   ...securityChangeRefusals,
 };
 
 /** Returns a function that builds the response entry of a config resource, with this error. */
 const resourceWith =
-  (fault: Fault) =>
+  (error: RequestError) =>
   ({ resourceType, resourceName }: { readonly resourceType: number; readonly resourceName: string }) => ({
     resourceType,
     resourceName,
-    ...fault,
+    ...error,
   });

@@ -27,8 +27,8 @@ export const coordinatorRefusals: Refusals<CoordinatorApi> = {
     }));
     return { resultsByTopicV3AndBelow };
   },
-  ConsumerGroupDescribe: ({ groupIds }, fault) => ({
-    groups: groupIds.map((groupId) => ({ groupId, ...fault })),
+  ConsumerGroupDescribe: ({ groupIds }, error) => ({
+    groups: groupIds.map((groupId) => ({ groupId, ...error })),
   }),
   DeleteGroups: ({ groupsNames }, { errorCode }) => ({
     results: groupsNames.map((groupId) => ({ groupId, errorCode })),

@@ -29,10 +29,10 @@ export const partitionRefusals: Refusals<PartitionApi> = {
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode, lowWatermark: -1 })),
     })),
   }),
-  DescribeProducers: ({ topics }, fault) => ({
+  DescribeProducers: ({ topics }, error) => ({
     topics: topics.map(({ name, partitionIndexes }) => ({
       name,
-      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...fault })),
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...error })),
     })),
   }),
   DescribeTopicPartitions: ({ topics }, { errorCode }) => ({

@@ -1,7 +1,7 @@
 /** The form of the functions that refuse a whole request. */
 import type { Draft, Messages } from '../../../core/protocol/codec.ts';
 
-export interface Fault {
+export interface RequestError {
   readonly errorCode: number;
   readonly errorMessage: null;
 }
@@ -12,7 +12,7 @@ type Message<Name extends string> = Messages[Extract<Name, keyof Messages>];
 export type Refusals<Names extends string> = {
   readonly [Name in Names]: (
     body: Message<`${Name}Request`>,
-    fault: Fault,
+    error: RequestError,
     version: number,
   ) => Draft<Message<`${Name}Response`>>;
 };

@@ -11,16 +11,16 @@ import type { Handler, Request, Respond } from '../handler.ts';
 import { administrativeRefusals } from './administration.ts';
 import { coordinatorRefusals } from './coordinators.ts';
 import { partitionRefusals } from './partitions.ts';
-import type { Fault, Refusals } from './refusal.ts';
+import type { Refusals, RequestError } from './refusal.ts';
 import { securityListRefusals } from './security.ts';
 
 const describeConfigs: Refusals<'DescribeConfigs'> = {
-  DescribeConfigs: ({ resources }, fault) => ({
-    results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...fault })),
+  DescribeConfigs: ({ resources }, error) => ({
+    results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...error })),
   }),
 };
 
-const refusals: Readonly<Record<string, (body: never, fault: Fault, version: number) => object>> = {
+const refusals: Readonly<Record<string, (body: never, error: RequestError, version: number) => object>> = {
   ...administrativeRefusals,
   ...coordinatorRefusals,
   ...partitionRefusals,

@@ -12,14 +12,14 @@ export type SecurityChange =
   | 'ExpireDelegationToken';
 
 export const securityChangeRefusals: Refusals<SecurityChange> = {
-  CreateAcls: ({ creations }, fault) => ({ results: creations.map(() => fault) }),
-  DeleteAcls: ({ filters }, fault) => ({ filterResults: filters.map(() => fault) }),
-  AlterClientQuotas: ({ entries }, fault) => ({
-    entries: entries.map(({ entity }) => ({ entity, ...fault })),
+  CreateAcls: ({ creations }, error) => ({ results: creations.map(() => error) }),
+  DeleteAcls: ({ filters }, error) => ({ filterResults: filters.map(() => error) }),
+  AlterClientQuotas: ({ entries }, error) => ({
+    entries: entries.map(({ entity }) => ({ entity, ...error })),
   }),
-  AlterUserScramCredentials: ({ deletions, upsertions }, fault) => {
+  AlterUserScramCredentials: ({ deletions, upsertions }, error) => {
     const users = new Set([...deletions, ...upsertions].map(({ name }) => name));
-    return { results: [...users].sort().map((user) => ({ user, ...fault })) };
+    return { results: [...users].sort().map((user) => ({ user, ...error })) };
   },
   CreateDelegationToken: (_body, { errorCode }) => ({
     errorCode,
@@ -32,6 +32,6 @@ export const securityChangeRefusals: Refusals<SecurityChange> = {
 };
 
 export const securityListRefusals: Refusals<'DescribeClientQuotas' | 'DescribeUserScramCredentials'> = {
-  DescribeClientQuotas: (_body, fault) => ({ ...fault, entries: null }),
-  DescribeUserScramCredentials: ({ users }, fault) => ({ ...fault, results: (users ?? []).map(() => fault) }),
+  DescribeClientQuotas: (_body, error) => ({ ...error, entries: null }),
+  DescribeUserScramCredentials: ({ users }, error) => ({ ...error, results: (users ?? []).map(() => error) }),
 };

@@ -8,7 +8,7 @@
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Controller } from '../../../cluster/controller/controller.ts';
-import { batchFault } from '../../../cluster/controller/record-bounds.ts';
+import { checkBatchSize } from '../../../cluster/controller/record-bounds.ts';
 import { credentialsIn, scramRecord } from '../../../cluster/metadata/credentials.ts';
 import type { MetadataImage } from '../../../cluster/metadata/image.ts';
 import { keptOfType } from '../../../cluster/metadata/kept-records.ts';
@@ -75,7 +75,7 @@ export const alterScramOnController = (controller: Controller, cryptography: Cry
         const records = results.flatMap(({ user, changes }) =>
           changes.map((change) => scramRecord(user, change)),
         );
-        const tooLarge = batchFault(records);
+        const tooLarge = checkBatchSize(records);
         if (tooLarge !== undefined)
           return { result: refusalOf(ALTER, request, 0, tooLarge.errorCode), records: [] };
         return { result: { results }, records };
@@ -108,9 +108,9 @@ function* alterZnodes(request: Alteration, cryptography: Cryptography): Steps<Al
     stored: { scram },
     allowsBothMechanisms: true,
   })) {
-    const fault =
+    const error =
       result.changes.length === 0 ? undefined : yield* writeCredentials(result.user, result.changes);
-    results.push({ ...result, ...fault });
+    results.push({ ...result, ...error });
   }
   return { results };
 }

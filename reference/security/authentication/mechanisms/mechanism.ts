@@ -67,7 +67,7 @@ export const invalidCredentials = (mechanism: string): Failure => ({
 });
 
 /** A client cannot act as another user. */
-export const authorizationIdFault = (authorizationId: string, user: string): Failure | undefined =>
+export const checkAuthorizationId = (authorizationId: string, user: string): Failure | undefined =>
   authorizationId === '' || authorizationId === user // AUN-007
     ? undefined
     : { failed: 'Authentication failed: the authorization id is not the name of the user' };

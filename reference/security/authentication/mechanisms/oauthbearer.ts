@@ -12,9 +12,9 @@
 import { userPrincipal } from '../../../core/base/principal.ts';
 import { bytesOf, textOf } from '../encodings.ts';
 import {
-  authorizationIdFault,
   authorizationIdIn,
   type ClientExchange,
+  checkAuthorizationId,
   invalidCredentials,
   type Mechanism,
   NO_BYTES,
@@ -56,7 +56,7 @@ export const oauthBearerMechanism =
       }
       const { user, expiresAtWallMs } = token;
       const loggedIn = { reply: NO_BYTES, principal: userPrincipal(user), expiresAtWallMs };
-      return authorizationIdFault(message.authorizationId, user) ?? loggedIn;
+      return checkAuthorizationId(message.authorizationId, user) ?? loggedIn;
     };
   };
 

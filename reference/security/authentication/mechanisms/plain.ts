@@ -8,7 +8,7 @@
 import { userPrincipal } from '../../../core/base/principal.ts';
 import type { Cryptography } from '../../../core/ports/cryptography.ts';
 import { bytesOf, textOf } from '../encodings.ts';
-import { authorizationIdFault, type ClientExchange, type Mechanism, NO_BYTES } from './mechanism.ts';
+import { type ClientExchange, checkAuthorizationId, type Mechanism, NO_BYTES } from './mechanism.ts';
 
 /** Applications look for Kafka's words. */
 const REFUSED = { failed: 'Authentication failed: Invalid username or password' };
@@ -26,7 +26,7 @@ export const plainMechanism =
     // An unknown user takes as long as a wrong password. No token has the empty password.
     const isRight = cryptography.areEqual(bytesOf(passwords.get(user) ?? ''), bytesOf(password));
     if (!isRight) return REFUSED; // AUN-005
-    return authorizationIdFault(authorizationId, user) ?? { reply: NO_BYTES, principal: userPrincipal(user) };
+    return checkAuthorizationId(authorizationId, user) ?? { reply: NO_BYTES, principal: userPrincipal(user) };
   };
 
 export function* plainClient(user: string, password: string): ClientExchange {

@@ -10,8 +10,8 @@
 import { type Principal, userPrincipal } from '../../../core/base/principal.ts';
 import { bytesOf, textOf, toBase64Url } from '../encodings.ts';
 import {
-  authorizationIdFault,
   type Credentials,
+  checkAuthorizationId,
   type DelegationToken,
   invalidCredentials,
   type LoginPorts,
@@ -60,8 +60,8 @@ export const scramMechanism =
       const account = first && accountOf(first, credentials, options);
       // AUN-013
       if (first === undefined || account === undefined) return invalidCredentials(options.kind.name);
-      const fault = authorizationIdFault(first.authorizationId, first.user);
-      if (fault !== undefined) return fault;
+      const error = checkAuthorizationId(first.authorizationId, first.user);
+      if (error !== undefined) return error;
       const { salt, iterations } = account.credential;
       const nonce = first.nonce + newNonce(options); // AUN-014
       const challenge = `r=${nonce},s=${salt.toBase64()},i=${iterations}`;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { newestRelease } from '../../../../spec/protocol/releases.ts';
 import { parseBrokerConfig } from '../../../core/config/broker-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
-import { dynamicFault } from '../../../core/config/dynamic-config.ts';
+import { checkDynamicConfig } from '../../../core/config/dynamic-config.ts';
 import { nodeCryptography } from '../../../hosts/node/ports/cryptography.ts';
 import { seededRandom } from '../../../testing/disk-random.ts';
 import { parseJaas } from './jaas.ts';
@@ -111,7 +111,9 @@ test('a setting of the mechanism counts before that of the listener, and that be
 
 test('the settings of a secured listener cannot be changed while the broker runs', () => {
   const change = new Map([['listener.name.outer.ssl.client.auth', 'required']]);
-  expect(dynamicFault(change, 'own', parseBrokerConfig(base) as never)).toMatch(/while this broker runs/);
+  expect(checkDynamicConfig(change, 'own', parseBrokerConfig(base) as never)).toMatch(
+    /while this broker runs/,
+  );
 });
 
 test('reads quotes, escapes and comments of JAAS', () => {

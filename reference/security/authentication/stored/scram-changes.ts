@@ -7,8 +7,10 @@
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/ScramControlManager.java#alterCredentials;
  *         kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterUserScramCredentials; KIP-554
  */
+
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Cryptography } from '../../../core/ports/cryptography.ts';
+import { type ApiError, apiError } from '../../../core/protocol/api-error.ts';
 import type { Messages } from '../../../core/protocol/codec.ts';
 import type { Credentials, ScramCredential } from '../mechanisms/mechanism.ts';
 import {
@@ -22,18 +24,13 @@ import {
 type Request = Messages['AlterUserScramCredentialsRequest'];
 type Asked = Request['deletions'][number] | Request['upsertions'][number];
 
-interface Fault {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-}
-
 export interface ScramChange {
   readonly kind: ScramKind;
   /** `undefined` deletes it. */
   readonly credential: ScramCredential | undefined;
 }
 
-export interface UserChanges extends Fault {
+export interface UserChanges extends ApiError {
   readonly user: string;
   /** Empty after an error. */
   readonly changes: readonly ScramChange[];
@@ -49,8 +46,7 @@ export interface ScramRules {
 /** OURS: Kafka's clients send fewer than 100 bytes. */
 const LONGEST_SALT_BYTES = 4096;
 
-const fault = (errorCode: number, errorMessage: string): Fault => ({ errorCode, errorMessage });
-const unacceptable = (message: string): Fault => fault(errorCodes.UNACCEPTABLE_CREDENTIAL, message);
+const unacceptable = (message: string): ApiError => apiError(errorCodes.UNACCEPTABLE_CREDENTIAL, message);
 const kindOf = ({ mechanism }: Asked): ScramKind | undefined =>
   SCRAM_KINDS.find(({ type }) => type === mechanism);
 
@@ -62,7 +58,7 @@ export function decideScramChanges({ deletions, upsertions }: Request, rules: Sc
     byUser.get(asked.name)!.push(asked);
   }
   return [...byUser].map(([user, asked]) => {
-    const refused = faultOfUser(asked, rules);
+    const refused = checkUser(asked, rules);
     if (refused !== undefined) return { user, ...refused, changes: [] }; // AUN-047
     const changes = asked.map((one) => changeOf(one, rules.cryptography));
     return { user, errorCode: errorCodes.NONE, errorMessage: null, changes };
@@ -70,31 +66,31 @@ export function decideScramChanges({ deletions, upsertions }: Request, rules: Sc
 }
 
 /** @requirement AUN-018 */
-function faultOfUser(
+function checkUser(
   asked: readonly Asked[],
   { stored, allowsBothMechanisms }: ScramRules,
-): Fault | undefined {
-  const invalid = asked.map(valueFault).find((found) => found !== undefined);
+): ApiError | undefined {
+  const invalid = asked.map(checkValue).find((found) => found !== undefined);
   if (invalid !== undefined) return invalid;
   const different = allowsBothMechanisms ? new Set(asked.map(({ mechanism }) => mechanism)).size : 1;
   if (asked.length > different)
-    return fault(errorCodes.DUPLICATE_RESOURCE, 'The request changes the credentials of this user twice');
+    return apiError(errorCodes.DUPLICATE_RESOURCE, 'The request changes the credentials of this user twice');
   if (asked.some((one) => !('salt' in one) && stored.scram(one.name, one.mechanism) === undefined))
-    return fault(errorCodes.RESOURCE_NOT_FOUND, 'The user has no such credential');
+    return apiError(errorCodes.RESOURCE_NOT_FOUND, 'The user has no such credential');
   return undefined;
 }
 
-function valueFault(asked: Asked): Fault | undefined {
+function checkValue(asked: Asked): ApiError | undefined {
   if (asked.name === '') return unacceptable('The name of the user is empty');
   if (kindOf(asked) === undefined)
-    return fault(errorCodes.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism');
+    return apiError(errorCodes.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism');
   if (!('salt' in asked)) return undefined;
   if (asked.iterations < FEWEST_ITERATIONS || asked.iterations > MOST_ITERATIONS)
     return unacceptable(`The iterations must be from ${FEWEST_ITERATIONS} to ${MOST_ITERATIONS}`);
   if (asked.salt.length > LONGEST_SALT_BYTES)
     return unacceptable(`The salt has more than ${LONGEST_SALT_BYTES} bytes`);
   if (asked.saltedPassword.length === 0)
-    return fault(errorCodes.UNKNOWN_SERVER_ERROR, 'The salted password is empty');
+    return apiError(errorCodes.UNKNOWN_SERVER_ERROR, 'The salted password is empty');
   return undefined;
 }
 

@@ -102,7 +102,7 @@ export function createToken(creation: Creation, store: TokenStore): TokenDecisio
     ({ principalType, principalName }) => `${principalType}:${principalName}`,
   );
   const holders = { owner: principalText(owner), requester: principalText(requester), renewers };
-  const errorCode = creationFault(creation, holders, store);
+  const errorCode = checkCreation(creation, holders, store);
   if (errorCode !== errorCodes.NONE)
     return {
       answer: { ...principals, errorCode, issueTimestampMs: -1, expiryTimestampMs: -1, maxTimestampMs: -1 },
@@ -134,7 +134,7 @@ export function createToken(creation: Creation, store: TokenStore): TokenDecisio
 /** A client that asks for 0 or less gets the limit. @requirement AUN-054 */
 const atMost = (askedMs: Int64, limitMs: Int64): Int64 => (askedMs > 0 ? least(askedMs, limitMs) : limitMs);
 
-function creationFault(
+function checkCreation(
   { body, requester, mayCreateFor }: Creation,
   { owner, renewers }: Pick<DelegationToken, 'owner' | 'renewers'>,
   { secrets }: TokenStore,
