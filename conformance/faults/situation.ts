@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { splitClause, type WithClause } from '../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Capability } from '../driver/subject/capabilities.ts';
+import type { Loss } from '../testkit/cluster/away-nodes.ts';
 import type { Brokers } from '../testkit/cluster/brokers.ts';
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
 import { askLeader, auditLog } from './questions/audit.ts';
@@ -77,9 +78,6 @@ export interface SituationOptions {
   readonly random?: (bound: number) => number;
 }
 
-export type Loss = 'kill' | 'power' | 'stop' | 'pause' | 'isolate';
-
-const returns = { kill: 'start', power: 'start', stop: 'start', pause: 'resume', isolate: 'rejoin' } as const;
 /** For a state that a broker reaches with its next metadata or its next Fetch. */
 const soonMs = 6_000;
 const firstWriteMs = 2_000;
@@ -107,7 +105,6 @@ export class Situation {
   coordinatorsFailOver = false;
   /** Called when the brokers have returned, also after a failure. */
   readonly afterRepair: (() => Promise<unknown>)[] = [];
-  readonly #lost = new Map<number, Loss>();
 
   constructor(workload: Workload, options: SituationOptions) {
     this.workload = workload;
@@ -125,7 +122,7 @@ export class Situation {
 
   /** The nodes that `lose` has taken away and that have not been brought back. */
   get away(): number[] {
-    return [...this.#lost.keys()];
+    return this.brokers.away.nodes;
   }
 
   /** Whether coordinators must be available: no broker is away, or they can fail over. */
@@ -143,7 +140,6 @@ export class Situation {
   async lose(how: Loss, ...nodes: number[]): Promise<void> {
     const isKill = how === 'kill' || how === 'power';
     for (const node of nodes) {
-      this.#lost.set(node, how);
       if (isKill) this.killed.add(node);
       else this.killed.delete(node);
       if (how === 'power') for (const log of this.workload.logs) log.lostPower.add(node);
@@ -157,21 +153,9 @@ export class Situation {
     await (how === 'power' ? this.brokers.cutPower(loss, ...nodes) : this.brokers[how](...nodes));
   }
 
-  /**
-   * Resumes, reconnects or starts the nodes, according to how each was lost. Starts come last, because a
-   * broker may need the others to start.
-   */
-  async bringBack(...nodes: number[]): Promise<void> {
-    for (const back of ['resume', 'rejoin', 'start'] as const) {
-      const due = nodes.filter((node) => returns[this.#lost.get(node)!] === back);
-      for (const node of due) this.#lost.delete(node);
-      if (due.length > 0) await this.brokers[back](...due);
-    }
-  }
-
   /** Brings back all lost nodes, and then runs the `afterRepair` callbacks. */
   async repair(): Promise<void> {
-    await this.bringBack(...this.away);
+    await this.brokers.bringBack();
     while (this.afterRepair.length > 0) await this.afterRepair.shift()!();
   }
 

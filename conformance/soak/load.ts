@@ -14,6 +14,7 @@ import { KnownLog } from '../faults/workload/known-log.ts';
 import type { Logs } from '../faults/workload/requests.ts';
 import type { State } from '../faults/workload/state.ts';
 import type { Operation } from '../judging/history/operations.ts';
+import type { Loss } from '../testkit/cluster/away-nodes.ts';
 import { Brokers } from '../testkit/cluster/brokers.ts';
 import { ConcurrentClient } from '../testkit/cluster/concurrent-client.ts';
 import { ofMetadataLog } from '../testkit/cluster/controllers.ts';
@@ -62,9 +63,7 @@ const loadState: State = {
   hasNumberedRecords: true,
 };
 
-/** The method of `Brokers` that ends each fault. */
-const repairs = { kill: 'start', stop: 'start', pause: 'resume', isolate: 'rejoin' } as const;
-export type Outage = keyof typeof repairs;
+export type Outage = Exclude<Loss, 'power'>;
 
 /** Starts a load, lets `disturb` inject faults, and then reads everything again and checks the history. */
 export async function underLoad(
@@ -161,7 +160,7 @@ export class Load {
     const hasFailover = this.#context.cluster.nodes.length >= fewestForFailover && !brokers.hasIncompleteIsr;
     await brokers[how](node);
     await (hasFailover ? this.untilWritten() : this.rest(awayMs));
-    await brokers[repairs[how]](node);
+    await brokers.bringBack([node]);
     await this.recover();
   }
 

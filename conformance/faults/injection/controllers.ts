@@ -85,7 +85,7 @@ async function restart(situation: Situation, node: number, how: 'kill' | 'clean'
   const { cluster } = situation.context;
   if (cluster.controllers.includes(node)) return await cluster.restart(node, how);
   await situation.lose('kill', node);
-  await situation.bringBack(node);
+  await situation.brokers.bringBack([node]);
   situation.workload.forgetLogStarts();
 }
 
@@ -115,7 +115,7 @@ async function pauseUntilReplaced(situation: Situation, node: number): Promise<n
     await client.sleep(awayMs);
     successor = hasMajority ? await activeAmong(situation, others) : undefined;
   } finally {
-    await (isBroker ? situation.bringBack(node) : cluster.resume(node));
+    await (isBroker ? situation.brokers.bringBack([node]) : cluster.resume(node));
   }
 
   // Until it learns of its successor, a broker still names itself.

@@ -56,7 +56,7 @@ export async function holdDuring(situation: Situation, direction: Direction, eve
 /** Kills the victim, and starts it again. The held bytes are then those of a process that has ended. */
 export async function restartVictim(situation: Situation): Promise<void> {
   await situation.lose('kill', situation.victim);
-  await situation.bringBack(situation.victim);
+  await situation.brokers.bringBack([situation.victim]);
 }
 
 /** Moves each replica of the victim to another log directory, and cancels every second move. */

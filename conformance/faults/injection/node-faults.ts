@@ -80,7 +80,7 @@ export async function interruptCatchUp(situation: Situation): Promise<void> {
   if (!(await writeBurst(workload, log))) noteMissedCatchUp(context);
   await context.client.sleep(transferMs);
 
-  await situation.bringBack(victim);
+  await situation.brokers.bringBack([victim]);
   await context.client.sleep(catchUpMs);
   await situation.lose('pause', victim);
   await writeOnce(situation);
@@ -132,7 +132,7 @@ async function returnBeforeFailover(situation: Situation, led: Logs): Promise<vo
   // A simulated start takes no time.
   if (context.client.clock !== 'real' || led.length === 0) return;
 
-  const returning = situation.bringBack(victim);
+  const returning = situation.brokers.bringBack([victim]);
   // Its error is thrown below.
   returning.catch(() => undefined);
   const outcome = await brokers.within(silentStartMs, async () => {
@@ -190,7 +190,7 @@ export async function returnAsLastReplica(situation: Situation): Promise<void> {
 async function returnsWithoutOther(situation: Situation): Promise<boolean> {
   const { client } = situation.context;
   let hasEnded = false;
-  const returning = situation.bringBack(situation.victim).finally(() => {
+  const returning = situation.brokers.bringBack([situation.victim]).finally(() => {
     hasEnded = true;
   });
   // A simulated start ends by itself. The error of a real one is thrown below.
@@ -198,7 +198,7 @@ async function returnsWithoutOther(situation: Situation): Promise<boolean> {
   const isSilent =
     client.clock === 'real' && !(await client.within(silentStartMs, async () => hasEnded, Boolean));
 
-  if (isSilent) await situation.bringBack(situation.other);
+  if (isSilent) await situation.brokers.bringBack([situation.other]);
   await returning;
   return !isSilent;
 }
@@ -222,7 +222,7 @@ export async function diverge(
   await pauseFollowersAndWrite(situation, leader, followers);
   await situation.lose(how, leader);
   noteDivergence(situation, leader);
-  await situation.bringBack(...followers);
+  await situation.brokers.bringBack(followers);
   if (await mayHold(situation)) await holdFault(situation);
 }
 
@@ -235,7 +235,7 @@ export async function areCutsEffective(situation: Situation): Promise<boolean> {
   const logs = (await ledBy(brokers, durableLogs(situation), victim)).slice(0, 1);
   await situation.lose('isolate', victim);
   const errors = await workload.plain.send(victim, await workload.plain.nextAll(logs, 1), lateMs);
-  await situation.bringBack(victim);
+  await situation.brokers.bringBack([victim]);
   return ![...errors.values()].includes(NONE);
 }
 
@@ -285,7 +285,7 @@ export async function loseController(situation: Situation): Promise<void> {
   const paused = brokers.others(brokers.running.includes(victim) ? victim : situation.other);
   await situation.lose('pause', ...paused);
   await meanwhile();
-  await situation.bringBack(...paused);
+  await situation.brokers.bringBack(paused);
 }
 
 /**
@@ -337,7 +337,7 @@ export async function delayMetadata(situation: Situation): Promise<void> {
   const moved = await moveLeaders(situation.workload, toNext, victim);
   if (moved.length === 0) situation.miss('the move of leaders, which the cluster did not make');
 
-  await situation.bringBack(victim);
+  await situation.brokers.bringBack([victim]);
   await writeOnce(situation);
   await situation.ask('anyTime');
   await situation.repair();

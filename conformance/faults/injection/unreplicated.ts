@@ -7,9 +7,10 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client/client.ts';
+import type { Loss } from '../../testkit/cluster/away-nodes.ts';
 import type { Api, Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Loss, Situation } from '../situation.ts';
+import type { Situation } from '../situation.ts';
 import type { KnownLog, SentBatch } from '../workload/known-log.ts';
 import {
   type ByLog,

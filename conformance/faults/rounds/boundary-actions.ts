@@ -95,7 +95,7 @@ export class BoundaryActions {
     const { session, faults, progress, clients } = this;
     await faults.expectRunning();
     session.phase++;
-    await faults.stop([...away.filter((node) => !faults.paused.has(node)), ...restarted]);
+    await faults.stop([...away.filter((node) => !faults.isPaused(node)), ...restarted]);
     await progress.bringBackExcept(away);
 
     if (!(await session.within(startMs, () => faults.haveStarted))) return false;
@@ -139,7 +139,7 @@ export class BoundaryActions {
 
   /** Lets the clients work, and compares the state at each running node. */
   async compare(): Promise<void> {
-    const running = this.cluster.nodes.filter((node) => !this.faults.stopped.has(node));
+    const running = this.cluster.nodes.filter((node) => !this.faults.isStopped(node));
     await this.progress.finishRound({ until: 'clients', hasBurst: false }, running);
   }
 
@@ -213,7 +213,7 @@ export class BoundaryActions {
     let hasStruck = false;
 
     await this.withFaults([fault], async () => {
-      if (faults.paused.delete(fault.node)) await cluster.resume(fault.node);
+      await faults.resume(fault.node);
       if (load === 'only burst') {
         const { phase } = session;
         session.repeat(() => clients.producers.burst(progress.leader, () => session.phase === phase));

@@ -120,10 +120,10 @@ export class Progress {
 
   /** Resumes and starts all other nodes, and begins a phase in which the clients ask them. */
   async bringBackExcept(away: readonly number[]): Promise<void> {
-    const { stopped, paused } = this.#faults;
-    for (const node of stopped) this.#clients.consumers.rewind(node);
-    await this.#faults.bringBackExcept(away);
-    const running = this.#nodes.filter((node) => !stopped.has(node) && !paused.has(node));
+    const faults = this.#faults;
+    for (const node of faults.away.nodes) if (faults.isStopped(node)) this.#clients.consumers.rewind(node);
+    await faults.bringBackExcept(away);
+    const { running } = faults;
     this.#clients.watch(
       running,
       running.filter((node) => !away.includes(node)),

@@ -78,8 +78,7 @@ export class Stalls {
   /** Whether each running node answers ApiVersions without stalling. */
   async #areNodesPrompt(): Promise<boolean> {
     const session = this.#session;
-    const { stopped, paused } = this.#faults;
-    const running = session.context.cluster.nodes.filter((node) => !stopped.has(node) && !paused.has(node));
+    const { running } = this.#faults;
     const responses = running.map((node) => session.ask(node, ['ApiVersions', 0, {}], thresholds.stallMs));
     return (await Promise.all(responses)).every(Boolean);
   }

@@ -18,7 +18,6 @@ export class Failover {
   readonly brokers: Brokers;
   /** Whether a broker has been lost in this scenario. */
   hasLost = false;
-  lost: { readonly node: number; readonly how: 'kill' | 'pause' } | undefined;
   readonly #context: ScenarioContext;
   readonly #topics: readonly string[];
   #movesLeaders: boolean;
@@ -36,21 +35,20 @@ export class Failover {
   async lose(node: number, wanted: 'kill' | 'pause'): Promise<void> {
     const how = this.#context.offers('pause') ? wanted : 'kill';
     if (how !== wanted) notePausesAsKills(this.#context);
-    this.lost = { node, how };
     this.hasLost = true;
     await this.brokers[how](node);
   }
 
   /** Brings the lost broker back, and waits until all replicas are in sync. */
   async regain(): Promise<void> {
-    const { brokers, lost } = this;
-    if (lost === undefined) return;
-    this.lost = undefined;
-    await (lost.how === 'kill' ? brokers.start(lost.node) : brokers.resume(lost.node));
+    const { brokers } = this;
+    if (brokers.away.nodes.length === 0) return;
+    await brokers.bringBack();
+
     for (const topic of this.#topics) {
       if (brokers.hasIncompleteIsr) return;
       const view = await brokers.eventually(async () => await viewOf(brokers, topic), isInSync);
-      if (lost.how === 'kill')
+      if (brokers.lastReturn === 'start')
         this.#context.check(
           'GUA-009',
           'whether all replicas come to be in sync',
@@ -71,8 +69,9 @@ export class Failover {
     replica: (leader: number, replicas: readonly number[]) => number | undefined,
     meanwhile?: (leader: number) => Promise<void>,
   ): Promise<void> {
-    if (!this.#movesLeaders || this.lost) return;
     const { brokers } = this;
+    if (!this.#movesLeaders || !brokers.isWhole) return;
+
     const { leader, replicas } = await partition.untilLed();
     const next = replica(leader, replicas);
     if (next === undefined || next === leader) return;

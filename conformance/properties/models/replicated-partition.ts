@@ -147,7 +147,7 @@ async function verify({ workload }: State, log: KnownLog): Promise<void> {
 
 const move = stepKind(3, { partition, follower: between(0, 1) }, async (state: State, step) => {
   const { failover } = state;
-  if (failover.lost) return;
+  if (!failover.brokers.isWhole) return;
   const log = await logFor(state, step);
   await listLatest(state, log);
   await failover.move(log.partition, follower(step.follower), async (leader) => {
@@ -161,12 +161,14 @@ const move = stepKind(3, { partition, follower: between(0, 1) }, async (state: S
 /** Brings the lost broker back, and checks what it answers. */
 async function regain(state: State): Promise<void> {
   const { failover, workload } = state;
-  const { lost } = failover;
-  if (lost === undefined) return;
+  const [node] = failover.brokers.away.nodes;
+  if (node === undefined) return;
+  const how = failover.brokers.away.lossOf(node);
+
   await failover.regain();
-  workload.isAfterKill ||= lost.how === 'kill';
-  await collect(state, lost.how === 'pause' ? 'GUA-017' : undefined);
-  for (const log of workload.logs) log.observe(await log.partition.fetch(lost.node, 0n), 0);
+  workload.isAfterKill ||= how === 'kill';
+  await collect(state, how === 'pause' ? 'GUA-017' : undefined);
+  for (const log of workload.logs) log.observe(await log.partition.fetch(node, 0n), 0);
 }
 
 /**

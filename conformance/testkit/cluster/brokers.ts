@@ -18,6 +18,10 @@ import { oldestApiVersions } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { AwayNodes, type Loss } from './away-nodes.ts';
+
+/** The method that ends each loss. */
+const repairs = { pause: 'resume', isolate: 'rejoin', kill: 'start', power: 'start', stop: 'start' } as const;
 
 /**
  * Kills, pauses and restarts the brokers of a case, and sends requests that may get no response.
@@ -44,8 +48,9 @@ export class Brokers extends FailoverClient {
   hasIncompleteIsr = false;
   /** Whether one replica is as durable as three, once the subject has stated or shown that. */
   hasSharedStorage: boolean | undefined;
+  /** @internal The nodes that this object has taken away. */
+  readonly away = new AwayNodes();
   readonly #cluster: Cluster;
-  readonly #lost = new Set<number>();
   /** The broker that had each role when all brokers ran. */
   readonly #holders = new Map<string, number | undefined>();
   #lastReturn: 'start' | 'resume' | undefined;
@@ -69,17 +74,17 @@ export class Brokers extends FailoverClient {
 
   /** The brokers that this object has not stopped, paused or isolated, or has brought back. */
   get running(): number[] {
-    return this.#cluster.nodes.filter((node) => !this.#lost.has(node));
+    return this.away.runningAmong(this.#cluster.nodes);
   }
 
   /** Whether no node is stopped, paused or isolated. */
   get isWhole(): boolean {
-    return this.#lost.size === 0;
+    return this.away.size === 0;
   }
 
   /** How the last lost broker came back, if all brokers run again. */
   get lastReturn(): 'start' | 'resume' | undefined {
-    return this.#lost.size === 0 ? this.#lastReturn : undefined;
+    return this.isWhole ? this.#lastReturn : undefined;
   }
 
   /** How long to wait for a failover that does not have to happen. */
@@ -94,27 +99,27 @@ export class Brokers extends FailoverClient {
 
   /** Ends the nodes at once, without a clean shutdown. */
   async kill(...nodes: readonly number[]): Promise<void> {
-    await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill'));
+    await this.#lose('kill', nodes, (node) => this.#cluster.stop(node, 'kill'));
   }
 
   /** Kills the nodes, which also lose the data that they have not synced. */
   async cutPower(how: PowerLoss, ...nodes: readonly number[]): Promise<void> {
-    await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill', how));
+    await this.#lose('power', nodes, (node) => this.#cluster.stop(node, 'kill', how));
   }
 
   /** Shuts the nodes down cleanly. */
   async stop(...nodes: readonly number[]): Promise<void> {
-    await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'clean'));
+    await this.#lose('stop', nodes, (node) => this.#cluster.stop(node, 'clean'));
   }
 
   /** Cuts the brokers off from the other nodes. Only `ask` still reaches them. */
   async isolate(...nodes: readonly number[]): Promise<void> {
-    await this.#lose(nodes, async (node) => await this.#cluster.isolate(node));
+    await this.#lose('isolate', nodes, (node) => this.#cluster.isolate(node));
   }
 
   /** Freezes the nodes until `resume`. */
   async pause(...nodes: readonly number[]): Promise<void> {
-    await this.#lose(nodes, async (node) => await this.#cluster.pause(node));
+    await this.#lose('pause', nodes, (node) => this.#cluster.pause(node));
   }
 
   /**
@@ -136,6 +141,17 @@ export class Brokers extends FailoverClient {
   async rejoin(...nodes: readonly number[]): Promise<void> {
     await this.#regain(nodes, async (node) => await this.#cluster.rejoin(node));
     this.#lastReturn = 'resume';
+  }
+
+  /**
+   * @internal Resumes, reconnects or starts those of the nodes that are away, by default all. Starts come
+   * last, because a broker may need the others to start.
+   */
+  async bringBack(nodes: readonly number[] = this.away.nodes): Promise<void> {
+    for (const repair of ['resume', 'rejoin', 'start'] as const) {
+      const due = nodes.filter((node) => repairs[this.away.lossOf(node)!] === repair);
+      if (due.length > 0) await this[repair](...due);
+    }
   }
 
   /**
@@ -177,7 +193,7 @@ export class Brokers extends FailoverClient {
 
   /** Remembers the leader or coordinator that has a role; `undefined` while its replicas are not in sync. */
   noteHolder(role: string, node: number | undefined): void {
-    if (this.#lost.size === 0) this.#holders.set(role, this.hasIncompleteIsr ? undefined : node);
+    if (this.isWhole) this.#holders.set(role, this.hasIncompleteIsr ? undefined : node);
   }
 
   /**
@@ -186,7 +202,7 @@ export class Brokers extends FailoverClient {
    */
   failoverOf(role: string, requirement: RequirementId, what: string): Awaited {
     const holder = this.#holders.get(role);
-    const isPromised = holder !== undefined && this.#lost.size === 1 && this.#lost.has(holder);
+    const isPromised = holder !== undefined && this.away.size === 1 && this.away.has(holder);
     return isPromised
       ? promised(requirement, `${what} after the loss of broker ${holder}`)
       : preparation(what);
@@ -198,7 +214,7 @@ export class Brokers extends FailoverClient {
    */
   survives(role: string): boolean {
     const holder = this.#holders.get(role);
-    return holder !== undefined && this.#lost.size === 1 && !this.#lost.has(holder);
+    return holder !== undefined && this.away.size === 1 && !this.away.has(holder);
   }
 
   /**
@@ -208,7 +224,7 @@ export class Brokers extends FailoverClient {
   topicChange(what: string): Awaited {
     const { nodes, controllers } = this.#cluster;
     const peers = this.running.length < nodes.length ? nodes : controllers;
-    const isPromised = this.#lost.size === 1 && peers.length >= 3;
+    const isPromised = this.away.size === 1 && peers.length >= 3;
     return isPromised ? promised('GUA-061', `${what} while one node is lost`) : preparation(what);
   }
 
@@ -227,8 +243,8 @@ export class Brokers extends FailoverClient {
   }
 
   /** Marks the nodes as lost, and applies the fault to all at once. */
-  async #lose(nodes: readonly number[], fault: (node: number) => Promise<unknown>): Promise<void> {
-    for (const node of nodes) this.#lost.add(node);
+  async #lose(how: Loss, nodes: readonly number[], fault: (node: number) => Promise<unknown>): Promise<void> {
+    for (const node of nodes) this.away.add(node, how);
     await Promise.all(nodes.map(fault));
   }
 
@@ -236,11 +252,13 @@ export class Brokers extends FailoverClient {
    * Repairs the nodes, marks them as running, and forgets their connections and what was known to be in sync.
    */
   async #regain(nodes: readonly number[], repair: (node: number) => Promise<void>): Promise<void> {
+    for (const node of nodes) this.away.beginReturn(node);
     await Promise.all(nodes.map(repair));
+
     this.#holders.clear();
     this.replicatedTopics.clear();
     for (const node of nodes) {
-      this.#lost.delete(node);
+      this.away.remove(node);
       await this.disconnect([node]);
     }
   }

@@ -1,26 +1,28 @@
 /**
- * The faults that last on a cluster. It goes from one set of them to the next without a repair in between.
+ * Injects the faults of the rounds. One fault replaces the one before without a repair in between, so this
+ * class remembers the stopped and paused nodes and the cut links, and changes only the difference.
  *
- * Errors  a node that has ended by itself, or does not start, ends the case as a crash.
+ * A node that has ended by itself, or does not start again, ends the case as a crash.
  */
 import type { CaseContext } from '../../case.ts';
 import { CaseEnded, hasCause, OperationFailed } from '../../driver/endings.ts';
 import type { BoundaryFault } from '../../driver/subject/boundary-faults.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { PowerLoss } from '../../driver/subject/operations.ts';
+import { AwayNodes } from './away-nodes.ts';
 import type { ConcurrentClient } from './concurrent-client.ts';
 
 /** The delay of what one node sends to another: 0 on a normal link, and `Infinity` on a cut one. */
 export type DelayOf = (from: number, to: number) => number;
 
 export class LastingFaults {
-  readonly stopped = new Set<number>();
-  readonly paused = new Set<number>();
-  /** It can set single links. */
+  /** The stopped and paused nodes. A node that is cut off still runs, and clients go on asking it. */
+  readonly away = new AwayNodes();
+  /** Whether the subject can cut and delay single links. */
   hasLinks = false;
   /** Whether a fault permits the node to exit or to fail to start, such as the loss of a service. */
   mayExit = (_node: number): boolean => false;
-  /** How often a node has made use of that. */
+  /** The number of exits that `mayExit` has permitted. */
   excusedExits = 0;
   readonly #context: Pick<CaseContext, 'offers' | 'noteGap'>;
   readonly #cluster: Cluster;
@@ -39,6 +41,20 @@ export class LastingFaults {
   /** Whether the subject can cut links or isolate nodes. */
   get canCut(): boolean {
     return this.hasLinks || this.#context.offers('isolate');
+  }
+
+  /** The brokers that are neither stopped nor paused. */
+  get running(): number[] {
+    return this.away.runningAmong(this.#cluster.nodes);
+  }
+
+  /** Whether the node was killed or stopped, and no start has begun since. */
+  isStopped(node: number): boolean {
+    return this.away.has(node) && !this.isPaused(node);
+  }
+
+  isPaused(node: number): boolean {
+    return this.away.lossOf(node) === 'pause';
   }
 
   /** Whether all starts of nodes that were begun have ended. */
@@ -62,7 +78,7 @@ export class LastingFaults {
     const { nodes, controllers, isAlive } = this.#cluster;
     const ended: number[] = [];
     for (const node of this.haveStarted ? [...nodes, ...controllers] : [])
-      if (!this.stopped.has(node) && !this.paused.has(node) && !(await isAlive(node))) ended.push(node);
+      if (!this.away.has(node) && !(await isAlive(node))) ended.push(node);
 
     const node = ended.find((each) => !this.mayExit(each));
     if (node !== undefined)
@@ -74,9 +90,11 @@ export class LastingFaults {
   /** Kills or cleanly stops those of the nodes that run. A subject without clean stops gets a kill. */
   async stop(nodes: readonly number[], how: 'kill' | 'clean' = 'kill', powerLoss?: PowerLoss): Promise<void> {
     const stop = async (node: number): Promise<void> => {
-      if (this.stopped.has(node)) return;
-      this.stopped.add(node);
-      if (this.paused.delete(node)) await this.#cluster.resume(node);
+      if (this.isStopped(node)) return;
+      const wasPaused = this.isPaused(node);
+      this.away.add(node, how === 'kill' ? 'kill' : 'stop');
+      if (wasPaused) await this.#cluster.resume(node);
+
       if (this.mayExit(node) && !(await this.#cluster.isAlive(node))) return void this.excusedExits++;
       if (how === 'kill' || !(await this.#isSupported('clean stops', this.#cluster.stop(node, how))))
         await this.#cluster.stop(node, 'kill', powerLoss);
@@ -88,9 +106,16 @@ export class LastingFaults {
   /** Pauses these nodes. Where the subject offers no pause, it kills them. */
   async pause(nodes: readonly number[]): Promise<void> {
     if (!this.#context.offers('pause')) return await this.stop(nodes);
-    const running = nodes.filter((node) => !this.stopped.has(node) && !this.paused.has(node));
-    for (const node of running) this.paused.add(node);
+    const running = this.away.runningAmong(nodes);
+    for (const node of running) this.away.add(node, 'pause');
     await Promise.all(running.map(this.#cluster.pause));
+  }
+
+  /** Resumes the node if it is paused. */
+  async resume(node: number): Promise<void> {
+    if (!this.isPaused(node)) return;
+    this.away.remove(node);
+    await this.#cluster.resume(node);
   }
 
   /** Cuts these nodes off from the others, and connects those that were cut off before. */
@@ -100,7 +125,7 @@ export class LastingFaults {
         nodes.includes(from) === nodes.includes(to) ? delayOf(from, to) : Infinity,
       );
     const before = this.#isolated;
-    this.#isolated = nodes.filter((node) => !this.stopped.has(node));
+    this.#isolated = nodes.filter((node) => !this.isStopped(node));
     for (const node of this.#isolated) if (!before.includes(node)) await this.#cluster.isolate(node);
     for (const node of before) if (!this.#isolated.includes(node)) await this.#cluster.rejoin(node);
   }
@@ -109,12 +134,13 @@ export class LastingFaults {
    * Resumes and starts all other nodes. It does not wait for a start, which may need a node that is still
    * away.
    */
-  async bringBackExcept(away: readonly number[]): Promise<void> {
-    const { nodes, controllers, resume } = this.#cluster;
-    for (const node of this.paused) if (!away.includes(node) && this.paused.delete(node)) await resume(node);
-    const groups = [controllers, nodes].map((group) =>
-      group.filter((node) => !away.includes(node) && this.stopped.delete(node)),
-    );
+  async bringBackExcept(staying: readonly number[]): Promise<void> {
+    for (const node of this.away.nodes) if (!staying.includes(node)) await this.resume(node);
+
+    const { nodes, controllers } = this.#cluster;
+    const isDue = (node: number): boolean => this.isStopped(node) && !staying.includes(node);
+    const groups = [controllers.filter(isDue), nodes.filter(isDue)];
+    for (const node of groups.flat()) this.away.remove(node);
     const startAll = async (): Promise<void> => {
       for (const group of groups) await Promise.all(group.map((node) => this.#start(node)));
     };

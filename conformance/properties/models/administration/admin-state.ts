@@ -97,8 +97,8 @@ export class AdminState {
   /** For each API of a valid request, whether the subject has accepted one. */
   readonly succeeded = new Map<Api, boolean>();
   readonly names: string[] = [];
-  /** Ends the current fault. */
-  repair: (() => Promise<void>) | undefined;
+  /** The links that the current fault has cut. */
+  readonly cutLinks: (readonly [from: number, to: number])[] = [];
   hasHadFault = false;
   /** Since the last fault all replicas have been seen in sync. */
   hasRecovered = true;

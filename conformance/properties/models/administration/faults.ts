@@ -17,21 +17,19 @@ import { nextRecord, tryWrite } from './records.ts';
 const electionMs = 5_000;
 
 /** Ends the current fault, if there is one. */
-export async function repair(admin: AdminState): Promise<void> {
-  const { repair: action } = admin;
-  admin.repair = undefined;
-  await action?.();
+export async function repair({ brokers, context, cutLinks }: AdminState): Promise<void> {
+  await brokers.bringBack();
+  for (const link of cutLinks.splice(0)) await context.cluster.mend(...link);
 }
 
-/** Repairs the previous fault, checks the laws if needed, and notes how to undo the next one. */
-async function beginFault(admin: AdminState, undo: () => Promise<void>): Promise<void> {
+/** Repairs the previous fault, and checks the invariants if they have not been checked since. */
+async function beginFault(admin: AdminState): Promise<void> {
   await repair(admin);
   // The deletion of committed offsets must have ended too.
   if (!admin.hasRecovered || admin.slots.some(({ topic, deletions }) => deletions > 0 && !topic?.isUsed)) {
     await checkInvariants(admin);
     for (const { name, topic } of admin.slots) if (!topic) admin.clients.offsets.delete(name);
   }
-  admin.repair = undo;
   admin.hasHadFault = true;
   admin.hasRecovered = false;
 }
@@ -42,7 +40,7 @@ async function lose(admin: AdminState, wanted: 'kill' | 'clean' | 'pause', broke
   const node = context.cluster.nodes[broker % context.cluster.nodes.length]!;
   const how = wanted === 'clean' ? 'stop' : wanted === 'pause' && context.offers('pause') ? 'pause' : 'kill';
   if (wanted === 'pause' && how === 'kill') notePausesAsKills(context);
-  await beginFault(admin, async () => await (how === 'pause' ? brokers.resume(node) : brokers.start(node)));
+  await beginFault(admin);
   // Before 4.0, a coordinator of Apache Kafka does not wait until a deletion is replicated.
   const { offsets } = admin.clients;
   if (admin.hasReplicas) for (const [name, offset] of offsets) if (offset === -1n) offsets.delete(name);
@@ -77,20 +75,18 @@ async function alternateLeaders(admin: AdminState, epochs: number, pattern: numb
   )
     return;
   const isCut = context.offers('partition') && !cluster.linksCarryMetadata;
-  let pair: number[] = [];
-  const onBothLinks = async (action: 'cut' | 'mend'): Promise<void> => {
-    for (const [from, to] of isCut && pair.length === 2 ? [pair, pair.toReversed()] : [])
-      await cluster[action](from!, to!);
-  };
-  await beginFault(admin, async () => await onBothLinks('mend'));
+  await beginFault(admin);
+
   // The controller must reach both.
   const { controllerId, partitions } = await brokers.waitFor(brokers.topicChange('Metadata'), () =>
     viewOf(brokers, topic.settings.name),
   );
   const { replicas } = partitions[0]!;
   const third = replicas.find((node) => node === controllerId) ?? replicas[0]!;
-  pair = replicas.filter((node) => node !== third).slice(0, 2);
-  await onBothLinks('cut');
+  const pair = replicas.filter((node) => node !== third).slice(0, 2);
+  if (isCut && pair.length === 2) admin.cutLinks.push([pair[0]!, pair[1]!], [pair[1]!, pair[0]!]);
+  for (const link of admin.cutLinks) await cluster.cut(...link);
+
   for (let epoch = 0; epoch < epochs; epoch++) {
     const leader = pair[epoch % 2]!;
     await reassign(admin, topic, [leader, pair[1 - (epoch % 2)]!, third]);

@@ -45,13 +45,13 @@ const moves: readonly Api[] = ['AlterPartitionReassignments', 'AlterReplicaLogDi
 export async function checkInvariants(admin: AdminState): Promise<void> {
   const { brokers, context } = admin;
   for (const node of brokers.running) await untilNone(admin, async () => await describedAt(admin, node));
-  if (admin.repair === undefined) await checkUse(admin);
+  if (admin.brokers.isWhole) await checkUse(admin);
   const hold = (law: RequirementId): void => context.check(law, 'the cluster', 'as expected', 'as expected');
   const hasAccepted = (apis: readonly Api[]): boolean => apis.some((api) => admin.succeeded.get(api));
   if (hasAccepted(changes)) hold(laws.nothingElse);
   if (hasAccepted(changes) && admin.refused.size > 0) hold(laws.refused);
   if (admin.topics.some(({ isSuccessor, isUsed }) => isSuccessor && isUsed)) hold(laws.successor);
-  if (hasAccepted(moves) && admin.repair === undefined) hold(laws.converges);
+  if (hasAccepted(moves) && admin.brokers.isWhole) hold(laws.converges);
 }
 
 /**

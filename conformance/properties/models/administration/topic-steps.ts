@@ -64,7 +64,7 @@ const leftovers = oneOf('nothing', 'open', 'abort');
 async function remove(admin: AdminState, at: number, leaves: 'nothing' | 'open' | 'abort'): Promise<void> {
   const { clients } = admin;
   const slot = admin.slots[at]!;
-  const isHealthy = admin.repair === undefined && admin.hasRecovered;
+  const isHealthy = admin.brokers.isWhole && admin.hasRecovered;
   if (slot.topic?.isUsed && isHealthy && leaves !== 'nothing') {
     slot.topic.mayHaveOpenTransaction = true;
     showSent(admin.context, 'transaction', { topic: slot.name, end: leaves });
@@ -169,7 +169,7 @@ export const topicSteps: StepKinds<AdminState> = {
   commit: stepKind(2, { topic: topicField }, async (admin: AdminState, { topic: at }) => {
     const { topic } = admin.slots[at]!;
     admin.context.showAs();
-    if (topic?.isUsed && admin.repair === undefined) await admin.clients.commit(topic.logs[0]!.partition);
+    if (topic?.isUsed && admin.brokers.isWhole) await admin.clients.commit(topic.logs[0]!.partition);
   }),
   'delete-offset': operation(
     'OffsetDelete',
@@ -193,12 +193,12 @@ export const topicSteps: StepKinds<AdminState> = {
 
 /** Returns whether the request was accepted. */
 async function deleteOffsets(
-  { clients, brokers, repair, context }: AdminState,
+  { clients, brokers, context }: AdminState,
   api: 'OffsetDelete' | 'DeleteGroups',
   bodyOf: (groupId: string) => object,
 ): Promise<boolean> {
   const { group } = clients;
-  const node = repair === undefined ? await group?.find() : undefined;
+  const node = brokers.isWhole ? await group?.find() : undefined;
   if (node === undefined) return false;
   showSent(context, api, bodyOf(group!.key));
   const response = await brokers.call(node, api, bodyOf(group!.key));
