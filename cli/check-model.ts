@@ -224,7 +224,7 @@ async function perform(
     })
     .sort((a, b) => a.steps - b.steps)
     .map(({ text }) => text);
-  const ending = trace.fault?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
+  const ending = trace.error?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
   const problems = ending === undefined ? violations : [...violations, ending];
   const isUnchecked = problems.length === 0 && trace.observations.length === 0;
   const unchecked = isUnchecked

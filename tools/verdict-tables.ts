@@ -1,7 +1,7 @@
 /** Writes the tables of gaps, problems and excuses in docs/verdicts.md, from the tables that decide them. */
 import { problemKinds } from '../conformance/judging/problem.ts';
 import { gapRules } from '../conformance/judging/verdict/gap-rules.ts';
-import { excuses } from '../conformance/judging/verdict/problems/excuses.ts';
+import { excuses } from '../conformance/judging/verdict/problems/problems.ts';
 
 export const verdictsPath = 'docs/verdicts.md';
 

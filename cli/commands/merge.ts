@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
-import { faultIn, merged, type Part } from '../../conformance/reports/merge/merge.ts';
+import { merged, type Part, whyNotOneRun } from '../../conformance/reports/merge/merge.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
@@ -55,7 +55,7 @@ export const mergeCommand = (): Command =>
 function merge(paths: string[], { out, format, baseline }: MergeFlags): void {
   const parts = paths.map((path) => ({ path, report: readReport(path) }));
   const { invocation } = parts[0]!.report.header;
-  const fault = parts.length === 1 && invocation.shard === undefined ? undefined : faultIn(parts);
+  const fault = parts.length === 1 && invocation.shard === undefined ? undefined : whyNotOneRun(parts);
   if (fault !== undefined) throw new CommandError(exitCodes.badData, fault);
   if (paths.some((path) => resolve(path) === resolve(out)))
     throw new CommandError(exitCodes.usage, `--out ${out} is one of the reports: choose another folder.`);

@@ -6,11 +6,11 @@ import { Command } from 'commander';
 import { isOutcome } from '../../conformance/judging/problem.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { Change, State } from '../../conformance/judging/verdict/comparison.ts';
-import { failsAsExpected, openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
+import { failsAsExpected, openProblemsOf } from '../../conformance/judging/verdict/problems/problems.ts';
 import { patternOfCell } from '../../conformance/reports/client-cells.ts';
 import { byRequirement, countsText, titleOf } from '../../conformance/reports/diff/changes-text.ts';
 import { presentFailures } from '../../conformance/reports/diff/differences.ts';
-import { isRepeatable } from '../../conformance/reports/entries.ts';
+import { isRepeatable } from '../../conformance/reports/entry.ts';
 import { idOfFailure } from '../../conformance/reports/listed-failures.ts';
 import { listed, someOf } from '../../conformance/reports/phrases.ts';
 import {

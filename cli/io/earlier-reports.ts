@@ -16,9 +16,9 @@ import {
 import type { Header, NpmStart, Report } from '../../conformance/judging/report.ts';
 import type { CaseResult, CheckResult } from '../../conformance/judging/result.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
-import { coreFaults, playsFault } from '../../conformance/judging/verdict/core-faults.ts';
-import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
-import { withGaps, withRequiredGap } from '../../conformance/judging/verdict/result-gaps.ts';
+import { withGaps, withRequiredGap } from '../../conformance/judging/verdict/change-result.ts';
+import { coreFaults, injectsFault } from '../../conformance/judging/verdict/core-faults.ts';
+import { withProblems } from '../../conformance/judging/verdict/problems/problems.ts';
 import { withoutDerivedFields } from './stored-fields.ts';
 
 /** A result with the fields that earlier releases had in place of gaps, and then beside them. */
@@ -42,7 +42,7 @@ export function upgraded(earlier: Report): Report {
     )
     .map(withFormerGaps)
     .map(withFormerEvidence)
-    .map((result) => settled(result, report.header));
+    .map((result) => withProblems(result, report.header));
   const requirements = assess({ ...report, cases }).requirements.filter(
     ({ id, state }) => stored.has(id) || (id === readableResponse && state === 'covered-fail'),
   );
@@ -138,7 +138,7 @@ function withFormerEvidence(result: CaseResult): CaseResult {
   if (shown !== undefined) return result;
 
   const ofFailover = { effect: 'failover', faults: ['kill'] } as const;
-  const ofCore = coreFaults.find((fault) => playsFault(result, fault))?.shows;
+  const ofCore = coreFaults.find((fault) => injectsFault(result, fault))?.shows;
   const wanted = caseId === 'guarantees/killed-leader' ? ofFailover : ofCore;
   const assumed: Shown[] = kinds?.map((fault) => ({ effect: 'response', fault })) ?? [];
   if (wanted && ['pass', 'warn'].includes(result.verdict))

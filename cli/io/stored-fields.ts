@@ -9,7 +9,7 @@ import { type Baseline, type BaselineRow, emptyBaseline } from '../../conformanc
 import type { Explanation } from '../../conformance/judging/problem.ts';
 import type { Header, Report } from '../../conformance/judging/report.ts';
 import type { Attempt, CaseResult } from '../../conformance/judging/result.ts';
-import { nameOf } from '../../conformance/judging/verdict/comparison.ts';
+import { nameOf } from '../../conformance/judging/result.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { upgradedRow } from '../../conformance/reports/baseline/earlier-baselines.ts';
 import type { StoredResult } from '../../conformance/reports/result-fields.ts';

@@ -21,7 +21,7 @@ import {
   type Verdict,
   verdicts,
 } from '../../conformance/judging/result.ts';
-import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
+import { openProblemsOf } from '../../conformance/judging/verdict/problems/problems.ts';
 import { withOneRestart } from '../../conformance/judging/verdict/restart-result.ts';
 import { clientCases } from '../../conformance/other-subjects/client-cases/client-cases.ts';
 import { libraryCases } from '../../conformance/other-subjects/library-cases/library-cases.ts';

@@ -2,7 +2,7 @@
 
 import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
-import { problemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
+import { problemsOf } from '../../conformance/judging/verdict/problems/problems.ts';
 import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 
 export const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);

@@ -4,8 +4,8 @@ import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { selectingFlags } from '../../conformance/judging/verdict/assessment.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
-import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
-import type { Entry } from '../../conformance/reports/entries.ts';
+import { openProblemsOf } from '../../conformance/judging/verdict/problems/problems.ts';
+import type { Entry } from '../../conformance/reports/entry.ts';
 import { notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
   repeatCommand,

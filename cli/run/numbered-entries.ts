@@ -6,7 +6,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Header } from '../../conformance/judging/report.ts';
-import { type Entry, entriesOf } from '../../conformance/reports/entries.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import type { Entry } from '../../conformance/reports/entry.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readReportSoFar } from '../io/read-report.ts';
 import { reportFoldersOf, withoutRepeats } from './subject-reports.ts';

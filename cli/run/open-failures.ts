@@ -9,7 +9,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Report } from '../../conformance/judging/report.ts';
-import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
+import { withProblems } from '../../conformance/judging/verdict/problems/problems.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { storedReport } from '../../conformance/reports/result-fields.ts';
 import { repeatFolder, verifyCommandOf } from '../../conformance/runner/command-line.ts';
@@ -85,16 +85,16 @@ function storedIn(file: string): Report[] {
     const reports = [JSON.parse(readFileSync(file, 'utf8'))].flat() as Report[];
     return reports
       .filter((each) => each.header.tool.name === 'ktck' && each.summary && Array.isArray(each.cases))
-      .map(withProblems);
+      .map(withNewProblems);
   } catch {
     return [];
   }
 }
 
 /** Derives the problems of the tests in a stored report anew. */
-function withProblems(stored: Report): Report {
+function withNewProblems(stored: Report): Report {
   const report = withoutDerivedFields(stored);
-  return { ...report, cases: report.cases.map((result) => settled(result, report.header)) };
+  return { ...report, cases: report.cases.map((result) => withProblems(result, report.header)) };
 }
 
 /** Like `storedIn` for the report of a folder, with the results of runs that were killed. */
@@ -102,9 +102,9 @@ function storedSoFar(folder: string): Report | undefined {
   try {
     const [finished] = storedIn(join(folder, 'report.json'));
     const killed = finished ? undefined : readUnendedRun(join(folder, 'events.ndjson'));
-    const report = finished ?? (killed && withProblems(killed));
+    const report = finished ?? (killed && withNewProblems(killed));
     const rest = readRest(folder);
-    return report && withRest(report, rest && withProblems(rest));
+    return report && withRest(report, rest && withNewProblems(rest));
   } catch {
     return undefined;
   }

@@ -4,8 +4,8 @@
  * Shape   each run starts the subject anew. One report has them all, as attempts of their cases.
  */
 import { join } from 'node:path';
-import { type CaseResult, restartTest } from '../../conformance/judging/result.ts';
-import { nameOf, roundsBegun } from '../../conformance/judging/verdict/comparison.ts';
+import { type CaseResult, nameOf, restartTest } from '../../conformance/judging/result.ts';
+import { roundsBegun } from '../../conformance/judging/verdict/comparison.ts';
 import { resultAcrossRuns } from '../../conformance/judging/verdict/result-of.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import { type Verification, verificationOf } from '../../conformance/reports/verification.ts';

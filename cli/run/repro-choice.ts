@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
-import { nameOf } from '../../conformance/judging/verdict/comparison.ts';
+import { nameOf } from '../../conformance/judging/result.ts';
 import { BadSelection } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { readReport } from '../io/read-report.ts';

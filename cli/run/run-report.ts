@@ -11,7 +11,7 @@ import type { Baseline } from '../../conformance/judging/baseline.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import type { Header, Report, Summary } from '../../conformance/judging/report.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
-import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
+import { withProblems } from '../../conformance/judging/verdict/problems/problems.ts';
 import { isListed, repetitionsOf } from '../../conformance/reports/baseline/repetitions.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import type { EarlyFailures } from '../../conformance/reports/early-failures.ts';
@@ -70,7 +70,7 @@ export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'addres
 /** Writes the end of a report. */
 function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, header?: Header): SubjectRun {
   const { leftovers, notRun, leftOut, stoppedEarly } = outcome;
-  const results = outcome.results.map((result) => settled(result, header));
+  const results = outcome.results.map((result) => withProblems(result, header));
   const clients = cellsOf(results) ?? outcome.clients;
   const run = { header, summary: { notRun, leftOut }, footer: { stoppedEarly } };
   const counted = {
@@ -178,7 +178,7 @@ export class RunReport {
 
   readonly failing = (attempt: CaseResult): void => {
     this.keepFailure(attempt);
-    const result = settled(attempt, this.#header);
+    const result = withProblems(attempt, this.#header);
     this.#request.progress.failing(result);
     this.#request.early?.failed(result, this.#header);
   };
@@ -186,7 +186,7 @@ export class RunReport {
   readonly failedOnce = (attempt: CaseResult): void => {
     if (!this.#failing.has(caseName(attempt.caseId, attempt.axes))) this.keepFailure(attempt);
     this.#request.progress.tally.awaitsRetry(caseName(attempt.caseId, attempt.axes));
-    this.#request.early?.failedOnce(settled(attempt, this.#header));
+    this.#request.early?.failedOnce(withProblems(attempt, this.#header));
   };
 
   /** Stores a failure whose test has no result yet, so that no ending of the run loses it. */

@@ -8,7 +8,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { failsRun } from '../../conformance/judging/problem.ts';
-import { openProblemsOf } from '../../conformance/judging/verdict/problems/settle.ts';
+import { openProblemsOf } from '../../conformance/judging/verdict/problems/problems.ts';
 import { shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
 import {
   type Model,

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { digest } from '../../conformance/driver/chance.ts';
 import type { Header, Report } from '../../conformance/judging/report.ts';
 import { type CaseResult, restartTest } from '../../conformance/judging/result.ts';
-import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
+import { withProblems } from '../../conformance/judging/verdict/problems/problems.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { isUnsettled, testNameOf, withEarlier } from './joined-results.ts';
@@ -86,7 +86,7 @@ export function withRest(earlier: Report, rest: Report | undefined): Report {
   };
   const { footer } = rest;
   const { leftovers, clients } = both;
-  const results = both.results.map((result) => settled(result, header));
+  const results = both.results.map((result) => withProblems(result, header));
   const summary = {
     ...summarise(results, leftovers, false, { header, footer }),
     ...(clients && { clients }),

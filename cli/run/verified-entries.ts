@@ -7,7 +7,8 @@
 import { existsSync } from 'node:fs';
 import type { Header, Report } from '../../conformance/judging/report.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
-import { type Entry, entriesOf } from '../../conformance/reports/entries.ts';
+import { entriesOf } from '../../conformance/reports/entries.ts';
+import type { Entry } from '../../conformance/reports/entry.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';

@@ -7,7 +7,6 @@
 
 import { join } from 'node:path';
 import { saveFile } from '../../conformance/reports/own-files.ts';
-import { spaceTimeDiagram } from '../../reference/simulation/diagram.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
 import schema from '../../spec/schemas/simulation.schema.json' with { type: 'json' };
@@ -15,6 +14,7 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { checked, contentOf } from '../io/schema-check.ts';
 import { readText } from '../io/text-input.ts';
 import { makeDirectories } from '../run/report-folder.ts';
+import { spaceTimeDiagram } from './diagram.ts';
 
 export interface SavedSimulation {
   readonly schemaVersion: 1;

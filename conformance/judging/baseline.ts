@@ -14,7 +14,7 @@ import {
   isOutcome,
   type Problem,
 } from './problem.ts';
-import { type CaseResult, caseName, idOf } from './result.ts';
+import { type CaseResult, idOf, nameOf } from './result.ts';
 
 /** One known problem: of a requirement, an outcome or an API. */
 export interface BaselineRow extends Explanation, Omit<Identity, 'harm'> {
@@ -53,7 +53,7 @@ export interface Listable extends Pick<CaseResult, 'isDrawn' | 'writers'> {
 
 export const listable = (result: CaseResult): Listable => ({
   ...result,
-  name: caseName(result.caseId, result.axes),
+  name: nameOf(result),
 });
 
 /** Returns the requirement, the outcome or the API of a row. */

@@ -111,7 +111,7 @@ export interface CheckResult {
   readonly disputes?: string;
   /** The state was absent for all the time that it is granted, while all nodes answered promptly. */
   readonly isStall?: true;
-  /** A successful retry clears this failure; see verdict/rule.ts. */
+  /** A successful retry clears this failure; see verdict/retry-rule.ts. */
   readonly isTransient?: true;
   /** Why the check does not count. Its verdict is `untestable` or `inconclusive`. */
   readonly excusedBy?: Excuse;
@@ -248,7 +248,7 @@ export interface CaseResult {
   readonly verdict: Verdict;
   /** The verdict in the report whose evidence was judged again. */
   readonly verdictBefore?: Verdict;
-  /** What has gone wrong, with its excuses. Only verdict/problems/settle.ts writes it, and does so last. */
+  /** What has gone wrong, with its excuses. Only verdict/problems/problems.ts writes it, and does so last. */
   readonly problems?: readonly Problem[];
   /** The recorded fault of the tested release that explains every failed check, alone or with others. */
   readonly knownFault?: KnownBug;
@@ -330,6 +330,10 @@ export function caseName(caseId: string, axes: CaseResult['axes']): string {
     .map(([name, value]) => `${name}=${value}`);
   return values.length === 0 ? caseId : `${caseId}[${values.join(',')}]`;
 }
+
+/** Returns the name of a test: its case id with its parameter values. */
+export const nameOf = ({ caseId, axes }: Pick<CaseResult, 'caseId' | 'axes'>): string =>
+  caseName(caseId, axes);
 
 /** The id of the test that restarts the clusters with the data that the other tests have left on them. */
 export const restartTest = 'restart/after-tests';

@@ -2,7 +2,7 @@
 
 import { attemptCounts, isIntermittent, isNoteworthy } from '../judging/attempts.ts';
 import type { Attempt, CaseResult } from '../judging/result.ts';
-import { caseName } from '../judging/result.ts';
+import { nameOf } from '../judging/result.ts';
 import { isFlaky, verdictWords } from './verdict-words.ts';
 
 /** Says how often a case has failed, such as `1 of 2 attempts`, if it has also passed. */
@@ -42,5 +42,5 @@ export const repeatedTitle = 'Flaky tests, which passed on a retry';
 export const repeatedPasses = (results: readonly CaseResult[]): { caseId: string; text: string }[] =>
   results.filter(isFlaky).map((result) => ({
     caseId: result.caseId,
-    text: `${caseName(result.caseId, result.axes)}. ${otherAttemptLines(result).join('. ')}`,
+    text: `${nameOf(result)}. ${otherAttemptLines(result).join('. ')}`,
   }));

@@ -9,7 +9,7 @@ import { boundaryFaults } from '../driver/subject/boundary-faults.ts';
 import { totalReadBack } from '../judging/attempts.ts';
 import type { ReadBack } from '../judging/result.ts';
 import { checkedState } from '../judging/verdict/case-outcomes.ts';
-import { failsAsExpected } from '../judging/verdict/problems/settle.ts';
+import { failsAsExpected } from '../judging/verdict/problems/problems.ts';
 import type { EntrySource } from './entries.ts';
 import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
 import { awaitsData } from './open-waits.ts';

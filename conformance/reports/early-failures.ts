@@ -3,9 +3,10 @@
  * With `--verbose` it also prints each failure as soon as it is known, and a line for a failed first attempt
  * or a late wait, because their verdicts can be minutes away.
  */
+
 import { failedChecks, isGone } from '../judging/attempts.ts';
 import type { Header, OpenWait } from '../judging/report.ts';
-import { type CaseResult, caseName } from '../judging/result.ts';
+import { type CaseResult, nameOf } from '../judging/result.ts';
 import { reasonOf } from './attempts-text.ts';
 import { entriesOf } from './entries.ts';
 import { failuresOf, isLoss } from './failures.ts';
@@ -15,8 +16,6 @@ import { unnumberedText } from './terminal-failures.ts';
 import { outcomeOf } from './verdict-words.ts';
 
 const mostCharacters = 240;
-
-const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 export class EarlyFailures {
   readonly #screen: Screen;
@@ -32,7 +31,7 @@ export class EarlyFailures {
   failed(result: CaseResult, header?: Header): void {
     if (outcomeOf(result) !== 'failed') return;
 
-    const test = testNameOf(result);
+    const test = nameOf(result);
     const loss = failuresOf(result).find(isLoss);
     if (loss && this.#isFirst('loss')) this.#progress.note(`Lost data in ${test}: ${loss.requirement}`);
     if (isGone(result) && this.#isFirst('crash')) this.#progress.note(`A crash or hang in ${test}`);
@@ -52,7 +51,7 @@ export class EarlyFailures {
   failedOnce(attempt: CaseResult): void {
     const causes = failedChecks(attempt).map(({ req }) => req);
     if (outcomeOf(attempt) === 'failed' && this.#isFirst(`attempt ${attempt.verdict} ${causes}`))
-      this.#detail(`Attempt ${attempt.attempt} failed: ${testNameOf(attempt)}: ${reasonOf(attempt)}`);
+      this.#detail(`Attempt ${attempt.attempt} failed: ${nameOf(attempt)}: ${reasonOf(attempt)}`);
   }
 
   /** Prints a line for a late wait with `--verbose`, once for its requirements. */

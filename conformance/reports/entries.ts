@@ -1,95 +1,41 @@
 /**
- * The failures of a run, grouped by cause and sorted, for the terminal, the page and the summary in Markdown.
+ * Groups the failures of a run into the entries of its report: one for each cause, the worst first.
+ *
+ * One bug in a broker can fail hundreds of tests, and an unfinished broker has dozens of bugs. A list of
+ * failed tests would bury the one lost record among them. So the terminal, the HTML report and the Markdown
+ * summary all show this list of causes. It decides no verdict and no exit code.
+ *
+ *     test  failure                                        entry
+ *     A     Produce returns a wrong offset ────────────┬─▶ 2) wrong offsets, in two tests
+ *     A     a Fetch at that offset gets another record ┤
+ *     B     Produce returns a wrong offset ────────────┘
+ *     C     a record is lost after a kill ───────────────▶ 1) lost records
+ *
+ * The invariant is: a milder failure never hides a worse one, and a failure that the baseline lists never
+ * hides a new one. Failures are joined only on evidence of one bug. In doubt, one bug gets two entries.
+ *
+ * The code groups and sorts by fields, and never by the text of a label or a reason. Texts differ between
+ * cases and between releases of ktck, and a stored report must give the same list later. The kinds of values,
+ * the clauses and the triggers that checks state are model-labelled.
  */
-
 import type { Feature } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
-import type { Harm } from '../judging/problem.ts';
-import type { ClientCell, Header, Suggestion, Summary } from '../judging/report.ts';
+import type { Header, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { brokenFeatures } from '../judging/verdict/first-tests.ts';
-import { harms } from '../judging/verdict/problems/problems.ts';
-import { failsAsExpected, unacceptedWaits } from '../judging/verdict/problems/settle.ts';
+import { failsAsExpected, unacceptedWaits } from '../judging/verdict/problems/problems.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
-import { lacksText } from './causes.ts';
-import {
-  type Failure,
-  failuresOf,
-  failuresOfCell,
-  harmsAcknowledged,
-  isLoss,
-  isWrongData,
-  severityOf,
-} from './failures.ts';
-import { groupedByCause } from './follow-ups.ts';
-import { signatureLines } from './known-bugs.ts';
+import { type Entry, entryOf, isRepeatable, type Unranked } from './entry.ts';
+import { type Failure, failuresOf, failuresOfCell, isLoss, isWrongData, severityOf } from './failures.ts';
 import { withListed } from './listed-failures.ts';
-import { unreadKey, withOpenWaits } from './open-waits.ts';
-import { diagnose } from './suggestions/suggestion.ts';
+import { withOpenWaits } from './open-waits.ts';
+import { byKeys } from './order.ts';
+import { representativesIn } from './same-contradiction.ts';
+import { sameRefusalsIn } from './same-error.ts';
 
-/** Failures with one cause, and the simplest of them as the example. */
-export interface Entry
-  extends Pick<
-    Failure,
-    | 'verdict'
-    | 'trigger'
-    | 'consequence'
-    | 'found'
-    | 'frequency'
-    | 'exchange'
-    | 'call'
-    | 'account'
-    | 'timeline'
-    | 'facts'
-    | 'rule'
-    | 'hint'
-    | 'comesAfter'
-  > {
-  /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
-  readonly requirement?: string;
-  readonly title: string;
-  /** What the example does to an application, in the words of a baseline. */
-  readonly harm: Harm;
-  readonly suggestion: Suggestion | undefined;
-  /** The number of failed tests. */
-  readonly failures: number;
-  /**
-   * That of the example first, then by their failures. Each has the axis values of a result that shows it.
-   */
-  readonly cases: readonly {
-    readonly id: string;
-    readonly axes: CaseResult['axes'];
-    readonly failures: number;
-  }[];
-  /** The cells of the table of clients that it breaks. */
-  readonly cells: readonly ClientCell[];
-  /** Other requirements whose failures follow from it. */
-  readonly followers: readonly string[];
-  /** All its failures, each with its requirement and its test. */
-  readonly members: readonly Failure[];
-  /** Whether a correct application can miss records or get wrong ones. */
-  readonly showsWrongData: boolean;
-  /** Whether acknowledged data is lost or wrong, or was still unread when the time ended. */
-  readonly harmsAcknowledged: boolean;
-  /** A sentence for each known bug of Apache Kafka whose signature it has. */
-  readonly knownBugs: readonly string[];
-  /** Whether the baseline has all its failures. */
-  readonly isListed: boolean;
-  /** Its place in the list, from 1. */
-  readonly number: number;
-  /** Its requirement, or else its number. */
-  readonly name: string;
-  /** The failure that is best to repeat; absent if only emulated clients fail. */
-  readonly sample: (Failure & { readonly result: CaseResult }) | undefined;
-  /** Says whether it is fixed. Reports of earlier releases lack it. */
-  readonly command: string | undefined;
-}
-
-type Unranked = Omit<Entry, 'number' | 'name' | 'command'>;
-
-/** What entries are made from. */
+/** The parts of a report from which its entries are made. */
 export interface EntrySource {
   readonly cases: readonly CaseResult[];
   readonly header?: {
@@ -101,89 +47,50 @@ export interface EntrySource {
   readonly summary?: Pick<Summary, 'clients' | 'leftOut' | 'notRun'>;
 }
 
-/** Whether `ktck verify` can repeat the entry. An open wait has no result to repeat. */
-export const isRepeatable = ({ cases, cells }: Pick<Entry, 'cases' | 'cells'>): boolean =>
-  cases.length + cells.length > 0;
+/** Returns the entries of a report, the worst first. */
+export function entriesOf(report: EntrySource): Entry[] {
+  const { cases, header } = report;
 
-/** Groups the failures of a report by their causes into entries, worst first. */
-export function entriesOf({ cases, header, summary }: EntrySource): Entry[] {
-  const cells = summary?.clients ?? [];
-  const ofCases = cases.filter((result) => !failsAsExpected(result)).flatMap(failuresOf);
-  const failures = underOwnRules([
-    // The other cells have failed cases.
-    ...cells.filter((cell) => cell.lacks || !cell.case).flatMap(failuresOfCell),
-    ...withOpenWaits(ofCases, unacceptedWaits(summary?.leftOut?.openWaits, header)),
-  ]);
-  const broken = brokenFeatures(cases);
-  const byCause = groupedByCause(withListed(withUnreadableApart(failures), cases, header?.baseline?.content));
+  // Collect the failures. Each has a key, which is usually the requirement that it violates (1).
+  const keyed = withUnreadableApart(underOwnRules(failuresIn(report)));
+
+  // Mark those that the baseline lists, so that they take in no new failure.
+  const failures = withListed(keyed, cases, header?.baseline?.content);
+
+  // Failures with the same key form a group. One that follows from another failure joins that group (2).
+  const groups = groupedByCause(failures);
+
+  // Describe each group by its simplest example.
   const violatedAlone = new Set(
     failures.flatMap(({ requirement = [], followUpOf }) => (followUpOf ? [] : requirement)),
   );
-  const entries = [...byCause].map(([key, group]) =>
+  const entries = [...groups].map(([key, group]) =>
     entryOf(key, group, violatedAlone, header?.subject.claims),
   );
-  return entries.sort(worstFirst(broken)).map((entry, at, all) => {
-    const isFirst = all.findIndex(({ requirement }) => requirement === entry.requirement) === at;
-    const name = (isFirst && entry.requirement) || String(at + 1);
-    return {
-      ...entry,
-      number: at + 1,
-      name,
-      command: isRepeatable(entry)
-        ? verifyCommandOf(name, header?.subject.address, header?.invocation)
-        : undefined,
-    };
-  });
+
+  // Sort them by their harm to an application, and number them (3).
+  return numbered(entries.sort(worstFirst(brokenFeatures(cases))), header);
 }
 
-/** Whether the loss of a node triggers a failure that an application notices, such as a stall. */
-const followsNodeLoss = ({ trigger, consequence }: Unranked): boolean =>
-  trigger === 'node-loss' && consequence !== undefined && !isHarmless(consequence);
+// ── 1. Each failure gets a key ──
 
 /**
- * Ranks an entry by its severity. Of requests that should have been refused, those that can damage data come
- * first, whatever it takes to send them.
+ * Collects the failures of the tests, of the clients that lack an API, and of the waits that the end of the
+ * run has cut off. A test that has only known failures gives none.
  */
-function rankOf(entry: Unranked): number {
-  if (entry.consequence !== 'accepted') return severityOf(entry);
-  const isOfData = requirements[entry.requirement as RequirementId]?.harm === 'data';
-  return severityOf({ ...entry, trigger: isOfData ? 'fault' : 'invalid' });
-}
-
-/**
- * Returns the comparator for entries. Lost records come first, then other harm to acknowledged data, missing
- * features, wrong data, crashes, other harm after the loss of a node, what breaks the most clients, and the
- * rest by severity; warnings and known failures come last. A bug in ktck puts everything else in doubt, and
- * so precedes it.
- */
-function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
-  // A feature that only accepts too much still works for a correct client.
-  const firstTestOf = ({ cases, consequence }: Unranked): number =>
-    [...broken, undefined].findIndex(
-      (each) => !each || (consequence !== 'accepted' && cases.some(({ id }) => id === each.firstTest?.case)),
-    );
-  const keys: ((entry: Unranked) => number | boolean)[] = [
-    ({ verdict }) => verdict !== 'kit-fault',
-    ({ isListed }) => isListed,
-    ({ verdict }) => verdict === 'warn',
-    (entry) => !isLoss(entry),
-    (entry) => !entry.harmsAcknowledged,
-    firstTestOf,
-    ({ showsWrongData }) => !showsWrongData,
-    ({ verdict }) => verdict !== 'crash',
-    (entry) => !followsNodeLoss(entry),
-    ({ cells }) => -cells.length,
-    rankOf,
-    ({ call }) => call?.steps ?? 0,
-    ({ failures }) => -failures,
+function failuresIn({ cases, header, summary }: EntrySource): Failure[] {
+  const ofTests = cases.filter((result) => !failsAsExpected(result)).flatMap(failuresOf);
+  const cellsWithoutFailedTest = (summary?.clients ?? []).filter((cell) => cell.lacks || !cell.case);
+  return [
+    ...cellsWithoutFailedTest.flatMap(failuresOfCell),
+    ...withOpenWaits(ofTests, unacceptedWaits(summary?.leftOut?.openWaits, header)),
   ];
-  return (a, b) => keys.map((key) => Number(key(a)) - Number(key(b))).find(Boolean) ?? 0;
 }
 
 /**
- * Moves a refusal or a missing response under its requirement, if only the cases of that requirement have met
- * it. An unreadable response keeps its own key. PIPE-011 holds for every request, so it joins no different
- * causes.
+ * A request that gets an error or no response has a key such as `Fetch is not answered`, because any test can
+ * meet that. If only the tests of one requirement have met it, this moves it under that requirement. An
+ * unreadable response keeps its own key. So do several causes under PIPE-011, which holds for every request.
  */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
@@ -209,140 +116,130 @@ function withUnreadableApart(failures: readonly Failure[]): Failure[] {
   );
 }
 
-const requirementsIn = (failures: readonly Failure[]): string[] => [
-  ...new Set(
-    failures.flatMap(({ requirement = [], alsoViolates = [] }) => [requirement, alsoViolates].flat()),
-  ),
-];
+// ── 2. Failures with one cause are joined ──
 
 /**
- * Builds the entry for the failures with one cause. It does not name a follow-up whose requirement is also
- * violated without an earlier failure, because that violation has its own place in the list.
+ * The requirement to elect a new leader. Its violation explains records that are unreadable for lack of one.
  */
-function entryOf(
-  key: string,
-  group: readonly Failure[],
-  violatedAlone: ReadonlySet<string>,
-  claims: Header['subject']['claims'] | undefined,
-): Unranked {
-  const isListed = group.every((failure) => failure.isListed);
-  const open = group.filter((failure) => isListed || !failure.isListed);
-  const own = open.filter((failure) => failure.key === key && failure.followUpOf === undefined);
-  const shown = own.length > 0 ? own : open;
-  const example = exampleOf(shown);
-  const { verdict, trigger, consequence, found, frequency, exchange, account, title, heading } = example;
-  const cells = [
-    ...new Map(group.flatMap(({ cell }) => (cell ? [[cell.case ?? cell, cell] as const] : []))).values(),
-  ];
-  const cases = casesOf(group, example);
-  const named = group.filter((each) => !each.followUpOf || !violatedAlone.has(each.requirement ?? ''));
-  const isApart = example.symptom !== undefined || example.isUnreadable;
-  const requirement = isApart ? example.requirement : requirementsIn(group).find((id) => id === key);
-  const ofSameTest = example.result ? failuresOf(example.result) : [];
-  const lacks = cells.flatMap((cell) => cell.lacks ?? []);
-  return {
-    verdict,
-    ...(requirement === undefined ? {} : { requirement }),
-    title: heading ?? requirements[requirement as RequirementId]?.title ?? title ?? key,
-    harm: example.harm ?? (consequence ? harms[consequence] : 'undecided'),
-    failures: cases.reduce((sum, { failures }) => sum + failures, 0),
-    cases,
-    cells,
-    members: group,
-    followers: requirementsIn(named)
-      .filter((id) => id !== requirement)
-      .sort(),
-    trigger,
-    ...(consequence && { consequence }),
-    found: new Set(lacks).size > 1 ? 'APIs or versions that clients need are not advertised' : found,
-    frequency,
-    exchange,
-    call: example.call,
-    comesAfter: example.comesAfter,
-    account,
-    timeline: example.timeline,
-    ...diagnose({ ...example, requirement: requirement ?? example.awaited }, ofSameTest, claims),
-    rule: example.rule,
-    hint: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}.` : example.hint,
-    knownBugs: [
-      ...new Set(
-        group.flatMap((each) =>
-          each.result && each.requirement ? signatureLines(each.result, each.requirement) : [],
-        ),
-      ),
-    ],
-    isListed,
-    showsWrongData: own.some(isWrongData),
-    harmsAcknowledged: key === unreadKey || open.some(harmsAcknowledged),
-    sample: sampleOf(shown),
+const failover: RequirementId = 'GUA-013';
+
+/**
+ * The requirement to keep a topic. Its violation explains whatever else its test has seen after the fault.
+ */
+const lostTopic: RequirementId = 'ACK-001';
+
+/**
+ * Groups the failures by the key of their entry. A failure joins the entry of its cause, if there is evidence
+ * for one. That it came later in the same test is no evidence.
+ */
+function groupedByCause(failures: readonly Failure[]): Map<string, Failure[]> {
+  const firsts = failures.filter(({ followUpOf }) => followUpOf === undefined);
+  const byKey = Map.groupBy(firsts, ({ key }) => key);
+  const byResult = Map.groupBy(firsts, ({ result }) => result);
+  const byValue = Map.groupBy(firsts, wrongValueOf);
+  const withSameContradiction = representativesIn(firsts);
+  const sameRefusalsAs = sameRefusalsIn(firsts);
+
+  const inTest = ({ result }: Failure, id: string | undefined): Failure[] =>
+    (byResult.get(result) ?? []).filter(({ requirement }) => id !== undefined && requirement === id);
+  const worstWithValue = (failure: Failure): Failure[] => {
+    const value = wrongValueOf(failure);
+    const same = (value !== undefined && byValue.get(value)) || [];
+    if (!same.some(({ isWrongResponse }) => isWrongResponse)) return [];
+    return same.toSorted((a, b) => severityOf(a) - severityOf(b)).slice(0, 1);
   };
+  const otherCauses = (failure: Failure): Failure[] => [
+    ...((failure.isLeaderless && byKey.get(failover)) || []),
+    ...(failure.trigger === 'node-loss' ? inTest(failure, lostTopic) : []),
+    // The requirement that defines the wrong value is violated too.
+    ...(byKey.get(failure.definedBy ?? '') ?? []).filter((each) => isNoMilder(each, failure)),
+    // Another test has got the same wrong value, or the same error, from the same API.
+    ...worstWithValue(failure),
+    ...sameRefusalsAs(failure),
+  ];
+
+  // The cause is an earlier failure of the same test, a failure whose log is wrong in the same way, or one of
+  // the causes above. It may have a cause in turn.
+  const rootOf = (failure: Failure, seen: readonly string[]): string => {
+    const cause = inTest(failure, failure.followUpOf)
+      .concat(withSameContradiction(failure) ?? otherCauses(failure))
+      .find(({ key, isListed }) => !seen.includes(key) && (!isListed || failure.isListed));
+    return cause ? rootOf(cause, [...seen, cause.key]) : failure.key;
+  };
+  return Map.groupBy(failures, (failure) => rootOf(failure, failure.followUpOf ? [] : [failure.key]));
 }
 
 /**
- * Chooses the failure that `ktck verify` repeats: the quickest of the worst, if possible one that does not
- * depend on chance.
+ * Returns a key for the wrong value in a failure's response. An error code has none, because it has many
+ * causes; nor has a loss, which always has its own entry.
  */
-function sampleOf(failures: readonly Failure[]): Entry['sample'] {
-  const byChance = ({ frequency, result }: Failure): number =>
-    Number(frequency !== undefined || result?.isDrawn === true);
-  return failures
-    .flatMap(({ result, ...failure }) => (result ? [{ ...failure, result }] : []))
-    .sort(
-      (a, b) =>
-        severityOf(a) - severityOf(b) ||
-        byChance(a) - byChance(b) ||
-        needsFault(a) - needsFault(b) ||
-        a.result.durationMs - b.result.durationMs,
-    )[0];
+function wrongValueOf(failure: Failure): string | undefined {
+  const { api, valueKey, error } = failure.exchange ?? {};
+  return valueKey === undefined || error !== undefined || isLoss(failure) ? undefined : `${api} ${valueKey}`;
 }
 
-/** Returns 1 if ordinary traffic does not trigger the failure, and otherwise 0, for sorting. */
-const needsFault = ({ trigger }: Failure): number => Number(trigger !== 'ordinary');
-
-/**
- * Returns 1 if the case is about another requirement than the failure, for sorting. A case is about its first
- * requirement.
- */
-const isIncidental = ({ result, requirement }: Failure): number => Number(result?.reqs[0] !== requirement);
-
-/**
- * Orders failures by how simple they are to understand. An emulated client is simpler than a case, and a case
- * with few requirements simpler than a drawn one.
- */
-const simplerFirst = (a: Failure, b: Failure): number =>
-  needsFault(a) - needsFault(b) ||
-  Number(!!a.comesAfter) - Number(!!b.comesAfter) ||
-  Number(!a.cell) - Number(!b.cell) ||
-  Number(a.result?.isDrawn ?? false) - Number(b.result?.isDrawn ?? false) ||
-  (a.call?.steps ?? 0) - (b.call?.steps ?? 0) ||
-  isIncidental(a) - isIncidental(b) ||
-  (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
-
-/**
- * Chooses the failure that an entry shows: the simplest of the worst. Only wrong data is more telling than a
- * response whose wrong field is known.
- */
-function exampleOf(failures: readonly Failure[]): Failure {
-  const violations = failures.filter(({ verdict }) => verdict !== 'warn');
-  const sorted = (violations.length > 0 ? violations : failures).toSorted(
-    (a, b) => severityOf(a) - severityOf(b) || simplerFirst(a, b),
-  );
-  const wrongField = sorted.find((each) => each.isWrongResponse && !isHarmless(each.consequence));
-  return (
-    sorted.find(isLoss) ??
-    sorted.find(({ isWrongLog }) => isWrongLog) ??
-    sorted.find(isWrongData) ??
-    wrongField ??
-    sorted[0]!
-  );
+/** Whether the entry of `cause` may take in `follower` without hiding something worse. */
+function isNoMilder(cause: Failure, follower: Failure): boolean {
+  if (cause.trigger === 'invalid' && follower.trigger !== 'invalid') return false;
+  if (isWrongData(follower) && !isWrongData(cause))
+    return follower.consequence === 'offset' && !!cause.isWrongResponse;
+  if (severityOf(cause) > severityOf(follower)) return false;
+  return !isHarmless(cause.consequence) || cause.consequence === follower.consequence;
 }
 
-/** Lists the cases of a group with their numbers of failed tests, that of the example first. */
-function casesOf(group: readonly Failure[], example: Failure): Entry['cases'] {
-  const results = [...new Set([example, ...group].flatMap(({ result }) => result ?? []))];
-  return [...Map.groupBy(results, ({ caseId }) => caseId)]
-    .map(([id, own]) => ({ id, axes: own[0]!.axes, failures: own.length }))
-    .sort(
-      (a, b) => Number(b.id === example.caseId) - Number(a.id === example.caseId) || b.failures - a.failures,
+// ── 3. The worst entry comes first ──
+
+/**
+ * Returns the comparator for entries. Lost records come first, then other harm to acknowledged data, missing
+ * features, wrong data, crashes, other harm after the loss of a node, what breaks the most clients, and the
+ * rest by severity; warnings and known failures come last. A bug in ktck puts everything else in doubt, and
+ * so precedes it.
+ */
+function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
+  // A feature that only accepts too much still works for a correct client.
+  const firstTestOf = ({ cases, consequence }: Unranked): number =>
+    [...broken, undefined].findIndex(
+      (each) => !each || (consequence !== 'accepted' && cases.some(({ id }) => id === each.firstTest?.case)),
     );
+  return byKeys<Unranked>([
+    ({ verdict }) => verdict !== 'kit-fault',
+    ({ isListed }) => isListed,
+    ({ verdict }) => verdict === 'warn',
+    (entry) => !isLoss(entry),
+    (entry) => !entry.harmsAcknowledged,
+    firstTestOf,
+    ({ showsWrongData }) => !showsWrongData,
+    ({ verdict }) => verdict !== 'crash',
+    (entry) => !followsNodeLoss(entry),
+    ({ cells }) => -cells.length,
+    rankOf,
+    ({ call }) => call?.steps ?? 0,
+    ({ failures }) => -failures,
+  ]);
+}
+
+/** Whether the loss of a node triggers a failure that an application notices, such as a stall. */
+const followsNodeLoss = ({ trigger, consequence }: Unranked): boolean =>
+  trigger === 'node-loss' && consequence !== undefined && !isHarmless(consequence);
+
+/**
+ * Ranks an entry by its severity. Of requests that should have been refused, those that can damage data come
+ * first, whatever it takes to send them.
+ */
+function rankOf(entry: Unranked): number {
+  if (entry.consequence !== 'accepted') return severityOf(entry);
+  const isOfData = requirements[entry.requirement as RequirementId]?.harm === 'data';
+  return severityOf({ ...entry, trigger: isOfData ? 'fault' : 'invalid' });
+}
+
+/** Gives the sorted entries their numbers, their names, and the commands that check whether they are fixed. */
+function numbered(entries: readonly Unranked[], header: EntrySource['header']): Entry[] {
+  return entries.map((entry, at) => {
+    const isFirst = entries.findIndex(({ requirement }) => requirement === entry.requirement) === at;
+    const name = (isFirst && entry.requirement) || String(at + 1);
+    const command = isRepeatable(entry)
+      ? verifyCommandOf(name, header?.subject.address, header?.invocation)
+      : undefined;
+    return { ...entry, number: at + 1, name, command };
+  });
 }

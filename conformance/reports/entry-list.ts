@@ -2,7 +2,7 @@
 
 import type { ListedEntry } from '../judging/report.ts';
 import { harmless } from '../wire/harmless.ts';
-import type { Entry } from './entries.ts';
+import type { Entry } from './entry.ts';
 import { counted } from './phrases.ts';
 import { verdictWords } from './verdict-words.ts';
 

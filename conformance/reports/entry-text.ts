@@ -11,7 +11,7 @@ import type { ClientCell } from '../judging/report.ts';
 import { caseName, type Exchange } from '../judging/result.ts';
 import type { Account } from '../judging/timeline/account.ts';
 import { type FactName, factNames } from '../judging/timeline/facts.ts';
-import type { Entry } from './entries.ts';
+import type { Entry } from './entry.ts';
 import { counted, listed, someOf } from './phrases.ts';
 
 export interface EntryLine {

@@ -2,7 +2,7 @@
 
 import type { Report } from '../judging/report.ts';
 import { testsToRepeat } from '../judging/result.ts';
-import { openProblemsOf } from '../judging/verdict/problems/settle.ts';
+import { openProblemsOf } from '../judging/verdict/problems/problems.ts';
 
 /** Returns the names of the failed tests, which are patterns of `--select`. */
 export const failedCases = ({ cases }: Pick<Report, 'cases'>): string[] => [

@@ -5,7 +5,7 @@
 import type { Difference, RecordCounts } from '../driver/checks/difference.ts';
 import { statementOfQuestion } from '../judging/diagnosis/check-names.ts';
 import type { CheckResult } from '../judging/result.ts';
-import { isOfChecker } from '../judging/verdict/data.ts';
+import { isOfChecker } from '../judging/verdict/data-checks.ts';
 import { bugOfTheClient } from '../other-subjects/client-cases/expect-none.ts';
 import { theApplication } from '../testkit/emulated-clients/client-features.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Report } from '../judging/report.ts';
 import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';
-import { isKnown, problemsOf } from '../judging/verdict/problems/settle.ts';
+import { isKnown, problemsOf } from '../judging/verdict/problems/problems.ts';
 import { durabilityOfReport } from './derived-facts.ts';
 import { nothingTestedText } from './not-run.ts';
 import { counted, listed } from './phrases.ts';

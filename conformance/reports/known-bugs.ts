@@ -3,7 +3,7 @@
 import type { Header } from '../judging/report.ts';
 import type { CaseResult, KnownBug } from '../judging/result.ts';
 import { bugsMatching, bugsShownBy } from '../judging/verdict/known-bugs.ts';
-import { settled } from '../judging/verdict/problems/settle.ts';
+import { withProblems } from '../judging/verdict/problems/problems.ts';
 
 /** The requirements that the fault violates. */
 export const violatedBy = ({ failures }: KnownBug): string[] => [...new Set(failures.map(({ req }) => req))];
@@ -39,7 +39,7 @@ export const evidenceLines = ({ steps, evidence, cause, reproducedOn }: KnownBug
 /** Returns the result as an ordinary failure if a known bug explains it, so that it is printed like one. */
 export function withoutKnownBugs(result: CaseResult): CaseResult {
   const { knownFault, shownFaults: _shown, ...rest } = result;
-  return knownFault ? settled(rest) : result;
+  return knownFault ? withProblems(rest) : result;
 }
 
 /**

@@ -7,7 +7,7 @@ import { isGone } from '../judging/attempts.ts';
 import { type Baseline, isRowOfApi, wholeRowsOf } from '../judging/baseline.ts';
 import { idOfProblem } from '../judging/problem.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { isOwnProblem, problemsOf } from '../judging/verdict/problems/settle.ts';
+import { isOwnProblem, problemsOf } from '../judging/verdict/problems/problems.ts';
 import type { Failure } from './failures.ts';
 
 /** Returns the requirement of a failure, or else the outcome of its test. */

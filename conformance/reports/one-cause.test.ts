@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { requirements } from '../../spec/requirements/index.ts';
-import { asDataChecks } from '../judging/verdict/data.ts';
+import { asDataChecks } from '../judging/verdict/data-checks.ts';
 import { joinedRestart } from '../judging/verdict/restart-result.ts';
 import { checked, ended, withBaseline } from '../runner/testing/made-results.ts';
 import { entriesOf } from './entries.ts';

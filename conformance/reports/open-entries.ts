@@ -9,17 +9,17 @@ import { featureOf } from '../../spec/features/index.ts';
 import { isIntermittent } from '../judging/attempts.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
+import { nameOf } from '../judging/result.ts';
 import { assess } from '../judging/verdict/assessment.ts';
 import {
   changeOf,
   fewestPasses,
-  nameOf,
   needsOtherCases,
   passesNeeded,
   stillFails,
 } from '../judging/verdict/comparison.ts';
 import { featureOfResult } from '../judging/verdict/first-tests.ts';
-import { failsAsExpected } from '../judging/verdict/problems/settle.ts';
+import { failsAsExpected } from '../judging/verdict/problems/problems.ts';
 import { type Failure, failuresOf } from './failures.ts';
 import { idOfFailure } from './listed-failures.ts';
 import { isSameCell } from './verification.ts';

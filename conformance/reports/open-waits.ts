@@ -1,7 +1,8 @@
 /** Gives an entry to each late wait that was still open when the time of a run ended. */
+
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { OpenWait } from '../judging/report.ts';
-import { caseName } from '../judging/result.ts';
+import { nameOf } from '../judging/result.ts';
 import type { Failure } from './failures.ts';
 import { someOf } from './phrases.ts';
 
@@ -18,7 +19,7 @@ export const unreadKey = 'late final read';
  */
 export function withOpenWaits(failures: readonly Failure[], waits: readonly OpenWait[] = []): Failure[] {
   const isOfCase = ({ test }: OpenWait, { result }: Failure): boolean =>
-    result !== undefined && caseName(result.caseId, result.axes) === test;
+    result !== undefined && nameOf(result) === test;
   const isEndOf = (wait: OpenWait, failure: Failure): boolean =>
     failure.endedBy === 'time-limit' && isOfCase(wait, failure);
   const hasFailed = (wait: OpenWait): boolean =>

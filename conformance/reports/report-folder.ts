@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path';
 import { digest } from '../driver/chance.ts';
 import type { Footer, Header, Report, Summary } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { settled } from '../judging/verdict/problems/settle.ts';
+import { withProblems } from '../judging/verdict/problems/problems.ts';
 import { canonical, canonicalPretty } from '../runner/canonical.ts';
 import { removeEvidence, removeReport, saveFile } from './own-files.ts';
 import { replaceFile } from './replace-file.ts';
@@ -58,7 +58,7 @@ export class ReportFolder {
 
   /** Gives the result of a test its problems by the header, records it as an event, and returns it. */
   case(facts: CaseResult): CaseResult {
-    const result = settled(facts, this.#header);
+    const result = withProblems(facts, this.#header);
     this.#cases.push(result);
     this.#append({ event: 'case', case: storedResult(result, this.#header) });
     return result;
@@ -66,7 +66,10 @@ export class ReportFolder {
 
   /** Records the failure of a test that has no result yet. It counts if the run is killed before that. */
   failing(facts: CaseResult): void {
-    this.#append({ event: 'failing', failing: storedResult(settled(facts, this.#header), this.#header) });
+    this.#append({
+      event: 'failing',
+      failing: storedResult(withProblems(facts, this.#header), this.#header),
+    });
   }
 
   /** Stores bytes once; returns their path in the folder. */

@@ -12,7 +12,7 @@ import {
   isOwnProblem,
   openProblemsOf,
   problemsOf,
-} from '../judging/verdict/problems/settle.ts';
+} from '../judging/verdict/problems/problems.ts';
 
 /** Where the cause of a verdict lies. */
 type Attribution = 'subject' | 'harness' | 'kit' | 'environment';

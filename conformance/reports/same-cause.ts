@@ -7,7 +7,7 @@ import { consequenceOfCheck, isCutShort, showsWrongData } from '../judging/diagn
 import { changesNothing } from '../judging/diagnosis/dependence.ts';
 import { wrongResponse } from '../judging/diagnosis/first-cause.ts';
 import type { CaseResult, CheckResult } from '../judging/result.ts';
-import { isOfChecker } from '../judging/verdict/data.ts';
+import { isOfChecker } from '../judging/verdict/data-checks.ts';
 import { accountOf } from './account-text.ts';
 
 /**

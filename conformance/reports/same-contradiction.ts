@@ -4,12 +4,14 @@
  * Shape   pure functions. A failure has the first contradiction of its test that can cause its difference, so
  *         another bug in the same test keeps its own entry.
  */
+
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import type { LogContradiction } from '../driver/responses/contradictions.ts';
 import { ofLogs } from '../judging/diagnosis/dependence.ts';
-import { isOfChecker } from '../judging/verdict/data.ts';
+import { isOfChecker } from '../judging/verdict/data-checks.ts';
 import { type Failure, severityOf } from './failures.ts';
+import { byKeys } from './order.ts';
 
 interface Kind {
   /** The entry has this requirement, if it is among the violated ones. */
@@ -101,12 +103,11 @@ const causeAmong = (names: readonly LogContradiction[], failure: Failure): LogCo
  * fault is not blamed on a fault.
  */
 function clearestFirst({ rule }: Kind): (a: Failure, b: Failure) => number {
-  const keys: ((failure: Failure) => number | boolean)[] = [
+  return byKeys<Failure>([
     ({ isWrongLog }) => !isWrongLog,
     ({ verdict, consequence }) => verdict === 'warn' || isHarmless(consequence),
     ({ requirement }) => requirement !== rule,
     ({ trigger }) => trigger !== 'ordinary',
     severityOf,
-  ];
-  return (a, b) => keys.map((key) => Number(key(a)) - Number(key(b))).find(Boolean) ?? 0;
+  ]);
 }

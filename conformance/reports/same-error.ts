@@ -6,7 +6,7 @@
  */
 import { isAboutData } from '../driver/checks/consequences.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
-import { isTemporaryError, mayMeanLoss } from '../judging/verdict/rule.ts';
+import { isTemporaryError, mayMeanLoss } from '../judging/verdict/retry-rule.ts';
 import type { Failure } from './failures.ts';
 
 /**

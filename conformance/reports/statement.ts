@@ -15,11 +15,11 @@ import { isViolation } from '../judging/diagnosis/checks.ts';
 import { type Explanation, idOfProblem } from '../judging/problem.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
 import type { CaseResult, CheckResult } from '../judging/result.ts';
-import { caseName } from '../judging/result.ts';
+import { nameOf } from '../judging/result.ts';
 import { type Assessment, type FeatureResult, ownTitle } from '../judging/verdict/assessment.ts';
 import { bugsShownBy } from '../judging/verdict/known-bugs.ts';
 import { losesRecords } from '../judging/verdict/one-loss.ts';
-import { isKnown, isOwnProblem, problemsOf } from '../judging/verdict/problems/settle.ts';
+import { isKnown, isOwnProblem, problemsOf } from '../judging/verdict/problems/problems.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { byRequirement } from '../runner/summary.ts';
 import { shownCells } from './client-needs.ts';
@@ -167,7 +167,7 @@ const crashItems = ({ cases }: Report): Item[] =>
     const what = result.verdict === 'crash' ? 'crashes' : 'stops answering';
     return {
       feature: titleOfFeature(result.reqs[0]!),
-      title: `The subject ${what} in ${caseName(result.caseId, result.axes)}`,
+      title: `The subject ${what} in ${nameOf(result)}`,
       standing: standingOf([explanation]),
       explanations: explanation ? [explanation] : [],
     };

@@ -7,8 +7,8 @@
 import { attemptsOf } from '../judging/attempts.ts';
 import type { Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import type { Assessment, PlayedFault } from '../judging/verdict/assessment.ts';
-import { openProblemsOf } from '../judging/verdict/problems/settle.ts';
+import type { Assessment, CoreFaultResult } from '../judging/verdict/assessment.ts';
+import { openProblemsOf } from '../judging/verdict/problems/problems.ts';
 import { blockingApiText } from './client-needs.ts';
 import { assessmentOfReport, durabilityOfReport } from './derived-facts.ts';
 import { excusedCountText } from './excused-events.ts';
@@ -85,9 +85,9 @@ function dataText(report: Report): string | undefined {
 
 /** Names the core faults that the run has played or had no time for, by what became of them. */
 function coreFaultLines({ coreFaults }: Assessment, { header, summary }: Report): Line[] {
-  const inState = (wanted: PlayedFault['state']): PlayedFault[] =>
+  const inState = (wanted: CoreFaultResult['state']): CoreFaultResult[] =>
     coreFaults.filter(({ state }) => state === wanted);
-  const lineOf = (words: string, state: PlayedFault['state']): Line =>
+  const lineOf = (words: string, state: CoreFaultResult['state']): Line =>
     inState(state).length > 0 &&
     `${words}: ${inState(state)
       .map(({ name }) => name)

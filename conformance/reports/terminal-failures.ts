@@ -2,7 +2,7 @@
 
 import { accountText } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
-import type { Entry } from './entries.ts';
+import type { Entry } from './entry.ts';
 import { type EntryLine, linesOf, testsText } from './entry-text.ts';
 import { colourOf, paint, paragraph, type Screen } from './terminal.ts';
 import { verdictText } from './verdict-words.ts';

@@ -7,7 +7,7 @@
 
 import { styleText } from 'node:util';
 import { failedChecks, leftOutOf } from '../judging/attempts.ts';
-import { type CaseResult, caseName, type Verdict } from '../judging/result.ts';
+import { type CaseResult, nameOf, type Verdict } from '../judging/result.ts';
 import { harmlessLines } from '../wire/harmless.ts';
 import { otherAttemptLines, reasonOf } from './attempts-text.ts';
 import { Tally } from './tally.ts';
@@ -95,7 +95,7 @@ export class Progress {
     this.tally.judged(result);
     this.failing(result);
     const reason = reasonOf(result);
-    this.detail(`${outcomeOf(result)} ${caseName(result.caseId, result.axes)}${reason ? `: ${reason}` : ''}`);
+    this.detail(`${outcomeOf(result)} ${nameOf(result)}${reason ? `: ${reason}` : ''}`);
     for (const part of leftOutOf(result)) this.detail(`  Skipped ${part}`);
     for (const line of otherAttemptLines(result)) this.detail(`  ${line}`);
   }
@@ -107,7 +107,7 @@ export class Progress {
     if (outcomeOf(result) !== 'failed') return;
     const checks = failedChecks(result);
     const loss = checks.find(({ consequence }) => consequence === 'lost');
-    this.tally.failed.set(caseName(result.caseId, result.axes), (loss ?? checks[0])?.req ?? result.verdict);
+    this.tally.failed.set(nameOf(result), (loss ?? checks[0])?.req ?? result.verdict);
   }
 
   /** Ends the open line. */

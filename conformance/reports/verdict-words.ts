@@ -8,7 +8,7 @@ import { isNoteworthy } from '../judging/attempts.ts';
 import { failsRun } from '../judging/problem.ts';
 import type { CaseResult, Verdict } from '../judging/result.ts';
 import type { FeatureResult } from '../judging/verdict/assessment.ts';
-import { failsAsExpected, isOwnProblem, openProblemsOf } from '../judging/verdict/problems/settle.ts';
+import { failsAsExpected, isOwnProblem, openProblemsOf } from '../judging/verdict/problems/problems.ts';
 import { counted } from './phrases.ts';
 
 export const verdictWords: Readonly<Record<Verdict | 'breaks', string>> = {

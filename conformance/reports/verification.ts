@@ -9,13 +9,12 @@ import { hasRequiredGap, isIntermittent } from '../judging/attempts.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
 import { isOutcome } from '../judging/problem.ts';
 import type { ClientCell } from '../judging/report.ts';
-import { type CaseResult, type CheckResult, testsToRepeat } from '../judging/result.ts';
+import { type CaseResult, type CheckResult, nameOf, testsToRepeat } from '../judging/result.ts';
 import {
   type Change,
   changeOf,
   type Expected,
   fewestPasses,
-  nameOf,
   needsOtherCases,
   passesIn,
   passesNeeded,
@@ -26,7 +25,8 @@ import {
 import { isSkipped } from '../judging/verdict/first-tests.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
 import { accountLines } from './account-text.ts';
-import type { Entry, EntrySource } from './entries.ts';
+import type { EntrySource } from './entries.ts';
+import type { Entry } from './entry.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
 import { idOfFailure } from './listed-failures.ts';
 import { someOf } from './phrases.ts';

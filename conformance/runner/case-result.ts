@@ -10,8 +10,8 @@ import { addressOfKnownBugs, derivationOf, type Identifiable } from '../driver/s
 import type { Claims } from '../judging/claims.ts';
 import { type CaseResult, type CheckResult, caseName, type Evidence } from '../judging/result.ts';
 import type { Judgement } from '../judging/verdict/attempt.ts';
+import { withGaps, withRequiredGap } from '../judging/verdict/change-result.ts';
 import { recognisedBugs } from '../judging/verdict/known-bugs.ts';
-import { withGaps, withRequiredGap } from '../judging/verdict/result-gaps.ts';
 import { originalOf, type Refusal } from './case-needs.ts';
 import { type AxisValues, extentOf } from './parameters.ts';
 import { levelOf } from './selection.ts';

@@ -7,7 +7,7 @@ import { type Feature, featureNamed, featureOf, featureOfCase } from '../../spec
 import type { Level } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
-import { type CoreFault, faultsOfFeature, playsFault } from '../judging/verdict/core-faults.ts';
+import { type CoreFault, faultsOfFeature, injectsFault } from '../judging/verdict/core-faults.ts';
 import { originalOf } from './case-needs.ts';
 import type { AxisValues } from './parameters.ts';
 
@@ -109,7 +109,7 @@ export function selectedAxes(
       );
       const narrowed: AxisValues = { ...axis, ...Object.fromEntries(named) };
       const isOfFeature = wantedFaults([pattern]).some((fault) =>
-        playsFault({ caseId: id, axes: axis }, fault),
+        injectsFault({ caseId: id, axes: axis }, fault),
       );
       return isOfFeature || wantsAxis([pattern], id, narrowed) ? [narrowed] : [];
     }),

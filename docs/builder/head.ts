@@ -59,7 +59,7 @@ export function completed(written: string, url: string, page: SitePage | undefin
   const described = description
     ? html.replace(
         /<meta name="description" content="[^"]*"/,
-        () => `<meta name="description" content="${escaped(description).replaceAll('"', '&quot;')}"`,
+        () => `<meta name="description" content="${escaped(description)}"`,
       )
     : html;
   return described.replace('</head>', `${shared}</head>`);

@@ -17,7 +17,7 @@ import { runSubject } from '../../cli/run/run-subject.ts';
 import { entriesNamed, sourcesIn } from '../../cli/run/verified-entries.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { failedChecks, hasFailed, isGone } from '../../conformance/judging/attempts.ts';
-import { nameOf } from '../../conformance/judging/verdict/comparison.ts';
+import { nameOf } from '../../conformance/judging/result.ts';
 import { isSkipped } from '../../conformance/judging/verdict/first-tests.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { presentFailures } from '../../conformance/reports/diff/differences.ts';

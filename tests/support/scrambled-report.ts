@@ -3,7 +3,7 @@
 import { chanceOf, digest } from '../../conformance/driver/chance.ts';
 import { emptyBaseline } from '../../conformance/judging/baseline.ts';
 import { recognisedBugs } from '../../conformance/judging/verdict/known-bugs.ts';
-import { settled } from '../../conformance/judging/verdict/problems/settle.ts';
+import { withProblems } from '../../conformance/judging/verdict/problems/problems.ts';
 import { changed, linesOf } from '../../conformance/reports/baseline/changed-baseline.ts';
 import { type EntrySource, entriesOf } from '../../conformance/reports/entries.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
@@ -59,8 +59,9 @@ export function decisionsOf(report: EntrySource): object {
     ]),
     faults: results.map((result) => recognisedBugs(result, 'apache-kafka@4.3.1').knownFault?.id),
     baseline: linesOf(baseline),
-    summaries: [results, results.map((result) => settled(result, { baseline: { content: baseline } }))].map(
-      (each) => summarise(each, [], false),
-    ),
+    summaries: [
+      results,
+      results.map((result) => withProblems(result, { baseline: { content: baseline } })),
+    ].map((each) => summarise(each, [], false)),
   };
 }

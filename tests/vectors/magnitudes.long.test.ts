@@ -112,7 +112,7 @@ async function requestsOf(cases, features) {
       Object.entries(definition.axes ?? {}).map(([name, [first]]) => [name, first]),
     );
     const { trace } = await executeOnLibrary({ definition, subject, axis, directory: folder });
-    expect(trace.fault, definition.id).toBeUndefined();
+    expect(trace.error, definition.id).toBeUndefined();
   }
   return requests.filter(([first]) => first && !otherOperations.test(first.path.split('/')[0]));
 }

@@ -9,11 +9,11 @@ import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answerChecks } from './answers.ts';
 import {
+  type Conditions,
   mayLoseCommit,
   mayLoseCommits,
   mayLoseRecords,
   mayRepeatRecords,
-  type Treatment,
   whyAnythingMayBeLost,
 } from './permitted-losses.ts';
 import type { CommittedOffset } from './state/committed-offset.ts';
@@ -25,7 +25,7 @@ import { PartitionScope } from './state/partition-scope.ts';
 import type { Scope } from './state/scope.ts';
 import type { TopicState } from './state/topic-state.ts';
 
-export interface Finding extends Contradiction {
+export interface Violation extends Contradiction {
   readonly scope: Scope;
   /** An election that the runner has not asked for is a fault too. */
   readonly isAfterFault: boolean;
@@ -39,7 +39,7 @@ export interface AcknowledgedData {
     readonly group: CoordinatedScope;
     readonly offsets: readonly CommittedOffset[];
   }[];
-  readonly findings: readonly Finding[];
+  readonly violations: readonly Violation[];
   /** In rounds of faults: returns the checks of the answers between the faults. */
   readonly answers?: () => Observation[];
   /**
@@ -59,7 +59,7 @@ export interface Demands {
   /**
    * It plays rounds of faults: its clients only send, and a node loses data only while the others have it.
    */
-  readonly playsRounds?: boolean;
+  readonly runsRounds?: boolean;
 }
 
 type Cluster = Pick<Session, 'nodes' | 'config' | 'design'>;
@@ -71,22 +71,22 @@ type Cluster = Pick<Session, 'nodes' | 'config' | 'design'>;
 export function acknowledgedData(
   journal: Journal,
   cluster: Cluster,
-  { isJudged, statedLoss, playsRounds }: Demands,
+  { isJudged, statedLoss, runsRounds }: Demands,
 ): AcknowledgedData {
   const scopes = journal.scopes();
-  const treatment = treatmentOf(journal, cluster);
+  const conditions = conditionsOf(journal, cluster);
   const own = [...scopes.topics.states.values()].filter(({ name }) => isJudged(name));
   const all = own.flatMap(({ name }) => scopes.topics.partitionsOf(name));
 
-  const whyOff = statedLoss ?? whyAnythingMayBeLost(treatment, all);
+  const whyOff = statedLoss ?? whyAnythingMayBeLost(conditions, all);
   const hasTopics = own.some(({ acknowledged }) => acknowledged !== undefined);
   if (whyOff !== undefined)
-    return { topics: [], partitions: [], groups: [], findings: [], ...(hasTopics && { whyOff }) };
+    return { topics: [], partitions: [], groups: [], violations: [], ...(hasTopics && { whyOff }) };
 
-  const partitions = all.filter((each) => !mayLoseRecords(treatment, each));
-  const keepsAllCommits = !mayLoseCommits(treatment);
+  const partitions = all.filter((each) => !mayLoseRecords(conditions, each));
+  const keepsAllCommits = !mayLoseCommits(conditions);
   const groups =
-    keepsAllCommits || playsRounds ? scopes.coordinated.filter((each) => each.mustKeepOffsets) : [];
+    keepsAllCommits || runsRounds ? scopes.coordinated.filter((each) => each.mustKeepOffsets) : [];
   const topics = own.filter(({ acknowledged }) => acknowledged !== undefined);
   // The deletion of a topic removes its committed offsets.
   const isKept = ({ topic, partition, offset = -1 }: CommittedOffset): boolean =>
@@ -97,10 +97,10 @@ export function acknowledgedData(
   // The state of transactions has other replicas than the committed offsets.
   const survives = ({ holders }: CoordinatedScope, { isTransactional, sentMs }: CommittedOffset): boolean =>
     keepsAllCommits ||
-    (!isTransactional && !mayLoseCommit(treatment, [holders, scopes.offsetsHolders], sentMs));
+    (!isTransactional && !mayLoseCommit(conditions, [holders, scopes.offsetsHolders], sentMs));
 
   const moves = scopes.disturbances
-    .find(treatment.brokers, treatment.calls)
+    .find(conditions.brokers, conditions.calls)
     .filter(({ kind }) => kind === 'move');
   const judged = new Set<Scope>([...partitions, ...(keepsAllCommits ? groups : [])]);
 
@@ -113,14 +113,14 @@ export function acknowledgedData(
         offsets: group.offsets.filter((each) => isKept(each) && survives(group, each)),
       }))
       .filter(({ offsets }) => offsets.length > 0),
-    findings: [...all, ...groups]
-      .flatMap((scope) => findingsIn(scope, treatment, moves))
+    violations: [...all, ...groups]
+      .flatMap((scope) => violationsIn(scope, conditions, moves))
       .filter(
         ({ scope, violates }) => judged.has(scope) || ['topic', 'disputed', 'commit'].includes(violates!),
       )
-      .filter(({ violates }) => violates !== 'repeated' || !mayRepeatRecords(treatment)),
-    ...(playsRounds && {
-      answers: () => answerChecks([...all, ...scopes.coordinated], scopes, treatment),
+      .filter(({ violates }) => violates !== 'repeated' || !mayRepeatRecords(conditions)),
+    ...(runsRounds && {
+      answers: () => answerChecks([...all, ...scopes.coordinated], scopes, conditions),
       hasExcusedCommits: () =>
         groups.some((group) => group.offsets.some((each) => isKept(each) && !survives(group, each))),
     }),
@@ -128,11 +128,11 @@ export function acknowledgedData(
 }
 
 /** Collects the faults, settings and unusual requests of the case that may permit a loss. */
-export const treatmentOf = (journal: Journal, { nodes, config = {}, design }: Cluster): Treatment => ({
+export const conditionsOf = (journal: Journal, { nodes, config = {}, design }: Cluster): Conditions => ({
   calls: journal.calls,
   brokers: nodes.map(({ id }) => id),
   settings: Object.keys(config),
-  hasPlayedNode: journal.scopes().hasPlayedNode || journal.hasChangedZooKeeper,
+  hasFakeNode: journal.scopes().hasFakeNode || journal.hasChangedZooKeeper,
   hasSentRawBytes: journal.hasSentRawBytes,
   syncsEveryWrite: design?.syncsEveryWrite,
   elapsedMs: journal.nowMs(),
@@ -141,7 +141,7 @@ export const treatmentOf = (journal: Journal, { nodes, config = {}, design }: Cl
 /**
  * Returns the violations of a scope, each marked with whether it follows a fault and whether it is a loss.
  */
-function findingsIn(scope: Scope, { calls }: Treatment, moves: readonly Sign[]): Finding[] {
+function violationsIn(scope: Scope, { calls }: Conditions, moves: readonly Sign[]): Violation[] {
   return scope.violations.map((violation) => {
     const { event, violates, isLoss = false } = violation;
     const isAfterFault =

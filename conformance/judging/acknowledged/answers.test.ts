@@ -5,7 +5,7 @@ import { ScriptedCluster } from './scripted-cluster.ts';
 import { FrameArchive } from './state/frame-archive.ts';
 import { journalFromBytes, journalToBytes } from './stored-journal.ts';
 
-const demands = { isJudged: () => true, playsRounds: true };
+const demands = { isJudged: () => true, runsRounds: true };
 const dataOf = ({ journal, session }) => acknowledgedData(journal, session, demands);
 const violatedIn = (cluster) =>
   dataOf(cluster)

@@ -7,7 +7,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';
-import { mayLoseCommit, mayLoseRecords, type Treatment } from './permitted-losses.ts';
+import { type Conditions, mayLoseCommit, mayLoseRecords } from './permitted-losses.ts';
 import type { CoordinatedScope } from './state/coordinated-scope.ts';
 import type { Contradiction, JudgedAnswer, Question } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
@@ -65,11 +65,11 @@ export const isAnswerKey = (key = ''): boolean => key === laggingKey || Object.h
 type Asked = PartitionScope | CoordinatedScope;
 
 /** Returns a check for each requirement: of its first wrong answer, or else of a right one. */
-export function answerChecks(asked: readonly Asked[], scopes: Scopes, treatment: Treatment): Observation[] {
+export function answerChecks(asked: readonly Asked[], scopes: Scopes, conditions: Conditions): Observation[] {
   const answers = asked
     .flatMap((scope) => scope.answers.map((answer) => ({ ...answer, scope })))
     .filter(
-      ({ scope, contradiction }) => !contradiction || !isExplained(contradiction, scope, scopes, treatment),
+      ({ scope, contradiction }) => !contradiction || !isExplained(contradiction, scope, scopes, conditions),
     )
     .sort((a, b) => Number(!a.contradiction) - Number(!b.contradiction) || a.sentMs - b.sentMs);
 
@@ -80,7 +80,7 @@ export function answerChecks(asked: readonly Asked[], scopes: Scopes, treatment:
   const checks = new Map<RequirementId, Observation>();
   for (const answer of answers) {
     const { requirements, ...rule } = rules[answer.question];
-    const requirement = requirements[lastFaultBefore(answer, treatment)];
+    const requirement = requirements[lastFaultBefore(answer, conditions)];
     if (requirement && !checks.has(requirement))
       checks.set(
         requirement,
@@ -90,7 +90,7 @@ export function answerChecks(asked: readonly Asked[], scopes: Scopes, treatment:
   return [...checks.values()];
 }
 
-function lastFaultBefore({ sentMs }: JudgedAnswer, { calls, brokers }: Treatment): LastFault {
+function lastFaultBefore({ sentMs }: JudgedAnswer, { calls, brokers }: Conditions): LastFault {
   const kind = calls.findLast(({ atMs }) => atMs < sentMs)?.args.kind;
   if (kind && boundaryFaults[kind].boundary === 'address') return 'hidden';
   return brokers.length >= 3 ? 'failover' : 'restart';
@@ -101,7 +101,7 @@ function isExplained(
   { earlier, event, isSkipped }: Contradiction,
   scope: Asked,
   scopes: Scopes,
-  all: Treatment,
+  all: Conditions,
 ): boolean {
   const losses = scope.violations.filter(({ violates }) => violates !== 'repeated' && violates !== 'outcome');
   if (losses.some((loss) => loss.earlier.atMs < event.atMs)) return true;

@@ -5,11 +5,11 @@
  */
 
 import { grantedMsOf } from '../../driver/stall-rule.ts';
-import { absence, type Session } from '../../driver/subject/session.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
 import { type AcknowledgedData, acknowledgedData, type Demands } from './acknowledged-data.ts';
-import { endFaults, hasEnded } from './end-faults.ts';
+import { hasEnded } from './end-faults.ts';
 import { FinalRead } from './final-read.ts';
 import { Reader, withoutResult } from './reader.ts';
 import type { Sign } from './state/disturbances.ts';
@@ -56,72 +56,27 @@ export class CaseData {
   readonly leftOut: string[] = [];
   /** No further read follows. */
   isFinal = false;
-  readonly #session: Session;
-  readonly #demands: Demands;
+  readonly session: Session;
+  readonly demands: Demands;
   readonly #controlName: (number: number) => string;
   readonly #controlNames: string[] = [];
   /** The topics and groups that the cluster did not return before its restart. */
-  #unserved = 0;
+  unserved = 0;
   /** The read waits only for one failover. */
-  #isBrief = false;
+  isBrief = false;
   #reader: Reader | undefined;
 
   /** Each read may create a control topic, whose name `controlName` returns. */
   constructor(session: Session, journal: Journal, demands: Demands, controlName: (number: number) => string) {
-    this.#session = { ...session, journal };
+    this.session = { ...session, journal };
     this.journal = journal;
-    this.#demands = demands;
+    this.demands = demands;
     this.#controlName = controlName;
   }
 
   /** The data that the cluster must have and the violations so far, derived anew from the journal. */
   get acknowledged(): AcknowledgedData {
-    return acknowledgedData(this.journal, this.#session, this.#demands);
-  }
-
-  /**
-   * Ends the faults, starts the node that has crashed, and reads the data back. It waits for a recovery only
-   * if all nodes run. It does nothing if no topic is acknowledged. After a crash in rounds of faults it waits
-   * only for one failover, because the remaining rounds cannot begin before it ends.
-   */
-  async readAfterFaults(crashed: number | undefined): Promise<void> {
-    if (this.acknowledged.topics.length === 0) return;
-    const refusal = await endFaults(
-      this.journal.watch,
-      this.#session,
-      crashed === undefined ? [] : [crashed],
-    );
-    const mayRecover = refusal === undefined && (await absence(this.#session)) === undefined;
-    this.#isBrief = crashed !== undefined && this.#demands.playsRounds === true;
-    await this.read(mayRecover ? this.#deadlineMs : 0);
-  }
-
-  /**
-   * Reads the data back until the deadline, and sets `readBack`. If all data is decided, it then writes
-   * `value`, if given, to each partition.
-   */
-  async read(deadlineMs = this.#deadlineMs, value?: string): Promise<void> {
-    await this.#withRead(async (read) => {
-      await this.#awaitRecovery(read, deadlineMs);
-      this.#recordReadBack(read);
-      if (value !== undefined && read.isDone) await read.writeEverywhere(value);
-    });
-  }
-
-  /**
-   * Reads the data back after a case without faults, and sets `isAvailable` and `whyUnread`, but not
-   * `readBack`. Unless a leader or coordinator has moved, data that the cluster has never served gets no time
-   * for a recovery, and may stay unread.
-   */
-  async readWithoutFault(): Promise<void> {
-    await this.#withRead(async (read) => {
-      const { hasMoved } = this;
-      if (!hasMoved) await read.until(0).catch(withoutResult);
-      if (!hasMoved && !read.lacksServedData) return;
-      await this.#awaitRecovery(read, read.beganMs + this.#recoveryMs);
-      this.isAvailable = read.isDone;
-      if (!read.isDone) this.whyUnread = unavailableText(read);
-    });
+    return acknowledgedData(this.journal, this.session, this.demands);
   }
 
   /**
@@ -138,43 +93,8 @@ export class CaseData {
 
   /** Counts all data as unread for the given reason, without asking the cluster. */
   async giveUp(why: string): Promise<void> {
-    await this.#withRead(async (read) => this.#recordReadBack(read));
+    await this.withRead(async (read) => this.recordReadBack(read));
     this.whyUnread = `its data was not read back after a restart, because ${why}`;
-  }
-
-  /**
-   * Prepares the check of a restart: reads the data, writes `value` to each partition, and reads again. From
-   * then on the cluster must keep the data that it has returned, whatever other bugs it has. If the first
-   * read finds the data unavailable, it stops there and sets `isFinal`.
-   */
-  async readBeforeRestart(value: string): Promise<void> {
-    await this.#withReader(async () => {
-      // A write could cover a loss, and a restart could repair what cannot be read now.
-      await this.readWithoutFault();
-      this.isFinal = !this.isAvailable;
-      if (this.isFinal) return;
-
-      await this.#withRead(async (read) => await read.writeEverywhere(value));
-      await this.#withRead(async (read) => await this.#requireServed(read));
-    });
-  }
-
-  /** Reads what the cluster serves, and from then on requires that and nothing else. */
-  async #requireServed(read: FinalRead): Promise<void> {
-    await read.untilServed().catch(withoutResult);
-    const { topics, partitions, groups } = read.open;
-    const { length: findings } = this.acknowledged.findings;
-
-    for (const scope of this.acknowledged.partitions) {
-      scope.isUnreadable ||= findings > 0 || partitions.has(scope);
-      scope.log.requireServed(read.beganMs, read.wallMs);
-    }
-
-    const unknown = [...topics].filter(({ wasDescribed }) => !wasDescribed);
-    for (const topic of unknown) topic.acknowledged = undefined;
-    for (const offset of [...groups].flatMap(({ offsets }) => offsets)) offset.forget();
-    this.#unserved = unknown.length + groups.size;
-    if (!read.isDone) this.leftOut.push('the data that the broker did not return even before the restart');
   }
 
   /**
@@ -182,10 +102,10 @@ export class CaseData {
    * nothing after a fault, or on a single broker.
    */
   async askForRoles(): Promise<void> {
-    if (this.journal.calls.length > 0 || this.#session.nodes.length === 1) return;
+    if (this.journal.calls.length > 0 || this.session.nodes.length === 1) return;
     const { coordinated } = this.journal.scopes();
     const names = this.acknowledged.topics.map(({ name }) => name);
-    const reader = new Reader(this.#session);
+    const reader = new Reader(this.session);
     const ask = async (node: number): Promise<void> => {
       if (!(await reader.describe(node, names))) return;
       for (const scope of coordinated) await reader.locate(node, scope);
@@ -199,13 +119,13 @@ export class CaseData {
    * or in one that only this broker has, are left out. There are none if the case has impersonated a node.
    */
   get disturbances(): Sign[] {
-    const { disturbances, hasPlayedNode } = this.journal.scopes();
-    const brokers = this.#session.nodes.map(({ id }) => id);
+    const { disturbances, hasFakeNode } = this.journal.scopes();
+    const brokers = this.session.nodes.map(({ id }) => id);
     const isOfCase = ({ scope }: Sign): boolean =>
       !(scope instanceof PartitionScope) ||
-      this.#demands.isJudged(scope.topic.name) ||
+      this.demands.isJudged(scope.topic.name) ||
       coordinatorTopics.includes(scope.topic.name);
-    return hasPlayedNode ? [] : disturbances.find(brokers, this.journal.calls).filter(isOfCase);
+    return hasFakeNode ? [] : disturbances.find(brokers, this.journal.calls).filter(isOfCase);
   }
 
   /** Whether a Fetch response has skipped a record and served later ones. No replica that lags does that. */
@@ -224,54 +144,29 @@ export class CaseData {
   }
 
   /** The time by which the cluster must have recovered, counted from the last fault or repair. */
-  get #deadlineMs(): number {
+  get deadlineMs(): number {
     const lastCallMs = Math.max(...this.journal.calls.map(({ doneMs = 0 }) => doneMs));
-    return lastCallMs + (this.#isBrief ? this.#failoverMs : this.#recoveryMs);
+    return lastCallMs + (this.isBrief ? this.#failoverMs : this.recoveryMs);
   }
 
   get #failoverMs(): number {
-    const { subject, deadlines } = this.#session;
+    const { subject, deadlines } = this.session;
     const waitMs = subject.waits?.failoverMs ?? thresholds.failoverMs;
     return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
   /** How long the cluster may take to recover: at least twice the subject's failover time. */
-  get #recoveryMs(): number {
-    const { subject, deadlines } = this.#session;
+  get recoveryMs(): number {
+    const { subject, deadlines } = this.session;
     const waitMs = grantedMsOf(subject.waits);
     return Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
   /**
-   * Reads until all data is decided, the deadline passes or a node has ended, and sets `unreadable` if a
-   * leader keeps refusing Fetch, or a partition stays without a leader. With the deadline 0 no recovery is
-   * expected.
-   */
-  async #awaitRecovery(read: FinalRead, deadlineMs: number): Promise<void> {
-    let mayRecover = deadlineMs > 0;
-    let endLateWait: (() => void) | undefined;
-    read.afterPass = async () => {
-      endLateWait?.();
-      endLateWait = this.#noteIfLate(read);
-      const hasSettled = this.journal.nowMs() - read.beganMs >= thresholds.settleMs;
-      if (hasSettled) mayRecover &&= !(await this.#hasNodeEnded());
-      return mayRecover;
-    };
-
-    await read.until(deadlineMs, { isEarly: this.#isBrief }).catch(withoutResult);
-    if (mayRecover && !failedFault(this.journal.calls)) {
-      if (!this.#isBrief) await read.outlastElections(this.#recoveryMs).catch(withoutResult);
-      const unreadable = await read.findUnreadable(this.#recoveryMs).catch(withoutResult);
-      if (unreadable && (await absence(this.#session)) === undefined) this.unreadable = unreadable;
-    }
-    endLateWait?.();
-  }
-
-  /**
    * Whether the adapter knows that a process has ended. A node that only does not listen may still return.
    */
-  async #hasNodeEnded(): Promise<boolean> {
-    const { subject, nodes } = this.#session;
+  async hasNodeEnded(): Promise<boolean> {
+    const { subject, nodes } = this.session;
     return (await Promise.all(nodes.map(({ id }) => hasEnded(subject, id)))).includes(true);
   }
 
@@ -279,7 +174,7 @@ export class CaseData {
    * Tells the watcher if the read is late, and returns the function that ends this late wait. A read is late
    * after the time of a failover, and at once if a leader repeats an error of another cause.
    */
-  #noteIfLate(read: FinalRead): (() => void) | undefined {
+  noteIfLate(read: FinalRead): (() => void) | undefined {
     const { watcher } = this;
     const waitedMs = this.journal.nowMs() - read.beganMs;
     if (!watcher || (waitedMs <= watcher.lateMs && read.refusals.every(mayBeElection))) return undefined;
@@ -296,8 +191,8 @@ export class CaseData {
    * Runs `work` with a new `FinalRead`. Failures of the subject are ignored. The first call sets
    * `hasReadAll`.
    */
-  async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
-    await this.#withReader(async (reader) => {
+  async withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
+    await this.withReader(async (reader) => {
       this.#controlNames.push(this.#controlName(this.#controlNames.length));
       const read = new FinalRead(reader, this.journal, this.acknowledged, this.#controlNames.at(-1)!);
       await work(read).catch(withoutResult);
@@ -306,10 +201,10 @@ export class CaseData {
   }
 
   /** Runs `work` with a client that all reads within it share, and closes its connections afterwards. */
-  async #withReader(work: (reader: Reader) => Promise<void>): Promise<void> {
+  async withReader(work: (reader: Reader) => Promise<void>): Promise<void> {
     if (this.#reader) return await work(this.#reader);
 
-    const reader = new Reader(this.#session);
+    const reader = new Reader(this.session);
     this.#reader = reader;
     await work(reader).finally(() => {
       this.#reader = undefined;
@@ -321,9 +216,9 @@ export class CaseData {
    * Sets `readBack`, `isAvailable` and `whyUnread` from the records that the read has found, lost or not
    * read. If a fault could not be performed, the found records count as unread.
    */
-  #recordReadBack(read: FinalRead): void {
+  recordReadBack(read: FinalRead): void {
     const { topics, groups } = read.open;
-    const counts = { found: 0, lost: 0, unread: this.#unserved + topics.size + groups.size };
+    const counts = { found: 0, lost: 0, unread: this.unserved + topics.size + groups.size };
     const wasSentBeforeRead = ({ sentMs }: { readonly sentMs: number }): boolean => sentMs < read.beganMs;
     let firstSentMs = Infinity;
     for (const scope of this.acknowledged.partitions) {
@@ -359,5 +254,5 @@ export class CaseData {
   }
 }
 
-const unavailableText = ({ openText }: FinalRead): string =>
+export const unavailableText = ({ openText }: FinalRead): string =>
   `${openText} stayed unavailable and could not be read back`;

@@ -32,13 +32,11 @@ const longestPauseMs = 2_000;
 export class FinalRead {
   /** The data that is not decided yet. These sets only shrink. */
   readonly open: { topics: Set<TopicState>; partitions: Set<PartitionScope>; groups: Set<Group> };
-  /** Called after each pass of `until` that leaves data undecided. It returns whether a recovery can come. */
-  afterPass = async (): Promise<boolean> => true;
   readonly #data: AcknowledgedData;
-  readonly #pass: ReadPass;
-  readonly #topics: TopicRead;
-  readonly #records: RecordRead;
-  readonly #commits: CommitRead;
+  readonly pass: ReadPass;
+  readonly topics: TopicRead;
+  readonly records: RecordRead;
+  readonly commits: CommitRead;
   readonly #leaderless: Leaderless;
 
   /**
@@ -46,7 +44,7 @@ export class FinalRead {
    */
   constructor(reader: Reader, journal: Journal, data: AcknowledgedData, controlName: string) {
     this.#data = data;
-    this.#pass = new ReadPass(reader, journal, controlName);
+    this.pass = new ReadPass(reader, journal, controlName);
     this.#leaderless = new Leaderless(journal);
     const offers = (api: string): boolean => reader.client.versions(api) !== undefined;
     this.open = {
@@ -58,18 +56,18 @@ export class FinalRead {
       ),
       groups: new Set(offers('OffsetFetch') ? data.groups : []),
     };
-    this.#topics = new TopicRead(this.#pass);
-    this.#records = new RecordRead(this.#pass);
-    this.#commits = new CommitRead(this.#pass, this.open.topics);
+    this.topics = new TopicRead(this.pass);
+    this.records = new RecordRead(this.pass);
+    this.commits = new CommitRead(this.pass, this.open.topics);
   }
 
   get beganMs(): number {
-    return this.#pass.readBeganMs;
+    return this.pass.readBeganMs;
   }
 
   /** The subject's wall clock at the start of the last pass, by which records expire. */
   get wallMs(): number {
-    return this.#pass.wallMs;
+    return this.pass.wallMs;
   }
 
   get isDone(): boolean {
@@ -80,7 +78,7 @@ export class FinalRead {
   get lacksServedData(): boolean {
     const { topics, partitions, groups } = this.open;
     const isLacking = (record: RequiredRecord): boolean =>
-      record.readAtMs !== undefined && !this.#records.wasRead(record);
+      record.readAtMs !== undefined && !this.records.wasRead(record);
     return (
       [...topics].some(({ wasDescribed }) => wasDescribed) ||
       [...partitions].some(
@@ -95,15 +93,13 @@ export class FinalRead {
     return this.#data.partitions.every(
       ({ log }) =>
         log.lost === 0 &&
-        log.acknowledgedRecords.every(
-          (each) => each.offset < log.deletedBelow || this.#records.wasRead(each),
-        ),
+        log.acknowledgedRecords.every((each) => each.offset < log.deletedBelow || this.records.wasRead(each)),
     );
   }
 
   /** The errors with which the leaders of undecided partitions have answered Fetch more than once. */
   get refusals(): RepeatedFetch[] {
-    return [...this.#records.failedFetches.values()].filter(
+    return [...this.records.failedFetches.values()].filter(
       (each) => this.open.partitions.has(each.scope) && isRefusal(each) && each.lastMs > each.firstMs,
     );
   }
@@ -112,9 +108,9 @@ export class FinalRead {
   get openText(): string {
     const { topics, partitions, groups } = this.open;
     const withReason = (scope: PartitionScope): string => {
-      const failed = this.#records.failedFetches.get(scope);
+      const failed = this.records.failedFetches.get(scope);
       if (failed) return `${scope.name} (${failedFetchText(failed)})`;
-      return this.#pass.leaderOf(scope) === undefined ? `${scope.name} (no node names a leader)` : scope.name;
+      return this.pass.leaderOf(scope) === undefined ? `${scope.name} (no node names a leader)` : scope.name;
     };
 
     const [first, ...others] = [
@@ -126,23 +122,13 @@ export class FinalRead {
   }
 
   /**
-   * Goes on reading for up to `recoveryMs` after the errors of an election, which may have begun only just
-   * before this read.
-   */
-  async outlastElections(recoveryMs: number): Promise<void> {
-    const elections = this.refusals.filter(mayBeElection);
-    if (elections.length > 0)
-      await this.until(Math.min(...elections.map(({ firstMs }) => firstMs)) + recoveryMs);
-  }
-
-  /**
    * After the deadline, returns a partition that has stayed without a leader, or whose leader has kept
    * refusing Fetch although that works otherwise. The errors of an election must have lasted for
    * `recoveryMs`.
    */
   async findUnreadable(recoveryMs: number): Promise<Unreadable | undefined> {
     const lasting = this.refusals.find(
-      (each) => each.lastMs - each.firstMs >= (mayBeElection(each) ? recoveryMs : this.#pass.settleMs),
+      (each) => each.lastMs - each.firstMs >= (mayBeElection(each) ? recoveryMs : this.pass.settleMs),
     );
     if (lasting && (await this.#servesFetch(lasting.node)))
       return { ...lasting, why: failedFetchText(lasting) };
@@ -151,36 +137,17 @@ export class FinalRead {
   }
 
   /**
-   * Reads in passes until all data is found or shown to be lost, the deadline passes, or `afterPass` returns
-   * `false`. Even with a deadline in the past there is time for a control. If the deadline `isEarly`, the
-   * cluster may still recover, so what is only wrong until then stays undecided.
-   */
-  async until(deadlineMs: number, { isEarly = false } = {}): Promise<void> {
-    let mayRecover = true;
-    const endMs = (): number => Math.max(mayRecover ? deadlineMs : 0, this.beganMs + 2 * this.#pass.settleMs);
-
-    await this.#repeatPasses(endMs, async (isLastPass) => {
-      const isLast = isLastPass && !isEarly;
-      const { topics, partitions, groups } = this.open;
-      for (const topic of topics) if (await this.#topics.decide(topic, isLast)) topics.delete(topic);
-      for (const scope of partitions) if (await this.#records.decide(scope, isLast)) partitions.delete(scope);
-      for (const group of groups) if (await this.#commits.decide(group, isLast)) groups.delete(group);
-      if (!this.isDone) mayRecover = await this.afterPass();
-    });
-  }
-
-  /**
    * Reads until the cluster has served all data, for at most the settling time. It takes nothing for lost,
    * because it runs before a fault.
    */
   async untilServed(): Promise<void> {
-    const endMs = (): number => this.beganMs + this.#pass.settleMs;
-    await this.#repeatPasses(endMs, async () => {
+    const endMs = (): number => this.beganMs + this.pass.settleMs;
+    await this.repeatPasses(endMs, async () => {
       const { topics, partitions, groups } = this.open;
-      for (const topic of topics) if (this.#topics.isKnownToHalf(topic)) topics.delete(topic);
-      for (const scope of partitions) if (await this.#records.isServed(scope)) partitions.delete(scope);
+      for (const topic of topics) if (this.topics.isKnownToHalf(topic)) topics.delete(topic);
+      for (const scope of partitions) if (await this.records.isServed(scope)) partitions.delete(scope);
       for (const group of groups)
-        if ((await this.#commits.fetch(group)).wrong?.length === 0) groups.delete(group);
+        if ((await this.commits.fetch(group)).wrong?.length === 0) groups.delete(group);
     });
   }
 
@@ -189,8 +156,8 @@ export class FinalRead {
    * group. It retries a refused write once, and reports no failure.
    */
   async writeEverywhere(value: string): Promise<void> {
-    const { topics } = this.#pass.journal.scopes();
-    if (!this.#pass.hasDescribed) await this.#describeTopics();
+    const { topics } = this.pass.journal.scopes();
+    if (!this.pass.hasDescribed) await this.#describeTopics();
 
     const all = this.#data.topics.flatMap(({ name }) => topics.partitionsOf(name));
     const refused = await this.#writeTo(
@@ -204,7 +171,7 @@ export class FinalRead {
     for (const { group, offsets } of this.#data.groups) {
       const first = offsets[0]!;
       if (Number.isSafeInteger(first.offset))
-        await this.#pass.reader.commit(group.id, first, first.offset! + 1);
+        await this.pass.reader.commit(group.id, first, first.offset! + 1);
     }
   }
 
@@ -212,21 +179,21 @@ export class FinalRead {
    * Returns the required records that this read has not fetched, or that the last stable offset holds back.
    */
   unreadIn(scope: PartitionScope): RequiredRecord[] {
-    return this.#records.unreadIn(scope);
+    return this.records.unreadIn(scope);
   }
 
   /**
    * Refreshes the metadata and calls `pass`, with growing pauses, until all data is decided. The first pass
    * that begins after `endMs` is the last.
    */
-  async #repeatPasses(endMs: () => number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
+  async repeatPasses(endMs: () => number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
     for (let pauseMs = firstPauseMs; !this.isDone; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
-      this.#pass.beganMs = this.#pass.journal.nowMs();
-      const isLast = this.#pass.beganMs >= endMs();
+      this.pass.beganMs = this.pass.journal.nowMs();
+      const isLast = this.pass.beganMs >= endMs();
       await this.#describeTopics();
       await pass(isLast);
       if (isLast || this.isDone) return;
-      await this.#pass.reader.client.sleep(pauseMs);
+      await this.pass.reader.client.sleep(pauseMs);
     }
   }
 
@@ -234,8 +201,8 @@ export class FinalRead {
   async #writeTo(scopes: readonly PartitionScope[], value: string): Promise<PartitionScope[]> {
     const refused: PartitionScope[] = [];
     for (const scope of scopes) {
-      const leader = this.#pass.leaderOf(scope);
-      if (leader === undefined || (await this.#pass.reader.write(leader, scope, value)) === undefined)
+      const leader = this.pass.leaderOf(scope);
+      if (leader === undefined || (await this.pass.reader.write(leader, scope, value)) === undefined)
         refused.push(scope);
     }
     return refused;
@@ -243,7 +210,7 @@ export class FinalRead {
 
   /** Asks every running broker for the topics, and notes which undecided partitions have no leader. */
   async #describeTopics(): Promise<void> {
-    const { responses, tookMs } = await this.#pass.describe(this.#data.topics.map(({ name }) => name));
+    const { responses, tookMs } = await this.pass.describe(this.#data.topics.map(({ name }) => name));
     this.#leaderless.note(this.open.partitions, responses, tookMs);
   }
 
@@ -255,13 +222,13 @@ export class FinalRead {
     if (this.#data.partitions.some(({ lastRead }) => lastRead)) return true;
 
     const servesControl = async (): Promise<boolean> => {
-      await this.#topics.knowsNewerTopic(node, this.#pass.journal.nowMs());
-      const control = this.#pass.journal.scopes().topics.partition(this.#pass.controlName, 0);
-      for (const each of this.#pass.reader.running)
-        if (await this.#pass.reader.scan(each, control, 0)) return true;
+      await this.topics.knowsNewerTopic(node, this.pass.journal.nowMs());
+      const control = this.pass.journal.scopes().topics.partition(this.pass.controlName, 0);
+      for (const each of this.pass.reader.running)
+        if (await this.pass.reader.scan(each, control, 0)) return true;
       return false;
     };
-    return await this.#pass.reader.client.within(this.#pass.settleMs, servesControl, Boolean, {
+    return await this.pass.reader.client.within(this.pass.settleMs, servesControl, Boolean, {
       intervalMs: 1_000,
     });
   }

@@ -5,8 +5,8 @@ import { expect, test, vi } from 'vitest';
 import { REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { limits } from '../../driver/limits.ts';
 import { acknowledgedData } from './acknowledged-data.ts';
+import { dataVerdict } from './data-verdict.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
-import { dataVerdict } from './verdict.ts';
 
 const lower = (name, most) => vi.spyOn(limits[name], 'most', 'get').mockReturnValue(most);
 const inTopic = (row) => ({ topics: [{ name: 't', partitions: [row] }] });
@@ -74,10 +74,10 @@ test('more wrong answers than the limit, of which the first ones are explained',
   const skip = () => topics.partition('t', 0).keepAnswer('next-record', { sentMs: 1, contradiction });
   skip();
   skip();
-  expect(verdictOf(cluster, { playsRounds: true }).outcome).toBe('kept');
+  expect(verdictOf(cluster, { runsRounds: true }).outcome).toBe('kept');
 
   skip();
-  expectUndecidedBy('explainedAnswers', verdictOf(cluster, { playsRounds: true }));
+  expectUndecidedBy('explainedAnswers', verdictOf(cluster, { runsRounds: true }));
 });
 
 test('a value that has changed far behind its beginning is another record', () => {

@@ -3,7 +3,7 @@
 import type { Session } from '../../driver/subject/session.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
 import { ClusterWatch, type ControlCall } from './state/cluster-watch.ts';
-import type { Contradiction, Violation } from './state/events.ts';
+import type { Contradiction, ViolationKind } from './state/events.ts';
 import { readArchive } from './state/frame-archive.ts';
 import { Journal } from './state/journal.ts';
 import type { Scope } from './state/scope.ts';
@@ -29,7 +29,7 @@ interface Head extends Pick<Journal, 'hasSentRawBytes' | 'hasChangedZooKeeper'> 
   readonly endMs: number;
 }
 
-const ofFinalRead: readonly (Violation | undefined)[] = ['topic', 'disputed', 'missing', 'commit'];
+const ofFinalRead: readonly (ViolationKind | undefined)[] = ['topic', 'disputed', 'missing', 'commit'];
 
 const decidedIn = ({ violations }: Scope): Contradiction[] =>
   violations

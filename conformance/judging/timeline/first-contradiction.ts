@@ -5,15 +5,15 @@
  *         disagreement between two responses often has nothing to do with the failure.
  */
 import {
+  type Conditions,
   mayLoseCommit,
   mayLoseRecords,
-  type Treatment,
   whyAnythingMayBeLost,
 } from '../acknowledged/permitted-losses.ts';
 import { CoordinatedScope } from '../acknowledged/state/coordinated-scope.ts';
 import type { Contradiction } from '../acknowledged/state/events.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
-import type { Reading, Scope } from '../acknowledged/state/scope.ts';
+import type { DecodedExchange, Scope } from '../acknowledged/state/scope.ts';
 
 export interface Search {
   readonly requirement: string | undefined;
@@ -24,8 +24,8 @@ export interface Search {
   /** The value that the failed check has expected. */
   readonly expected: string | undefined;
   /** The exchange that was checked. */
-  readonly reading: Reading | undefined;
-  readonly treatment: Treatment;
+  readonly decoded: DecodedExchange | undefined;
+  readonly conditions: Conditions;
 }
 
 export interface Explanation {
@@ -38,23 +38,23 @@ export interface Explanation {
 
 /** Finds the record or value of the failure, and returns the first wrong response about it. */
 export function firstContradictionIn(scope: Scope, search: Search): Explanation | undefined {
-  const { requirement, isOfData, isOfOneOffset, expected, reading, treatment } = search;
-  const checkedMs = reading?.atMs ?? Infinity;
+  const { requirement, isOfData, isOfOneOffset, expected, decoded, conditions } = search;
+  const checkedMs = decoded?.atMs ?? Infinity;
   const isChecked = ({ event }: Contradiction): boolean => event.atMs === checkedMs;
   const hasValue = ({ value }: Contradiction): boolean => Boolean(value && expected?.includes(value));
   const isWrong = (each: Contradiction): boolean => !mayBeLagging(each, scope);
 
   const known = [
     ...scope.allContradictions,
-    ...(reading?.events ?? []).flatMap(({ event }) => scope.contradictionIn(event) ?? []),
+    ...(decoded?.events ?? []).flatMap(({ event }) => scope.contradictionIn(event) ?? []),
   ].sort((a, b) => a.event.atMs - b.event.atMs);
   const fitting = known
     .filter(({ onlyFor = requirement }) => onlyFor === requirement)
     .filter((each) =>
-      each.about === 'data' ? isOfData || (isChecked(each) && isWrong(each)) : each.about === reading?.api,
+      each.about === 'data' ? isOfData || (isChecked(each) && isWrong(each)) : each.about === decoded?.api,
     )
     // A requirement of the case may forbid a loss that the general rules permit.
-    .filter((each) => hasValue(each) || !isPermittedLoss(each, scope, treatment));
+    .filter((each) => hasValue(each) || !isPermittedLoss(each, scope, conditions));
 
   const preferences: ((each: Contradiction) => unknown)[] = [
     (each) => isChecked(each) && each.violates,
@@ -113,18 +113,18 @@ function mayBeLagging(contradiction: Contradiction, scope: Scope): boolean {
 function isPermittedLoss(
   { about, violates, earlier, event }: Contradiction,
   scope: Scope,
-  all: Treatment,
+  all: Conditions,
 ): boolean {
   if (about !== 'data' || violates === 'topic' || violates === 'disputed') return false;
   // The final read asks only for commits that the cluster must have.
   if (violates === 'commit') return false;
 
   const calls = all.calls.filter(({ atMs, doneMs = atMs }) => earlier.atMs < doneMs && atMs < event.atMs);
-  const treatment = { ...all, calls, hasPlayedNode: false, elapsedMs: 0 };
+  const conditions = { ...all, calls, hasFakeNode: false, elapsedMs: 0 };
   if (scope instanceof CoordinatedScope)
     return mayLoseCommit({ ...all, elapsedMs: 0 }, [scope.holders], earlier.atMs, event.atMs);
   return (
     scope instanceof PartitionScope &&
-    (mayLoseRecords(treatment, scope) || whyAnythingMayBeLost(treatment, [scope]) !== undefined)
+    (mayLoseRecords(conditions, scope) || whyAnythingMayBeLost(conditions, [scope]) !== undefined)
   );
 }

@@ -10,11 +10,11 @@ import type { Consequence } from '../../driver/checks/meaning.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Treatment } from '../acknowledged/permitted-losses.ts';
+import type { Conditions } from '../acknowledged/permitted-losses.ts';
 import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
-import { outcomeEventOf, type Reading, type Scope } from '../acknowledged/state/scope.ts';
+import { type DecodedExchange, outcomeEventOf, type Scope } from '../acknowledged/state/scope.ts';
 import { firstError } from '../acknowledged/state/scopes.ts';
 import { stallFacts } from './facts.ts';
 import { firstContradictionIn } from './first-contradiction.ts';
@@ -45,29 +45,37 @@ export interface Focus {
 export function focusOf(
   journal: Journal,
   suspicion: Suspicion,
-  treatment: Treatment,
+  conditions: Conditions,
   nodes: NodeStates,
 ): Focus {
   const { requirement, exchanges = [], consequence, difference } = suspicion;
-  const readings = exchanges.map((frames) => journal.readingOf(frames));
+  const exchangesDecoded = exchanges.map((frames) => journal.decodedOf(frames));
   const isOfData = consequence !== undefined && isAboutData(consequence);
-  const partition = suspicion.partition ?? (isOfData ? undefined : awaitedPartition(journal, readings));
+  const partition =
+    suspicion.partition ?? (isOfData ? undefined : awaitedPartition(journal, exchangesDecoded));
   const all = journal
     .scopes()
     .all.filter(({ name }) => partition === undefined || name === `partition ${partition}`);
-  const isTelling = (each: Reading | undefined): boolean =>
+  const isTelling = (each: DecodedExchange | undefined): boolean =>
     each?.api !== 'Metadata' ||
     each.events.some(({ scope }) => partition === undefined || scope.name === `partition ${partition}`);
   // Cases ask for the brokers between two attempts at what they wait for.
-  const reading = readings.find(isTelling) ?? readings[0];
+  const decoded = exchangesDecoded.find(isTelling) ?? exchangesDecoded[0];
   const named = likeliestFirst(
-    [reading, ...readings].find((each) => each?.events.length)?.events ?? [],
+    [decoded, ...exchangesDecoded].find((each) => each?.events.length)?.events ?? [],
     difference,
   );
   const names = new Set(named.map(({ scope }) => scope.name));
   const isOfOneOffset =
-    reading !== undefined && (difference?.kind === 'offset' || difference?.kind === 'log-start');
-  const search = { requirement, isOfData, isOfOneOffset, expected: difference?.expected, reading, treatment };
+    decoded !== undefined && (difference?.kind === 'offset' || difference?.kind === 'log-start');
+  const search = {
+    requirement,
+    isOfData,
+    isOfOneOffset,
+    expected: difference?.expected,
+    decoded,
+    conditions,
+  };
   const candidates = all.flatMap((scope) => {
     const found = firstContradictionIn(scope, search);
     const score = 2 * Number(found?.hasValue) + Number(names.has(scope.name));
@@ -80,7 +88,7 @@ export function focusOf(
     (a, b) => b.score - a.score || a.contradiction.event.atMs - b.contradiction.event.atMs,
   );
   // The last exchange of a case whose time has ended need not be the one that it waited for.
-  const mayBeStall = !isOfData && (reading === undefined || requirement === undefined);
+  const mayBeStall = !isOfData && (decoded === undefined || requirement === undefined);
   const scope =
     best?.scope ??
     (mayBeStall ? stalledPartition(all, nodes) : undefined) ??
@@ -91,7 +99,7 @@ export function focusOf(
     scope,
     contradiction: best?.contradiction,
     confirmation: best?.confirmation,
-    checked: reading && checkedEvent(reading, named, scope),
+    checked: decoded && checkedEvent(decoded, named, scope),
   };
 }
 
@@ -99,9 +107,12 @@ export function focusOf(
  * Of the partitions in the last responses to Metadata, one of the case's own that lacks a running leader, or
  * else an in-sync replica. None if another request came last.
  */
-function awaitedPartition(journal: Journal, readings: readonly (Reading | undefined)[]): string | undefined {
-  const other = readings.findIndex((each) => each?.api !== 'Metadata');
-  const last = readings.slice(0, other < 0 ? undefined : other) as Reading[];
+function awaitedPartition(
+  journal: Journal,
+  exchangesDecoded: readonly (DecodedExchange | undefined)[],
+): string | undefined {
+  const other = exchangesDecoded.findIndex((each) => each?.api !== 'Metadata');
+  const last = exchangesDecoded.slice(0, other < 0 ? undefined : other) as DecodedExchange[];
   const { topics } = journal.scopes();
   const rows = last.flatMap(({ request, response, atMs }) => {
     const isOwn = ({ name }: Tree): boolean =>
@@ -140,19 +151,22 @@ function stalledPartition(scopes: readonly Scope[], nodes: NodeStates): Scope | 
 }
 
 /** Of the parts of a response, those with an error come first if the check has found an error. */
-function likeliestFirst(events: Reading['events'], difference: Difference | undefined): Reading['events'] {
+function likeliestFirst(
+  events: DecodedExchange['events'],
+  difference: Difference | undefined,
+): DecodedExchange['events'] {
   const isRefused = difference === undefined || (difference.kind === 'error' && difference.actual !== 'NONE');
   const rank = ({ kind }: TimelineEvent): number => Number((kind === 'refusal') !== isRefused);
   return events.toSorted((a, b) => rank(a.event) - rank(b.event));
 }
 
 function checkedEvent(
-  reading: Reading,
-  named: Reading['events'],
+  decoded: DecodedExchange,
+  named: DecodedExchange['events'],
   scope: Scope | undefined,
 ): TimelineEvent | undefined {
-  const { atMs, node, frames, response, events } = reading;
-  if (events.length === 0) return { atMs, node, frames, ...outcomeEventOf(reading, firstError(response)) };
+  const { atMs, node, frames, response, events } = decoded;
+  if (events.length === 0) return { atMs, node, frames, ...outcomeEventOf(decoded, firstError(response)) };
   return named.find((each) => each.scope.name === scope?.name)?.event;
 }
 

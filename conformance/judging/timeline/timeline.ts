@@ -8,7 +8,7 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import { withoutSecrets } from '../../driver/security/secrets.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { NodeOutput } from '../../driver/subject/subject.ts';
-import { treatmentOf } from '../acknowledged/acknowledged-data.ts';
+import { conditionsOf } from '../acknowledged/acknowledged-data.ts';
 import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import { type FaultEvent, faultEvents } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
@@ -70,10 +70,10 @@ export function timelineOf(
   const nodes = new NodeStates(journal.calls, exits, brokers, sessionKeepers);
   const controllers = controllersOf(observed);
   const recorded = { scopes: journal.scopes(), nodes, nameOf, controllers, brokers };
-  const treatment = treatmentOf(journal, session);
+  const conditions = conditionsOf(journal, session);
   const beforeExit = requestBefore(Math.min(...exits.map(({ atMs }) => atMs)));
   const focuses = distinctFocuses(suspicions, (each) => {
-    const focus = focusOf(journal, each, treatment, nodes);
+    const focus = focusOf(journal, each, conditions, nodes);
     return each.requirement ? focus : withoutEarlierResponse(focus, beforeExit[0]);
   });
 

@@ -10,7 +10,7 @@ import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Unexpected } from '../../driver/endings.ts';
-import type { Finding } from '../acknowledged/acknowledged-data.ts';
+import type { Violation } from '../acknowledged/acknowledged-data.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import { checkedFrames } from '../diagnosis/checked-field.ts';
@@ -19,8 +19,8 @@ import type { Trace } from './attempt.ts';
 
 type Frames = readonly TranscriptFrame[];
 
-/** Returns the time of the first response that has contradicted the data of a finding. */
-function firstSeenMs({ scope, earlier, event }: Finding): number {
+/** Returns the time of the first response that has contradicted the data of a violation. */
+function firstSeenMs({ scope, earlier, event }: Violation): number {
   const times = scope.allContradictions
     .filter((each) => each.about === 'data' && each.event.atMs > earlier.atMs)
     .map((each) => each.event.atMs);
@@ -29,23 +29,23 @@ function firstSeenMs({ scope, earlier, event }: Finding): number {
 
 /** Returns the names of the logs that an exchange reads or writes. */
 function logsOf(journal: Journal, frames: Frames): string[] {
-  const reading = ofLogs.includes(frames[0]?.api ?? '') ? journal.readingOf(frames) : undefined;
-  return reading?.events.flatMap(({ scope }) => (scope instanceof PartitionScope ? scope.name : [])) ?? [];
+  const decoded = ofLogs.includes(frames[0]?.api ?? '') ? journal.decodedOf(frames) : undefined;
+  return decoded?.events.flatMap(({ scope }) => (scope instanceof PartitionScope ? scope.name : [])) ?? [];
 }
 
 /**
- * Excuses what has gone wrong with a log after the test had seen it lose data. `findings` are those of the
+ * Excuses what has gone wrong with a log after the test had seen it lose data. `violations` are those of the
  * checker of acknowledged data, which reports the loss.
  */
 export function withoutConclusionsAfterLoss(
   trace: Trace,
   journal: Journal,
-  findings: readonly Finding[],
+  violations: readonly Violation[],
 ): Trace {
   const lostAtMs = new Map<string, number>();
-  for (const finding of findings.filter(({ isLoss }) => isLoss)) {
-    const { name } = finding.scope;
-    lostAtMs.set(name, Math.min(lostAtMs.get(name) ?? Infinity, firstSeenMs(finding)));
+  for (const violation of violations.filter(({ isLoss }) => isLoss)) {
+    const { name } = violation.scope;
+    lostAtMs.set(name, Math.min(lostAtMs.get(name) ?? Infinity, firstSeenMs(violation)));
   }
   if (lostAtMs.size === 0) return trace;
 

@@ -6,23 +6,23 @@
 import { requirementIds, requirements } from '../../../spec/requirements/index.ts';
 import type { RequirementState, Summary } from '../report.ts';
 import { type CaseOutcomes, caseOutcomes } from './case-outcomes.ts';
+import { type CoreFaultResult, coreFaultResults } from './run/core-fault-results.ts';
 import { type Demands, type Exit, exitOf } from './run/exit.ts';
 import { advertisedBy, type FeatureResult, featureResults } from './run/features.ts';
 import { type NextStage, nextStage } from './run/next-stage.ts';
 import { npmStartOutcome, npmStartText } from './run/npm-start.ts';
-import { type PlayedFault, playedFaults } from './run/played-faults.ts';
 import { requirementStates } from './run/requirements.ts';
 import { cutsOf, hasMutants, type RunFacts } from './run/run-facts.ts';
 
 export { answerOf } from './run/exit.ts';
 export { ownTitle } from './run/features.ts';
 export { selectingFlags } from './run/run-facts.ts';
-export type { FeatureResult, PlayedFault, RunFacts };
+export type { CoreFaultResult, FeatureResult, RunFacts };
 
 export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly features: readonly FeatureResult[];
   /** Only a run on a broker has them, and `npm start` has none. */
-  readonly coreFaults: readonly PlayedFault[];
+  readonly coreFaults: readonly CoreFaultResult[];
   /** The ids of the known bugs because of which tests have left something out. */
   readonly avoidedBugs: readonly string[];
   readonly nextStage: NextStage | undefined;
@@ -50,7 +50,7 @@ export function assess(
   });
 
   const hasFaults = advertisedBy(run) && !ofNpmStart && run.cases.length > 0;
-  const coreFaults = hasFaults ? playedFaults({ ...run, outcomes }) : [];
+  const coreFaults = hasFaults ? coreFaultResults({ ...run, outcomes }) : [];
   const avoided = run.cases.flatMap(({ gaps = [] }) => gaps.flatMap(({ knownBug }) => knownBug ?? []));
   const features = featureResults({ ...run, requirements: states, outcomes, ofNpmStart, coreFaults });
   return {

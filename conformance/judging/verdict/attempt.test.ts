@@ -12,7 +12,7 @@ import type { Claims } from '../claims.ts';
 import { type CaseResult, type Verdict, verdicts } from '../result.ts';
 import { assess } from './assessment.ts';
 import { judge, type Trace } from './attempt.ts';
-import { withRequiredGap } from './result-gaps.ts';
+import { withRequiredGap } from './change-result.ts';
 import { exitOf } from './run/exit.ts';
 
 const result = (verdict: Verdict, extra: Partial<CaseResult> = {}): CaseResult => ({
@@ -144,7 +144,7 @@ describe('verdicts', () => {
     expect(verdictOf({ observations: [seen(true)], ending })).toBe('crash');
   });
   test('reports an exception in the case as kit-fault, whatever else happened', () =>
-    expect(verdictOf({ observations: [seen(false)], fault: { of: 'kit', message: 'x' } })).toBe('kit-fault'));
+    expect(verdictOf({ observations: [seen(false)], error: { of: 'kit', message: 'x' } })).toBe('kit-fault'));
 });
 
 test.each([

@@ -36,7 +36,7 @@ export interface Trace extends Observations {
   /** The last requests of the case. */
   readonly after?: RecentExchanges;
   /** An error of the case or of the adapter, not of the subject. */
-  readonly fault?: { readonly of: 'kit' | 'harness'; readonly message: string };
+  readonly error?: { readonly of: 'kit' | 'harness'; readonly message: string };
 }
 
 /** The verdict with its checks and reason. */
@@ -58,7 +58,7 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   if (hasNoVerdict && trace.unsettledError) decided.ending &&= { ...decided.ending, isTransient: true };
   if (decided.verdict === 'pass' && parts.length === 0) return decided;
 
-  const hasEnded = ['fail', 'warn'].includes(decided.verdict) && (ending ?? trace.fault) !== undefined;
+  const hasEnded = ['fail', 'warn'].includes(decided.verdict) && (ending ?? trace.error) !== undefined;
   const judgement: Judgement = { ...decided, ...(hasEnded && { endedEarly: true }) };
   const held = heldNames(definition.isDrawn ? [] : trace.observations, trace.reached ?? []);
   return Object.keys(held).length > 0 || decided.verdict === 'pass' ? { ...judgement, held } : judgement;
@@ -73,10 +73,10 @@ type CheckedTrace = Checked & Omit<Trace, 'ending'>;
  * has tested all that it declares.
  */
 function verdictOf(trace: CheckedTrace, checks: readonly CheckResult[]): Omit<Judgement, 'checks'> {
-  const { definition, ending, fault, enforces } = trace;
+  const { definition, ending, error, enforces } = trace;
   // Records that were lost before an adapter failed or the case threw are still lost.
-  if (fault)
-    return { verdict: checks.some(showsWrongData) ? 'fail' : `${fault.of}-fault`, reason: fault.message };
+  if (error)
+    return { verdict: checks.some(showsWrongData) ? 'fail' : `${error.of}-fault`, reason: error.message };
 
   const worst = worstFirst.find((each) => checks.some(({ verdict }) => verdict === each)) ?? 'inapplicable';
   // A violation that was found before the case ended early still counts.

@@ -12,7 +12,7 @@ import type { RequirementState } from '../report.ts';
 import type { CaseResult } from '../result.ts';
 import { failsFirstTest } from './first-tests.ts';
 import { gapRules } from './gap-rules.ts';
-import { unplayedFaults } from './unplayed-faults.ts';
+import { untestedFaults } from './untested-faults.ts';
 
 export interface CaseOutcome {
   /** The number of its results with each verdict. */
@@ -23,7 +23,7 @@ export interface CaseOutcome {
    */
   readonly states: Readonly<Record<string, string>>;
   /** For a requirement that has held: the faults that it speaks of, and under which it was not checked. */
-  readonly unplayed?: Readonly<Record<string, readonly Fault[]>>;
+  readonly untested?: Readonly<Record<string, readonly Fault[]>>;
   /** It has not run with all parameters that apply, or only in a short form. */
   readonly isPartial?: boolean;
   /** It is a first test, and shows that its feature does not work. */
@@ -95,9 +95,9 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
     return state === 'covered-pass' && isOpen ? 'untestable' : state;
   };
 
-  const unplayed = ids.flatMap((id) => {
+  const untested = ids.flatMap((id) => {
     if (stateOf(id) !== 'covered-pass') return [];
-    const faults = unplayedFaults(
+    const faults = untestedFaults(
       id,
       results.filter((each) => checkedState(id, [each]) === 'covered-pass'),
     );
@@ -116,7 +116,7 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
       ...disputed.map((id) => [id, 'disputed']),
       ...ids.map((id) => [id, stateOf(id)]),
     ]),
-    ...(unplayed.length > 0 && { unplayed: Object.fromEntries(unplayed) }),
+    ...(untested.length > 0 && { untested: Object.fromEntries(untested) }),
     isPartial:
       totals.some((total) => total > totals.length) ||
       results.some(

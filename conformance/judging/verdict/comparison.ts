@@ -22,15 +22,12 @@ import { type Baseline, type BaselineRow, idOfRow, records } from '../baseline.t
 import { requirementIn } from '../diagnosis/check-names.ts';
 import { isCutShort, isViolation, showsWrongData, triggerOfCheck } from '../diagnosis/checks.ts';
 import { isOutcome } from '../problem.ts';
-import { type Attempt, type CaseResult, type CheckResult, caseName } from '../result.ts';
-import { findProblems, identityOf, unconfirmedChecks, violatedChecks } from './problems/problems.ts';
+import { type Attempt, type CaseResult, type CheckResult, nameOf } from '../result.ts';
+import { findProblems, identityOf, unconfirmedChecks, violatedChecks } from './problems/find-problems.ts';
 
 /** What has become of a failure, from the worst. */
 export const states = ['newly failing', 'still failing', 'not tested', 'fixed'] as const;
 export type State = (typeof states)[number];
-
-/** Returns the name of a test: its case id with its parameter values. */
-export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 /** Whether the check did not hold, even if it was excused or only warns. */
 const isBroken = ({ diag, verdict }: CheckResult): boolean =>

@@ -109,7 +109,7 @@ export const faultsOfFeature = (id: FeatureId | undefined): CoreFault[] =>
   coreFaults.filter(({ tests }) => id !== undefined && tests.includes(id));
 
 /** Whether this test of a case plays the fault. */
-export const playsFault = (
+export const injectsFault = (
   { caseId, axes }: Pick<CaseResult, 'caseId' | 'axes'>,
   fault: CoreFault,
 ): boolean => caseId === fault.caseId && axes.situation === fault.situation;

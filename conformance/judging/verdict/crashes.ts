@@ -8,9 +8,9 @@
 import type { Ending } from '../../driver/endings.ts';
 import { failedChecks } from '../attempts.ts';
 import type { CaseResult, Evidence } from '../result.ts';
-import { caseName } from '../result.ts';
+import { nameOf } from '../result.ts';
 import type { Trace } from './attempt.ts';
-import { undecided, withVerdict } from './changed-verdict.ts';
+import { joinedEvidence, undecided, withVerdict } from './change-result.ts';
 
 /** A case during which the subject ended. */
 export interface Suspected {
@@ -37,8 +37,6 @@ export interface LaterExit {
   readonly evidence: readonly Evidence[];
 }
 
-const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
-
 /** Whether the case has ended with a crash. */
 const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && ending.how === 'crash';
 
@@ -48,18 +46,18 @@ const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && en
  */
 export function withExit(trace: Trace, ending: Ending | undefined): Trace {
   if (ending === undefined || hasCrashed(trace)) return trace;
-  const { fault: _fault, ...seen } = trace;
+  const { error: _error, ...seen } = trace;
   return { ...seen, ending };
 }
 
 /** Turns the result into a crash of unknown cause. Its failed checks stay. */
 export function withLaterExit(result: CaseResult, { reason, exit, evidence }: LaterExit): CaseResult {
   const ending = { cause: 'node-gone', trigger: 'fault', exit, suspects: [nameOf(result)] } as const;
-  // The later output of a node contains the earlier one.
-  const earlier = result.evidence.filter(
-    ({ of }) => of === undefined || !evidence.some((each) => each.of === of),
-  );
-  return withVerdict(result, 'crash', { reason, ending, evidence: [...evidence, ...earlier] });
+  return withVerdict(result, 'crash', {
+    reason,
+    ending,
+    evidence: joinedEvidence(evidence, result.evidence),
+  });
 }
 
 /** Whether the case has ended because the cluster stopped serving. */

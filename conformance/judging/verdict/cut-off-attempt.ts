@@ -8,8 +8,7 @@
 import { isUndecided } from '../../driver/gaps.ts';
 import type { CaseResult } from '../result.ts';
 import type { Trace } from './attempt.ts';
-import { withVerdict } from './changed-verdict.ts';
-import { withGaps } from './result-gaps.ts';
+import { withGaps, withVerdict } from './change-result.ts';
 
 export interface CutOffFacts {
   /** What the case or its final read was waiting for, as a noun phrase. */

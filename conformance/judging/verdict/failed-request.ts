@@ -16,7 +16,7 @@ import { triggerIn } from '../diagnosis/checks.ts';
 import { changesNothing } from '../diagnosis/dependence.ts';
 import { wholeErrorOf } from '../diagnosis/exchanges.ts';
 import { type Checked, refusalsBefore } from '../diagnosis/first-cause.ts';
-import { isCorrupt, isTemporaryError } from './rule.ts';
+import { isCorrupt, isTemporaryError } from './retry-rule.ts';
 
 interface CaseState extends Omit<Checked, 'ending'> {
   readonly definition: CaseDefinition;

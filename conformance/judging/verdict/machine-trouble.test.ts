@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { checked } from '../../runner/testing/made-results.ts';
 import { assess } from './assessment.ts';
-import { settled } from './problems/settle.ts';
+import { withProblems } from './problems/problems.ts';
 import { needsRetry, resultOf } from './result-of.ts';
 
 const passed = checked((check) => check('META-002', 0, 'a constant').equals(0));
@@ -28,5 +28,5 @@ test.each([
 
   expect(needsRetry(facts.slice(0, 1))).toBe(names.length > 1);
   expect(needsRetry(facts)).toBe(false);
-  expect(assess({ cases: [settled(resultOf(facts))] }).exitCode).toBe(exitCode);
+  expect(assess({ cases: [withProblems(resultOf(facts))] }).exitCode).toBe(exitCode);
 });

@@ -6,8 +6,8 @@
  */
 import { failedChecks, hasFailed } from '../attempts.ts';
 import type { CaseResult } from '../result.ts';
-import { undecided, withVerdict } from './changed-verdict.ts';
-import { silences } from './rule.ts';
+import { undecided, withVerdict } from './change-result.ts';
+import { silences } from './retry-rule.ts';
 
 export interface Trouble {
   readonly kind: 'disk' | 'blocked';

@@ -9,7 +9,7 @@ import type { Observation } from '../../driver/checks/expectations.ts';
 import type { Excuse } from '../../driver/checks/meaning.ts';
 import type { Ending, Unexpected } from '../../driver/endings.ts';
 import type { Trace } from './attempt.ts';
-import { isCorrupt, isWronglyAccepted } from './rule.ts';
+import { isCorrupt, isWronglyAccepted } from './retry-rule.ts';
 
 export interface UnmetPrecondition {
   readonly label: Excuse;
@@ -78,7 +78,7 @@ function endingWithout(unmet: UnmetPrecondition, { observations, ending }: Trace
  */
 export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): Trace {
   const { label: excusedBy, checksBefore = 0, leftOut } = unmet;
-  const { fault, ending, ...facts } = trace;
+  const { error, ending, ...facts } = trace;
   const earlierEndings = (trace.earlierEndings ?? []).map((each) =>
     !each.excusedBy && dependsOn(unmet, each) ? { ...each, excusedBy } : each,
   );
@@ -86,7 +86,7 @@ export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): T
     at >= checksBefore && !each.excusedBy && dependsOn(unmet, each) ? { ...each, excusedBy } : each,
   );
 
-  if (leftOut && !ending && !fault && observations.some((each) => !each.excusedBy))
+  if (leftOut && !ending && !error && observations.some((each) => !each.excusedBy))
     return {
       ...trace,
       observations,
@@ -94,7 +94,7 @@ export function withUnmetPrecondition(trace: Trace, unmet: UnmetPrecondition): T
     };
 
   const ended = { ...facts, observations, earlierEndings, ending: endingWithout(unmet, trace) };
-  if (ending?.kind === 'gone' || fault?.of === 'harness')
+  if (ending?.kind === 'gone' || error?.of === 'harness')
     return unmet.explainsLostNode ? ended : { ...trace, observations };
   if (ending?.kind !== 'unexpected') return ended;
   if (dependsOn(unmet, ending))

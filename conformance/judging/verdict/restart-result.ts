@@ -9,7 +9,7 @@ import { distinctShown } from '../acknowledged/state/effects.ts';
 import { totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, isViolation } from '../diagnosis/checks.ts';
 import { type CaseResult, type CheckResult, restartTest, type Verdict } from '../result.ts';
-import { withGaps } from './result-gaps.ts';
+import { withGaps } from './change-result.ts';
 
 /** The ranks of the verdicts, from the worst. */
 const ranks: Readonly<Record<Verdict, number>> = {

@@ -1,5 +1,5 @@
 /**
- * Goal    a retry clears only what `ResponseClass` in rule.ts says, and no attempt is dropped.
+ * Goal    a retry clears only what `ResponseClass` in retry-rule.ts says, and no attempt is dropped.
  * Method  each kind of answer under each observation, followed by a pass; then sequences of attempts.
  */
 import { describe, expect, test } from 'vitest';

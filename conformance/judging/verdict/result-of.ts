@@ -1,7 +1,7 @@
 /**
  * Turns the attempts of a case into its result, within a run and across `--continue`.
  *
- * Shape   pure functions. A failure counts at once unless rule.ts calls it transient. A transient one is
+ * Shape   pure functions. A failure counts at once unless retry-rule.ts calls it transient. A transient one is
  *         cleared by a pass, counts when a retry repeats it, and is inconclusive until then. Nothing clears
  *         data that could not be read back.
  */
@@ -21,13 +21,12 @@ import {
 } from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../diagnosis/checks.ts';
 import type { Attempt, CaseResult, CheckResult, ExcusedEvent } from '../result.ts';
-import { undecided } from './changed-verdict.ts';
+import { undecided, withGaps, withoutUndecidedGaps } from './change-result.ts';
 import { afterSharedEnd, type LaterExit, type SharedEnd, withLaterExit } from './crashes.ts';
 import { type CutOffFacts, resultAtCutOff } from './cut-off-attempt.ts';
-import { asUnread, type DataFacts, withData } from './data.ts';
+import { asUnread, type DataFacts, withData } from './data-checks.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';
-import { withGaps, withoutUndecidedGaps } from './result-gaps.ts';
-import { classifyResponse, staysUndecided, withTransient } from './rule.ts';
+import { classifyResponse, staysUndecided, withTransient } from './retry-rule.ts';
 
 /** Everything that is known about one attempt. */
 export interface AttemptFacts {

@@ -7,8 +7,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { emptyBaseline } from '../../judging/baseline.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
-import { asUnread } from '../../judging/verdict/data.ts';
-import { openProblemsOf, settled } from '../../judging/verdict/problems/settle.ts';
+import { asUnread } from '../../judging/verdict/data-checks.ts';
+import { openProblemsOf, withProblems } from '../../judging/verdict/problems/problems.ts';
 import { testedAfter } from '../../judging/verdict/problems/tested-cases.ts';
 import { resultOf } from '../../judging/verdict/result-of.ts';
 import { checked, ended, withBaseline } from '../../runner/testing/made-results.ts';
@@ -51,7 +51,7 @@ const headerOf = (content) => ({
 });
 const reportOf = (baseline, results) => ({
   header: headerOf(baseline),
-  cases: results.map((each) => settled(each, headerOf(baseline))),
+  cases: results.map((each) => withProblems(each, headerOf(baseline))),
 });
 const exitCodeOf = (baseline, ...results) => assess(reportOf(baseline, results)).exitCode;
 

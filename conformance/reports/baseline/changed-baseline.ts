@@ -9,17 +9,20 @@ import {
   rowFor,
 } from '../../judging/baseline.ts';
 import { idOfProblem, isOutcome, keyOfProblem, type Problem } from '../../judging/problem.ts';
-import { type CaseResult, idOf, restartTest } from '../../judging/result.ts';
+import { type CaseResult, idOf, nameOf, restartTest } from '../../judging/result.ts';
 import {
   changeOfRow,
   fewestPasses,
   hasProblemOf,
   isUnsteady,
-  nameOf,
   partsLeftOut,
 } from '../../judging/verdict/comparison.ts';
-import { isListable } from '../../judging/verdict/problems/excuses.ts';
-import { openProblemsOf, settled, type Terms } from '../../judging/verdict/problems/settle.ts';
+import {
+  isListable,
+  openProblemsOf,
+  type Terms,
+  withProblems,
+} from '../../judging/verdict/problems/problems.ts';
 import { wasTested } from '../../judging/verdict/problems/tested-cases.ts';
 import { rowName } from '../problem-text.ts';
 
@@ -54,7 +57,7 @@ export function changed(baseline: Baseline, update: Update): Baseline {
   const { results, subject, reason } = update;
   const runs = Map.groupBy(results, nameOf);
   const found = results.flatMap((result) =>
-    openProblemsOf(settled(result, { ...(subject && { subject }) }))
+    openProblemsOf(withProblems(result, { ...(subject && { subject }) }))
       .filter(isListable)
       .map((problem) => ({ problem, result })),
   );

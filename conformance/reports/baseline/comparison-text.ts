@@ -4,8 +4,9 @@ import type { Baseline } from '../../judging/baseline.ts';
 import { failsRun, idOfProblem, type Problem } from '../../judging/problem.ts';
 import type { Header } from '../../judging/report.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { type Change, changeOfRow, nameOf } from '../../judging/verdict/comparison.ts';
-import { problemsOf } from '../../judging/verdict/problems/settle.ts';
+import { nameOf } from '../../judging/result.ts';
+import { type Change, changeOfRow } from '../../judging/verdict/comparison.ts';
+import { problemsOf } from '../../judging/verdict/problems/problems.ts';
 import { changesText, skippedTest, undecidedTest } from '../diff/changes-text.ts';
 
 /**

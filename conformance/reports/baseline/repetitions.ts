@@ -1,13 +1,14 @@
 /** Decides which tests run again, alone, because they differ from the baseline, and which need no retry. */
 import { hasFailed } from '../../judging/attempts.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { changeOfRow, fewestPasses, nameOf, rowsNaming } from '../../judging/verdict/comparison.ts';
-import { failsAsExpected, settled, type Terms } from '../../judging/verdict/problems/settle.ts';
+import { nameOf } from '../../judging/result.ts';
+import { changeOfRow, fewestPasses, rowsNaming } from '../../judging/verdict/comparison.ts';
+import { failsAsExpected, type Terms, withProblems } from '../../judging/verdict/problems/problems.ts';
 import { isNoLongerTested } from '../../judging/verdict/problems/tested-cases.ts';
 
 /** Whether the attempt has failed, and the baseline accepts all its problems. */
 export const isListed = (attempt: CaseResult, terms: Terms | undefined): boolean =>
-  terms?.baseline !== undefined && hasFailed(attempt) && failsAsExpected(settled(attempt, terms));
+  terms?.baseline !== undefined && hasFailed(attempt) && failsAsExpected(withProblems(attempt, terms));
 
 /**
  * Returns how often a test with this result is repeated in all: twice if a failure that the baseline lists

@@ -3,7 +3,8 @@
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isOutcome, outcomes } from '../../judging/problem.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { type Change, nameOf, type State, worstState } from '../../judging/verdict/comparison.ts';
+import { nameOf } from '../../judging/result.ts';
+import { type Change, type State, worstState } from '../../judging/verdict/comparison.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { someOf } from '../phrases.ts';
 

@@ -11,17 +11,16 @@ import { type Baseline, emptyBaseline, listable, rowFor } from '../../judging/ba
 import { failsRun, idOfProblem, isOutcome, type Problem } from '../../judging/problem.ts';
 import type { Report } from '../../judging/report.ts';
 import type { CaseResult } from '../../judging/result.ts';
+import { nameOf } from '../../judging/result.ts';
 import {
   type Change,
   changeOf,
   isUnsteady,
-  nameOf,
   passesNeeded,
   whyNotChecked,
 } from '../../judging/verdict/comparison.ts';
 import { isSkipped } from '../../judging/verdict/first-tests.ts';
-import { isListable } from '../../judging/verdict/problems/excuses.ts';
-import { isKnown, problemsOf, unacceptedWaits } from '../../judging/verdict/problems/settle.ts';
+import { isKnown, isListable, problemsOf, unacceptedWaits } from '../../judging/verdict/problems/problems.ts';
 import { rowOfProblem } from '../baseline/changed-baseline.ts';
 import { skippedTest, undecidedTest } from './changes-text.ts';
 

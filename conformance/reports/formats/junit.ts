@@ -6,11 +6,13 @@
  * Source  there is no official definition; spec/schemas/junit.xsd is the part that Jenkins, GitLab and GitHub
  *         actions read alike.
  */
+
 import type { Report } from '../../judging/report.ts';
 import { type Markup, templateWith } from './markup.ts';
 import { byMechanism, countsOf, type TestRow, testRowsOf } from './test-rows.ts';
+import { escapeXml } from './xml.ts';
 
-const xml = templateWith(escaped);
+const xml = templateWith(escapeXml);
 
 /** The report as one XML document. */
 export function renderJunit(report: Report): string {
@@ -59,22 +61,3 @@ function bodyOf({ outcome, verdict, message, details }: TestRow): Markup | undef
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);
-
-const references: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-};
-
-/**
- * Escapes text for an element or an attribute. XML 1.0 has no form for most control characters: they become
- * U+FFFD. The libraries for XML leave those, and the line ends in attributes, to their callers.
- */
-function escaped(text: string): string {
-  return text
-    .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd')
-    .replace(/[&<>"]/g, (character) => references[character]!)
-    .replace(/[\t\r]/g, (character) => `&#${character.charCodeAt(0)};`)
-    .replace(/\n/g, '&#10;');
-}

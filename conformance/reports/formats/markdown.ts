@@ -10,7 +10,7 @@ import type { Report } from '../../judging/report.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTableTitle } from '../client-table.ts';
 import { entriesOfReport } from '../derived-facts.ts';
-import type { Entry } from '../entries.ts';
+import type { Entry } from '../entry.ts';
 import { linesOf, testsText } from '../entry-text.ts';
 import { bugTitle, derivationText, evidenceLines, knownBugsIn, violatedBy } from '../known-bugs.ts';
 import { withoutFolder } from '../portable.ts';

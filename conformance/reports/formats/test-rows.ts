@@ -9,7 +9,7 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import type { Challenge, Header, Report, Summary } from '../../judging/report.ts';
 import type { CaseResult, Verdict } from '../../judging/result.ts';
 import { caseName } from '../../judging/result.ts';
-import { openProblemsOf } from '../../judging/verdict/problems/settle.ts';
+import { openProblemsOf } from '../../judging/verdict/problems/problems.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';

@@ -5,9 +5,9 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import { leftOutOf } from '../../judging/attempts.ts';
 import type { Challenge, Report, Summary } from '../../judging/report.ts';
 import type { Attempt, CaseResult, CheckResult } from '../../judging/result.ts';
-import { caseName } from '../../judging/result.ts';
+import { caseName, nameOf } from '../../judging/result.ts';
 import { featureOfResult } from '../../judging/verdict/first-tests.ts';
-import { problemsOf } from '../../judging/verdict/problems/settle.ts';
+import { problemsOf } from '../../judging/verdict/problems/problems.ts';
 import { caseIndex } from '../../runner/case-index.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
@@ -109,7 +109,7 @@ function casePage(
 ): VNode {
   const first = view.runs[0]!;
   const failing = view.runs.filter(noteworthy);
-  const shown = failing.filter((run, at) => at < 12 || ofEntries.has(caseName(run.caseId, run.axes)));
+  const shown = failing.filter((run, at) => at < 12 || ofEntries.has(nameOf(run)));
   const { challenges = [] } = summary;
   const sentences = h(
     'ul',
@@ -145,7 +145,7 @@ function otherAttempts({ runs }: CaseView, frames: Shown['frames']): VNode[] {
   const viewOf = (run: CaseResult, attempt: Attempt, name: string): VNode => {
     const failed = failedChecks(attempt);
     return h('details', { class: 'failure' }, [
-      h('summary', {}, [badge(attempt.verdict), ` ${caseName(run.caseId, run.axes)}, ${name}`]),
+      h('summary', {}, [badge(attempt.verdict), ` ${nameOf(run)}, ${name}`]),
       ...(attempt.reason ? [h('p', {}, attempt.reason)] : []),
       ...accountViews(attempt.evidence, frames, false),
       ...outputLinks(attempt.evidence),

@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { attemptsOf } from '../../judging/attempts.ts';
 import type { Report } from '../../judging/report.ts';
 import { entriesOfReport } from '../derived-facts.ts';
-import type { Entry } from '../entries.ts';
+import type { Entry } from '../entry.ts';
 import { type EntryLine, linesOf } from '../entry-text.ts';
 import { h } from './element.ts';
 import { badge, requirementLink, resultLink, withCommas } from './parts.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Report } from '../../judging/report.ts';
-import { faultIn, merged, type Part } from './merge.ts';
+import { merged, type Part, whyNotOneRun } from './merge.ts';
 
 interface Facts {
   readonly seed?: number;
@@ -62,17 +62,17 @@ test.each<[string, Part[]]>([
   ['The report of shard 2/2 is missing beside one.', []],
   ['two is not a shard: expected the report of a run with --shard.', [part('two', undefined)]],
 ])('%s', (sentence, others) => {
-  expect(faultIn([first, ...others])).toBe(sentence);
+  expect(whyNotOneRun([first, ...others])).toBe(sentence);
 });
 
 test('joins shards of which one began on a cluster with more APIs', () => {
   const apiVersions = { DescribeQuorum: '0-2', Fetch: '4-17' };
-  expect(faultIn([first, part('two', '2/2', { apiVersions })])).toBeUndefined();
+  expect(whyNotOneRun([first, part('two', '2/2', { apiVersions })])).toBeUndefined();
 });
 
 test('joins the shards in any order', () => {
   const parts = [part('two', '2/2'), first];
-  expect(faultIn(parts)).toBeUndefined();
+  expect(whyNotOneRun(parts)).toBeUndefined();
   const { header, results } = merged(parts);
   expect(header.startedAt).toBe('2026-01-01T00:00:01.000Z');
   expect(header.invocation.argv).toEqual(['run', 'x', '--strict']);

@@ -1,14 +1,14 @@
 /**
  * Joins reports, for example those of all shards of a run, into one, as if one run had made it.
  *
- * Shape   pure functions. `faultIn` first says why reports do not belong together, with the names of their
+ * Shape   pure functions. `whyNotOneRun` first says why reports do not belong together, with the names of their
  *         files.
  * Units   the times of a case count from the start of the earliest shard.
  */
 
 import type { ClientCell, Header, LeftOut, NotRun, Report } from '../../judging/report.ts';
 import type { CaseResult } from '../../judging/result.ts';
-import { caseName, restartTest } from '../../judging/result.ts';
+import { nameOf, restartTest } from '../../judging/result.ts';
 import { withOneRestart } from '../../judging/verdict/restart-result.ts';
 import { testedRequirements } from '../../runner/scheduling/run-outcome.ts';
 import { parseShard, type Shard, shardText } from '../../runner/scheduling/shards.ts';
@@ -31,7 +31,7 @@ export interface Merged {
 }
 
 /** Why these reports are not all shards of one run, in one sentence; `undefined` if they are. */
-export function faultIn(parts: readonly Part[]): string | undefined {
+export function whyNotOneRun(parts: readonly Part[]): string | undefined {
   const [first] = parts;
   if (first === undefined) return 'There is no report to merge.';
   const shards = parts.map((part) => ({ ...part, shard: shardOf(part.report) }));
@@ -41,7 +41,7 @@ export function faultIn(parts: readonly Part[]): string | undefined {
     const other = firstDifference(factsOf, part.report.header, first.report.header);
     if (other) return `${part.path} and ${first.path} do not belong together: they differ in ${other}.`;
   }
-  return placesFault(shards as PlacedPart[]) ?? overlap(parts);
+  return missingOrRepeatedShard(shards as PlacedPart[]) ?? overlap(parts);
 }
 
 type PlacedPart = Part & { readonly shard: Shard };
@@ -98,7 +98,7 @@ function factsOf({ suite, invocation, ...header }: Header): Facts {
 }
 
 /** Says which shard is missing or present twice, if any. */
-function placesFault(parts: readonly PlacedPart[]): string | undefined {
+function missingOrRepeatedShard(parts: readonly PlacedPart[]): string | undefined {
   const { count } = parts[0]!.shard;
   const paths = parts.map(({ path }) => path).join(', ');
   for (let index = 1; index <= count; index++) {
@@ -136,7 +136,7 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
   const stopped = reports.flatMap(({ footer }) => footer.stoppedEarly ?? []);
   return {
     header: headerOf(reports, earliest),
-    results: withOneRestart(results).sort((a, b) => (testNameOf(a) < testNameOf(b) ? -1 : 1)),
+    results: withOneRestart(results).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
     leftovers: [...new Set(reports.flatMap(({ summary }) => summary.leftovers))].sort(),
     clients: reports.find(({ summary }) => summary.clients)?.summary.clients,
     ...(notRun.length === 0 ? {} : { notRun: joined(notRun) }),
@@ -144,8 +144,6 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
     ...(stopped[0] === undefined ? {} : { stoppedEarly: stopped[0] }),
   };
 }
-
-const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 /** Adds up the cases that the shards did not run, and joins their reasons. */
 const joined = (all: readonly NotRun[]): NotRun => ({

@@ -42,13 +42,13 @@ export function caseLine(verdicts: CaseVerdicts, caseId?: string): string {
       .map(([name, value]) => (value === usualState ? name : `${name}=${value}`))
       .sort()
       .join(' ');
-  const unplayed = words(verdicts.unplayed ?? {});
-  const rest = unplayed ? `;${marks}; ${unplayed}` : marks && `;${marks}`;
+  const untested = words(verdicts.untested ?? {});
+  const rest = untested ? `;${marks}; ${untested}` : marks && `;${marks}`;
   return `${digest} ${date} ${commit} ${words(counts)}; ${words(own)}${rest}`;
 }
 
 export function parseCaseLine(line: string): CaseVerdicts {
-  const [[digest = noDigest, date = '', commit = '', ...counts] = [], own = [], , unplayed = []] = line
+  const [[digest = noDigest, date = '', commit = '', ...counts] = [], own = [], , untested = []] = line
     .split(';')
     .map((part) => part.match(/\S+/g) ?? []);
   const pairs = (words: readonly string[]): string[][] => words.map((word) => word.split('='));
@@ -58,9 +58,9 @@ export function parseCaseLine(line: string): CaseVerdicts {
     commit,
     counts: Object.fromEntries(pairs(counts).map(([name, count]) => [name, Number(count)])),
     states: Object.fromEntries(pairs(own).map(([id, state = usualState]) => [id, state])),
-    ...(unplayed.length > 0 && {
-      unplayed: Object.fromEntries(
-        pairs(unplayed).map(([id, faults]) => [id, faults!.split(',') as Fault[]]),
+    ...(untested.length > 0 && {
+      untested: Object.fromEntries(
+        pairs(untested).map(([id, faults]) => [id, faults!.split(',') as Fault[]]),
       ),
     }),
   };

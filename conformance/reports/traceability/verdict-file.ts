@@ -10,7 +10,7 @@ import { isFollowUp, isGone } from '../../judging/attempts.ts';
 import { isViolation, readableResponse } from '../../judging/diagnosis/checks.ts';
 import type { ClientCell, Report } from '../../judging/report.ts';
 import type { CaseResult, CheckResult, Exchange } from '../../judging/result.ts';
-import { caseName, restartTest } from '../../judging/result.ts';
+import { nameOf, restartTest } from '../../judging/result.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
 import { caseOutcomes } from '../../judging/verdict/case-outcomes.ts';
 import { bugBehind } from '../../judging/verdict/known-bugs.ts';
@@ -174,7 +174,7 @@ function failuresOf(results: readonly CaseResult[]): CommittedFailure[] {
       const cases = [...new Set(violations.map((each) => each.result.caseId))].sort();
       const lines = shown.exchange ? exchangeLines(shown.exchange) : [];
       const example = {
-        case: caseName(result.caseId, result.axes),
+        case: nameOf(result),
         found: withoutNames(shown.found),
         exchange: lines.map(({ label, text }) => `${label}: ${withoutNames(text)}`),
       };

@@ -15,7 +15,7 @@ import type { Trace } from '../../judging/verdict/attempt.ts';
 import type { CaseRun } from './case-run.ts';
 import { cutOffEnding } from './cut-off.ts';
 
-type Outcome = Pick<Trace, 'ending' | 'fault'>;
+type Outcome = Pick<Trace, 'ending' | 'error'>;
 
 /**
  * Starts a stopwatch, and returns the function that reads it. In a simulation the time in which this process
@@ -134,7 +134,7 @@ export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
  * a failure, it checks that the nodes still answer.
  */
 async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
-  if (error instanceof AdapterError) return { fault: { of: 'harness', message: error.message } };
+  if (error instanceof AdapterError) return { error: { of: 'harness', message: error.message } };
   if (error instanceof CaseEnded) {
     const { ending } = error;
     if (ending.kind === 'gone' && ending.node !== undefined && run.caseSubject.isStopped(ending.node)) {
@@ -160,7 +160,7 @@ async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
   const ending = endingOf(error);
   if (ending) return { ending };
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return { fault: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
+  return { error: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
 }
 
 /**
@@ -189,5 +189,5 @@ async function outcomeOfFailedOperation(error: OperationFailed, run: CaseRun): P
     const reason = `${error.error.message}; the subject or the machine was too busy to accept it`;
     return { ending: { kind: 'inconclusive', cause: 'machine', reason } };
   }
-  return ending ? { ending } : { fault: { of: 'harness', message: error.message } };
+  return ending ? { ending } : { error: { of: 'harness', message: error.message } };
 }

@@ -14,6 +14,8 @@ import type { Session } from '../../driver/subject/session.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
 import { CaseData } from '../../judging/acknowledged/case-data.ts';
+import { readAfterFaults, readWithoutFault } from '../../judging/acknowledged/check-data.ts';
+import { type DataVerdict, dataVerdict } from '../../judging/acknowledged/data-verdict.ts';
 import {
   faultKinds,
   faultWithoutEffect,
@@ -23,15 +25,14 @@ import {
 import { FrameArchive } from '../../judging/acknowledged/state/frame-archive.ts';
 import { Journal } from '../../judging/acknowledged/state/journal.ts';
 import { journalToBytes } from '../../judging/acknowledged/stored-journal.ts';
-import { type DataVerdict, dataVerdict } from '../../judging/acknowledged/verdict.ts';
 import { failedChecks, hasFailed } from '../../judging/attempts.ts';
 import { isEnforced } from '../../judging/claims.ts';
 import { heldNames, isViolation, showsWrongData } from '../../judging/diagnosis/checks.ts';
 import type { CheckResult } from '../../judging/result.ts';
 import { untilEnded } from '../../judging/timeline/node-output.ts';
 import { judge, type Trace } from '../../judging/verdict/attempt.ts';
-import { asDataChecks, type DataFacts, withData } from '../../judging/verdict/data.ts';
-import { classifyResponse, silences } from '../../judging/verdict/rule.ts';
+import { asDataChecks, type DataFacts, withData } from '../../judging/verdict/data-checks.ts';
+import { classifyResponse, silences } from '../../judging/verdict/retry-rule.ts';
 import { caseResult, checkWithoutSecrets } from '../case-result.ts';
 import { type Execution, topicStemOf } from './case-run.ts';
 import type { ClusterHost } from './cluster-host.ts';
@@ -110,7 +111,7 @@ export class DataAttempt {
     const demands = {
       isJudged,
       statedLoss: definition.mayLoseData,
-      playsRounds: definition.isOpenEnded === true,
+      runsRounds: definition.isOpenEnded === true,
     };
     this.data = new CaseData(
       { ...session, subject },
@@ -188,7 +189,7 @@ export class DataAttempt {
 
     this.#verdict = dataVerdict(this.data);
     // Only the end of the attempt shows what has stopped the case, and which checks it has left out.
-    const { ending: _ending, fault: _fault, ...seen } = trace;
+    const { ending: _ending, error: _error, ...seen } = trace;
     const judgement = judge(definition, { ...seen, unchecked: definition.checks }, options.claims);
     // A test with faults may go on for minutes, so it announces any failure that no retry clears.
     const isOwnFailure = ({ followUpOf, unsettledError }: CheckResult): boolean =>
@@ -212,17 +213,17 @@ export class DataAttempt {
 
   /** Returns the number of findings about acknowledged data, and announces each new kind of wrong answer. */
   readonly pollFindings = (): number => {
-    const { findings, answers } = this.data.acknowledged;
+    const { violations, answers } = this.data.acknowledged;
     const wrong = answers?.().filter(({ passed }) => !passed).length ?? 0;
     if (wrong > this.#wrongAnswers) this.announce({ observations: [], counters: {} });
     this.#wrongAnswers = wrong;
-    return findings.length;
+    return violations.length;
   };
 
   /** Reads the data back, after ending the faults if there were any. */
   async #read(crashed: number | undefined): Promise<void> {
     const { data } = this;
-    await (data.journal.ownCalls.length > 0 ? data.readAfterFaults(crashed) : data.readWithoutFault());
+    await (data.journal.ownCalls.length > 0 ? readAfterFaults(data, crashed) : readWithoutFault(data));
     this.#wasRead = true;
   }
 
@@ -264,7 +265,7 @@ export class DataAttempt {
       this.disturbance !== undefined ||
       failed.some(mayNotCount) ||
       data.hasMoved ||
-      data.acknowledged.findings.length > 0
+      data.acknowledged.violations.length > 0
     );
   }
 

@@ -129,7 +129,7 @@ async function runAndTrace(run: CaseRun): Promise<Trace> {
   const last = run.examples.endingAfterLastExchange(outcome.ending);
   const failure = lastingError(run, last) ?? (last && run.withFailedSetup(last));
   if (failure !== last) return { ...seen, ending: failure! };
-  if (outcome.fault || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
+  if (outcome.error || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
   if (seen.observations.every(({ passed }) => passed))
     return waits.unchecked ? { ...seen, ending: waits.unchecked } : seen;
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported

@@ -123,7 +123,7 @@ function lostService(calls: readonly ControlCall[], node: number, sinceMs: numbe
 function causeInTest({ definition: { id, mayCrash, needs }, journal }: Begun): string | undefined {
   if (mayCrash) return `${id} sends requests that may end a broker, and judges that itself`;
   if (journal.hasChangedZooKeeper) return `${id} had changed znodes`;
-  if (journal.scopes().hasPlayedNode) return `${id} had sent requests as a node of the cluster`;
+  if (journal.scopes().hasFakeNode) return `${id} had sent requests as a node of the cluster`;
   const hasChangedMode = needs?.includes('migration') && journal.calls.some(({ args }) => args.config);
   return hasChangedMode ? `${id} had started nodes with the settings of a migration` : undefined;
 }

@@ -6,7 +6,7 @@
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { wholeErrorOf } from '../../judging/diagnosis/exchanges.ts';
-import { mayBeDelay } from '../../judging/verdict/rule.ts';
+import { mayBeDelay } from '../../judging/verdict/retry-rule.ts';
 
 /** With these a correct broker states a limit or a policy of its own. The test then stays undecided. */
 const ofLimits =

@@ -12,7 +12,9 @@ import { Permits } from '../../driver/permits.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { AcknowledgedData } from '../../judging/acknowledged/acknowledged-data.ts';
+import { readBeforeRestart } from '../../judging/acknowledged/before-restart.ts';
 import type { CaseData } from '../../judging/acknowledged/case-data.ts';
+import { readAfterRestart } from '../../judging/acknowledged/check-data.ts';
 import { endFaults } from '../../judging/acknowledged/end-faults.ts';
 import { withoutResult } from '../../judging/acknowledged/reader.ts';
 import { restartTest } from '../../judging/result.ts';
@@ -87,8 +89,8 @@ export async function restartWith(
 
   const stops = stopsOf(host.subject);
   await forEach(async (data) => {
-    await data.readBeforeRestart('before the restart');
-    if (data.isFinal || data.acknowledged.findings.length > 0) await onRead(data);
+    await readBeforeRestart(data, 'before the restart');
+    if (data.isFinal || data.acknowledged.violations.length > 0) await onRead(data);
   });
 
   for (const how of stops) {
@@ -101,7 +103,7 @@ export async function restartWith(
       return refusal;
     }
     await forEach(async (data) => {
-      await data.read(undefined, isLast ? undefined : 'before the kill');
+      await readAfterRestart(data, isLast ? undefined : 'before the kill');
       // A further restart might repair what cannot be read now.
       data.isFinal = isLast || !data.isAvailable || Boolean(data.readBack?.lost);
       await onRead(data);

@@ -16,7 +16,7 @@ import { checksOf } from '../../judging/diagnosis/checks.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
 import { isFirstTest } from '../../judging/verdict/first-tests.ts';
 import { isAboutSetting, type UnmetPrecondition } from '../../judging/verdict/preconditions.ts';
-import { areLateOrExpired } from '../../judging/verdict/rule.ts';
+import { areLateOrExpired } from '../../judging/verdict/retry-rule.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
 import { mechanismOfRequirement } from '../mechanisms.ts';
 import { outcomeOf } from './case-outcome.ts';
@@ -118,7 +118,7 @@ function shortenedWait(
  * the replicas explains why the case went wrong.
  */
 function restriction({ client, execution, context }: CaseRun, seen: Trace): UnmetPrecondition | undefined {
-  if (!wentWrong(seen) && seen.fault?.of !== 'kit') return undefined;
+  if (!wentWrong(seen) && seen.error?.of !== 'kit') return undefined;
   const { isAheadOfReplicas } = client.restrictions;
   const last = seen.ending && { after: seen.after ?? [], ...seen.ending };
   const checked = { ...seen, definition: execution.definition, ending: last, enforces: context.enforces };

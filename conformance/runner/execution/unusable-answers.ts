@@ -51,7 +51,7 @@ export async function judgeExecution(
   const after = last?.api === undefined ? '' : `, the last of them to ${last.api} v${last.version}`;
   const reason = `${unusableAnswers}${after}: ${judgement.reason}`;
   const ending: Ending = { kind: 'inconclusive', cause: 'unusable-answers', reason };
-  const { fault: _fault, ...seen } = trace;
+  const { error: _error, ...seen } = trace;
   return judge(definition, { ...seen, ending }, claims);
 }
 

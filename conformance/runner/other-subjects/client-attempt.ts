@@ -97,11 +97,11 @@ export const disturbed = (trace: Trace, reason: string): Trace => ({
  * trace inconclusive, and only checks that found wrong data stay.
  */
 function withCountedObservations(trace: Trace, { unreached }: RunningClient): Trace {
-  const { ending, fault, observations } = trace;
+  const { ending, error, observations } = trace;
   if (ending?.kind === 'gone' || ending?.kind === 'unexpected')
     return disturbed(trace, `a broker behind the proxy failed: ${ending.message}`);
-  if (fault?.of === 'harness' && wrongDataIn(trace).length > 0) return disturbed(trace, fault.message);
-  const isComplete = fault === undefined && (ending === undefined || ending.kind === 'stopped');
+  if (error?.of === 'harness' && wrongDataIn(trace).length > 0) return disturbed(trace, error.message);
+  const isComplete = error === undefined && (ending === undefined || ending.kind === 'stopped');
   if (isComplete) return unreached ? { ...trace, observations: [], ending: unreached } : trace;
   return { ...trace, observations: observations.filter(({ passed }) => !passed) };
 }

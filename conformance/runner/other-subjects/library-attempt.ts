@@ -236,14 +236,14 @@ function okOf<Name extends LibraryOperationName>(
 }
 
 /** Turns an exception into the ending of the case, or into a fault of the adapter or the kit. */
-function endingOf(error: unknown): Pick<Trace, 'ending' | 'fault'> {
+function endingOf(error: unknown): Pick<Trace, 'ending' | 'error'> {
   if (error instanceof CaseEnded) return { ending: error.ending };
-  if (error instanceof AdapterError) return { fault: { of: 'harness', message: error.message } };
+  if (error instanceof AdapterError) return { error: { of: 'harness', message: error.message } };
   // Bytes of the library that cannot be decoded; without an offset it is the case that cannot encode.
   if (error instanceof WireError && error.offset >= 0) {
     const message = `bytes from the library cannot be decoded: ${error.message}`;
     return { ending: { kind: 'unexpected', diagnosis: 'undecodable', message } };
   }
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return { fault: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
+  return { error: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
 }

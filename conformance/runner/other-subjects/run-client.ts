@@ -218,7 +218,7 @@ class ClientRun {
     const why = async (): Promise<string | undefined> => {
       const first = await executeOnClient(use, {}, 1, this.#options);
       const { trace } = dependsOnTime(first) ? await executeOnClient(use, {}, 2, this.#options) : first;
-      return trace.ending && 'reason' in trace.ending ? trace.ending.reason : trace.fault?.message;
+      return trace.ending && 'reason' in trace.ending ? trace.ending.reason : trace.error?.message;
     };
     if (!this.#plainUses.has(use.id)) this.#plainUses.set(use.id, why());
     return this.#plainUses.get(use.id)!;
@@ -234,7 +234,7 @@ const isUnfinished = ({ testBed }: Attempt): boolean => testBed.isCutShort && te
  */
 function withoutSilence(attempt: Attempt): Attempt {
   const { trace } = attempt;
-  return trace.fault ? { ...attempt, trace: disturbed(trace, trace.fault.message) } : attempt;
+  return trace.error ? { ...attempt, trace: disturbed(trace, trace.error.message) } : attempt;
 }
 
 /**
@@ -242,14 +242,14 @@ function withoutSilence(attempt: Attempt): Attempt {
  * happens without a fault too.
  */
 const hasCrashedAtFault = ({ trace, testBed }: ClientExecuted): boolean =>
-  trace.fault?.of === 'harness' &&
+  trace.error?.of === 'harness' &&
   testBed.clients.some(
     ({ hasEnded, proxy }) => hasEnded && proxy.situations.some(({ isReceived }) => isReceived),
   );
 
 /** Turns the fault of the adapter into a crash of the client, which violates CLT-092. */
-function asCrash({ fault, ...trace }: Trace): Trace {
-  const message = `the client's process ended after the fault: ${fault!.message}`;
+function asCrash({ error, ...trace }: Trace): Trace {
+  const message = `the client's process ended after the fault: ${error!.message}`;
   return {
     ...trace,
     ending: {
@@ -271,9 +271,9 @@ const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
  * Whether the case has not passed, and a deadline of the runner or a timeout of the client may be the reason.
  */
 function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): boolean {
-  const hasPassed = !trace.ending && !trace.fault && trace.observations.every(({ passed }) => passed);
+  const hasPassed = !trace.ending && !trace.error && trace.observations.every(({ passed }) => passed);
   if (hasPassed || clients.some(({ adapterFailure }) => adapterFailure === 'crashed')) return false;
-  if (trace.fault)
+  if (trace.error)
     return delay.isNoticeable && clients.some(({ adapterFailure }) => adapterFailure === 'silent');
   return clients.some(
     ({ deadline, hasComplained }) => deadline !== undefined || (delay.isNoticeable && hasComplained),

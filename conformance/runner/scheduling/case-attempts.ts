@@ -326,7 +326,7 @@ export class CaseAttempts {
     ];
     // An attempt that is cut off and has seen nothing gets no result, and so no later exit either.
     if (cutOff.isDue && this.#parts.record.isTimeUp) await host.subject.exits?.settle();
-    const findings = data.hasFindings ? data.data.acknowledged.findings : [];
+    const findings = data.hasFindings ? data.data.acknowledged.violations : [];
     const seen = withoutConclusionsAfterLoss(executed.trace, data.observed.journal, findings);
     const trace = withExit(seen, host.exits.afterFinalRead());
     const isClusterLost = trace.ending?.kind === 'gone' || openEnded.needsNewCluster;

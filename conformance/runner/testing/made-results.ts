@@ -11,7 +11,7 @@ import type { Baseline } from '../../judging/baseline.ts';
 import type { Claims } from '../../judging/claims.ts';
 import type { CaseResult, Exchange } from '../../judging/result.ts';
 import { judge } from '../../judging/verdict/attempt.ts';
-import { settled } from '../../judging/verdict/problems/settle.ts';
+import { withProblems } from '../../judging/verdict/problems/problems.ts';
 import { caseResult } from '../case-result.ts';
 
 const claims: Claims = { profiles: ['protocol', 'apache'], release: newestRelease };
@@ -54,4 +54,4 @@ export const ended = (ending: Ending, more: Circumstances = {}): CaseResult =>
 
 /** Returns the result with its problems under this baseline. */
 export const withBaseline = (content: Baseline, result: CaseResult): CaseResult =>
-  settled(result, { baseline: { content } });
+  withProblems(result, { baseline: { content } });

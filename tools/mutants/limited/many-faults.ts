@@ -11,11 +11,12 @@ import { chanceOf } from '../../../conformance/driver/chance.ts';
 import { isAboutData } from '../../../conformance/driver/checks/consequences.ts';
 import { emptyBaseline } from '../../../conformance/judging/baseline.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
-import { settled } from '../../../conformance/judging/verdict/problems/settle.ts';
+import { withProblems } from '../../../conformance/judging/verdict/problems/problems.ts';
 import { smallFaults } from '../../../conformance/mutants/messages/faults.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
-import { type Entry, entriesOf } from '../../../conformance/reports/entries.ts';
+import { entriesOf } from '../../../conformance/reports/entries.ts';
+import type { Entry } from '../../../conformance/reports/entry.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { outcomeOf as outcomeOfTest } from '../../../conformance/reports/verdict-words.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
@@ -101,7 +102,7 @@ export function outcomeOf(without: readonly CaseResult[], withMutant: readonly C
         .slice(0, place - 1)
         .map(({ requirement, title }) => requirement ?? title)
         .join(', ')}`;
-    const outcome = outcomeOfTest(settled(result, { baseline: { content: baseline } }));
+    const outcome = outcomeOfTest(withProblems(result, { baseline: { content: baseline } }));
     return outcome === 'failed' ? undefined : `with the baseline ${result.caseId} has ${outcome}`;
   };
   const falseLosses = known

@@ -7,7 +7,8 @@ import { openSimulated } from '../../../adapters/reference/reference-adapter.ts'
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { cellsOf } from '../../../conformance/reports/client-cells.ts';
-import { type Entry, entriesOf } from '../../../conformance/reports/entries.ts';
+import { entriesOf } from '../../../conformance/reports/entries.ts';
+import type { Entry } from '../../../conformance/reports/entry.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { clientFeatureCase } from '../../../conformance/testkit/emulated-clients/client-feature-case.ts';
 import { clientFeatures } from '../../../conformance/testkit/emulated-clients/client-features.ts';

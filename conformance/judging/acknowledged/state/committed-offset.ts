@@ -6,7 +6,7 @@
 import { limits } from '../../../driver/limits.ts';
 import type { Contradiction, TimelineEvent } from './events.ts';
 import { RoleProof } from './role-proof.ts';
-import type { Reading, Request } from './scope.ts';
+import type { DecodedExchange, Request } from './scope.ts';
 import { type Transaction, unknownTransaction } from './transactions.ts';
 
 interface Commit {
@@ -120,12 +120,12 @@ export class CommittedOffset {
   /**
    * Compares an answer with the commit that its node must know, and keeps it until the node proves its role.
    */
-  judge(reading: Reading, offset: number, event: TimelineEvent): void {
+  judge(decoded: DecodedExchange, offset: number, event: TimelineEvent): void {
     // Without RequireStable a new coordinator may answer from a high watermark that lags (AMB-GOF-2).
-    if (this.isTransactional || !this.#isComplete || (reading.version >= 7 && !reading.request.requireStable))
+    if (this.isTransactional || !this.#isComplete || (decoded.version >= 7 && !decoded.request.requireStable))
       return;
 
-    this.proof.answered(reading, ({ event: earlier }) => {
+    this.proof.answered(decoded, ({ event: earlier }) => {
       const required = this.#commits.find(({ acknowledged }) => acknowledged === earlier);
       const mayBeInEffect = (each: Commit): boolean =>
         each.offset === offset && (each.acknowledged?.atMs ?? Infinity) > required!.sentMs;

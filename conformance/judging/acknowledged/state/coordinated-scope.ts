@@ -5,7 +5,7 @@ import type { Tree, Value } from '../../../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
 import type { TimelineEvent } from './events.ts';
 import { Holders } from './holders.ts';
-import { type Comparison, outcomeEventOf, type Reading, Scope, type Sighting } from './scope.ts';
+import { type Comparison, type DecodedExchange, outcomeEventOf, Scope, type Sighting } from './scope.ts';
 import { type Transaction, Transactions } from './transactions.ts';
 
 const mostSightings = 8;
@@ -63,11 +63,11 @@ export class CoordinatedScope extends Scope {
   }
 
   /** Records that FindCoordinator has named `node`. A new coordinator becomes an event of the timeline. */
-  located(reading: Reading, node: number): void {
-    const isKnown = node === this.#coordinator || node === this.#views.get(reading.node);
-    this.#views.set(reading.node, node);
+  located(decoded: DecodedExchange, node: number): void {
+    const isKnown = node === this.#coordinator || node === this.#views.get(decoded.node);
+    this.#views.set(decoded.node, node);
     if (isKnown) {
-      this.mention(reading, {
+      this.mention(decoded, {
         kind: 'other',
         text: `names node ${node} as the coordinator`,
         caption: `names ${node}`,
@@ -75,101 +75,106 @@ export class CoordinatedScope extends Scope {
       return;
     }
     this.#coordinator = node;
-    const text = `is the coordinator${reading.node === node ? '' : ` (says node ${reading.node})`}`;
-    this.add(reading, { kind: 'role', node, text, caption: 'coordinator', role: 'coordinator' });
+    const text = `is the coordinator${decoded.node === node ? '' : ` (says node ${decoded.node})`}`;
+    this.add(decoded, { kind: 'role', node, text, caption: 'coordinator', role: 'coordinator' });
   }
 
   /**
    * Records the generation that JoinGroup has returned, and a contradiction if the generation has gone back.
    */
-  joined(reading: Reading, id: number): void {
+  joined(decoded: DecodedExchange, id: number): void {
     const before = this.#generation;
     const text = `admits a member to generation ${id}`;
-    const event = this.add(reading, {
+    const event = this.add(decoded, {
       kind: id === before?.id ? 'other' : 'state',
       text,
       caption: `gen. ${id}`,
     });
     this.#addSighting('generation', { value: `${id}`, event });
     if (!before || id > before.id) this.#generation = { id, event };
-    else if (id < before.id && before.event.atMs < reading.sentMs)
+    else if (id < before.id && before.event.atMs < decoded.sentMs)
       this.contradict({
         event,
         earlier: before.event,
         text: `${text}, after ${before.id}`,
-        about: reading.api,
+        about: decoded.api,
       });
   }
 
   /** Records the member epoch that ConsumerGroupHeartbeat has returned. */
-  heartbeat(reading: Reading, { memberEpoch }: Tree): void {
-    const kind = memberEpoch === reading.request.memberEpoch ? 'other' : 'state';
-    this.add(reading, { kind, text: `gives a member epoch ${memberEpoch}`, caption: `epoch ${memberEpoch}` });
+  heartbeat(decoded: DecodedExchange, { memberEpoch }: Tree): void {
+    const kind = memberEpoch === decoded.request.memberEpoch ? 'other' : 'state';
+    this.add(decoded, { kind, text: `gives a member epoch ${memberEpoch}`, caption: `epoch ${memberEpoch}` });
   }
 
   /** Records that the coordinator has acknowledged a commit for a partition. */
-  committed(reading: Reading, partition: string, offset: number, transaction: Transaction | undefined): void {
-    const { producerId, generationIdOrMemberEpoch: generation } = reading.request;
+  committed(
+    decoded: DecodedExchange,
+    partition: string,
+    offset: number,
+    transaction: Transaction | undefined,
+  ): void {
+    const { producerId, generationIdOrMemberEpoch: generation } = decoded.request;
     const ofMember = Number(generation) >= 0 ? ` with generation ${generation}` : '';
     const remark = transaction ? ` in a transaction of producer ${producerId}` : ofMember;
     const text = `acknowledges the commit of offset ${offset} for ${partition}${remark}`;
-    const event = this.add(reading, { kind: 'write', text, caption: `commit ${offset}` });
+    const event = this.add(decoded, { kind: 'write', text, caption: `commit ${offset}` });
     this.#addSighting(partition, { value: `${offset}`, event });
-    this.#offsets.get(partition)?.acknowledged(reading, event, transaction);
+    this.#offsets.get(partition)?.acknowledged(decoded, event, transaction);
 
-    this.holders.note(reading, [reading.node]);
-    const proven = this.#offsets.get(partition)?.proof.acknowledged(reading);
+    this.holders.note(decoded, [decoded.node]);
+    const proven = this.#offsets.get(partition)?.proof.acknowledged(decoded);
     if (this.mustKeepOffsets) this.keepAnswer('committed-offset', proven);
   }
 
   /** Records an error or a missing response to a commit or to OffsetFetch, for one partition or for all. */
-  refused(reading: Reading, errorCode: Value | undefined, partition?: string): void {
-    this.add(reading, outcomeEventOf(reading, errorCode));
+  refused(decoded: DecodedExchange, errorCode: Value | undefined, partition?: string): void {
+    this.add(decoded, outcomeEventOf(decoded, errorCode));
     const offsets = partition === undefined ? this.offsets : [this.#offsets.get(partition)];
-    for (const offset of offsets) offset?.proof.refused(reading, errorCode);
+    for (const offset of offsets) offset?.proof.refused(decoded, errorCode);
   }
 
   /**
    * Records the offset that OffsetFetch has returned, and a contradiction if the commits do not permit it.
    * The deletion of a topic removes its committed offsets.
    */
-  fetched(reading: Reading, partition: string, offset: number, wasTopicDeleted: boolean): void {
+  fetched(decoded: DecodedExchange, partition: string, offset: number, wasTopicDeleted: boolean): void {
     const text = `returns ${offset < 0 ? 'no committed offset' : `the committed offset ${offset}`} for ${partition}`;
-    const event = this.add(reading, { kind: 'other', text, caption: `offset ${offset}` });
+    const event = this.add(decoded, { kind: 'other', text, caption: `offset ${offset}` });
     this.#addSighting(partition, { value: offset < 0 ? undefined : `${offset}`, event });
 
     const committed = this.#offsets.get(partition);
-    const contradiction = committed?.returned(reading, offset, event);
+    const contradiction = committed?.returned(decoded, offset, event);
     if (contradiction) this.contradict(contradiction);
-    if (offset === committed?.offset) this.holders.note(reading, [reading.node]);
-    if (this.mustKeepOffsets && !wasTopicDeleted) committed?.judge(reading, offset, event);
+    if (offset === committed?.offset) this.holders.note(decoded, [decoded.node]);
+    if (this.mustKeepOffsets && !wasTopicDeleted) committed?.judge(decoded, offset, event);
   }
 
   /**
    * Records the result of InitProducerId, and a contradiction if the epoch of the same producer id has not
    * risen. A request that names its epoch is exempt, because it may be a retry.
    */
-  initialized(reading: Reading, { producerId, producerEpoch }: Tree): void {
+  initialized(decoded: DecodedExchange, { producerId, producerEpoch }: Tree): void {
     const id = String(producerId);
     const epoch = Number(producerEpoch);
     const before = this.#producer;
     const text = `answers InitProducerId with producer ${id}, epoch ${epoch}`;
-    const event = this.add(reading, { kind: 'state', text, caption: `epoch ${epoch}`, isOutcome: true });
+    const event = this.add(decoded, { kind: 'state', text, caption: `epoch ${epoch}`, isOutcome: true });
     this.#addSighting('producer', { value: `id ${id}, epoch ${epoch}`, event });
     this.#producer = { id, epoch, event };
     // A producer that names its epoch may be repeating its request.
-    if (before?.id === id && epoch <= before.epoch && Number(reading.request.producerEpoch ?? -1) < 0)
-      this.contradict({ event, earlier: before.event, text: `${text} again`, about: reading.api });
+    if (before?.id === id && epoch <= before.epoch && Number(decoded.request.producerEpoch ?? -1) < 0)
+      this.contradict({ event, earlier: before.event, text: `${text} again`, about: decoded.api });
   }
 
   /** Records that EndTxn has succeeded, which decides the outcome of the open transaction. */
-  ended(reading: Reading): void {
-    const isCommit = reading.request.committed === true;
+  ended(decoded: DecodedExchange): void {
+    const isCommit = decoded.request.committed === true;
     const caption = isCommit ? 'commit' : 'abort';
-    const text = `acknowledges the ${caption} of the transaction of producer ${reading.request.producerId}`;
-    const event = this.add(reading, { kind: 'state', text, caption, isOutcome: true });
+    const text = `acknowledges the ${caption} of the transaction of producer ${decoded.request.producerId}`;
+    const event = this.add(decoded, { kind: 'state', text, caption, isOutcome: true });
     this.#addSighting('outcome', { value: caption, event });
-    this.transactions.ended(reading, event);
+    this.transactions.ended(decoded, event);
   }
 
   /**

@@ -10,7 +10,7 @@ import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
-import type { Reading, Scope } from './scope.ts';
+import type { DecodedExchange, Scope } from './scope.ts';
 
 /** An observation which suggests that a node has stalled. */
 export interface Sign {
@@ -37,7 +37,7 @@ function sinceLastSighting(sightings: Sightings | undefined): Sign['sinceMs'] {
  * How long a broker may hold the request back. Of the members of a group, only the leader with its
  * assignments waits for nobody.
  */
-function permittedWaitMs({ api, request }: Reading): number {
+function permittedWaitMs({ api, request }: DecodedExchange): number {
   const waitsForMembers =
     api === 'JoinGroup' || (api === 'SyncGroup' && asList(request.assignments).length === 0);
   return waitsForMembers ? Number.POSITIVE_INFINITY : Number(request.maxWaitMs ?? 0);
@@ -60,11 +60,11 @@ export class Disturbances {
   /**
    * Notes whether an exchange was late or has asked for a move, and which brokers a Metadata response lists.
    */
-  read(reading: Reading): void {
-    const { api, node, response, sentMs, atMs, lastFaultMs } = reading;
+  read(decoded: DecodedExchange): void {
+    const { api, node, response, sentMs, atMs, lastFaultMs } = decoded;
     this.#hasAskedForMove ||= movingApis.includes(api);
     if (response === undefined) return;
-    const lateMs = atMs - sentMs - permittedWaitMs(reading);
+    const lateMs = atMs - sentMs - permittedWaitMs(decoded);
     // After a fault a node may wait for others.
     if (lateMs >= thresholds.stallMs && lastFaultMs === undefined) {
       const text = `node ${node} answered ${api} after ${Math.round(lateMs / 1000)} s`;
@@ -83,7 +83,7 @@ export class Disturbances {
    * Notes the signs in the metadata of a partition: a higher leader epoch, a node that has left the ISR, or
    * another leader.
    */
-  described(reading: Reading, scope: Scope, { leaderId, leaderEpoch, isrNodes }: Tree): void {
+  described(decoded: DecodedExchange, scope: Scope, { leaderId, leaderEpoch, isrNodes }: Tree): void {
     const leader = Number(leaderId);
     const epoch = Number(leaderEpoch ?? -1);
     const first = this.#epochs.get(scope);
@@ -101,14 +101,19 @@ export class Disturbances {
       if (!isr.includes(node))
         this.#noteChange('absence', node, scope, `node ${node} left the ISR of ${scope.name}`);
     this.#isrs.set(scope, isr);
-    this.located(reading, scope, 'leader', leader);
+    this.located(decoded, scope, 'leader', leader);
   }
 
   /**
    * Records the leader or coordinator that a node names, and notes a move if it has named another one before.
    * `holder` is -1 if there is none.
    */
-  located({ node, sentMs }: Reading, scope: Scope, role: 'leader' | 'coordinator', holder: number): void {
+  located(
+    { node, sentMs }: DecodedExchange,
+    scope: Scope,
+    role: 'leader' | 'coordinator',
+    holder: number,
+  ): void {
     const before = this.#holders.get(`${scope.name} ${node}`) ?? -1;
     this.#holders.set(`${scope.name} ${node}`, holder);
     if (before >= 0 && before !== holder)

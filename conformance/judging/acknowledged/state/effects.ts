@@ -10,7 +10,7 @@ import { asList } from '../../../driver/client/destinations.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { type PerformedFault, performedFaults } from './faults.ts';
 import type { PartitionScope } from './partition-scope.ts';
-import type { Reading } from './scope.ts';
+import type { DecodedExchange } from './scope.ts';
 
 export type Effect =
   // Another node has acknowledged a write while the leader of its partition was away.
@@ -31,7 +31,7 @@ export interface Shown {
 }
 
 /** An exchange, and the node that it shows something about. */
-interface Observed extends Pick<Reading, 'sentMs' | 'atMs'> {
+interface Observed extends Pick<DecodedExchange, 'sentMs' | 'atMs'> {
   readonly node: number;
 }
 
@@ -52,7 +52,7 @@ export class Effects {
   #lastAnsweredMs = 0;
 
   /** Notes that a request has got a response, and whether it has created a topic. */
-  read({ api, request, response, node, sentMs, atMs, lastFaultMs }: Reading): void {
+  read({ api, request, response, node, sentMs, atMs, lastFaultMs }: DecodedExchange): void {
     if (response === undefined) return;
     this.#lastAnsweredMs = Math.max(this.#lastAnsweredMs, sentMs);
 
@@ -64,7 +64,7 @@ export class Effects {
   /**
    * Notes a successful Produce. A node that Metadata has never named as the leader may only forward writes.
    */
-  acknowledged({ node, sentMs, atMs, lastFaultMs }: Reading, scope: PartitionScope): void {
+  acknowledged({ node, sentMs, atMs, lastFaultMs }: DecodedExchange, scope: PartitionScope): void {
     const former = this.#lastWriters.get(scope) ?? node;
     this.#lastWriters.set(scope, node);
 
@@ -74,7 +74,7 @@ export class Effects {
   }
 
   /** Notes a successful Fetch, whose oldest record was acknowledged at this time. */
-  served({ node, sentMs, atMs, lastFaultMs }: Reading, acknowledgedMs: number): void {
+  served({ node, sentMs, atMs, lastFaultMs }: DecodedExchange, acknowledgedMs: number): void {
     const key = `${node} ${lastFaultMs}`;
     if (acknowledgedMs <= (this.#reads.get(key)?.acknowledgedMs ?? Number.MAX_VALUE))
       this.#reads.set(key, { node, sentMs, atMs, acknowledgedMs });

@@ -56,7 +56,7 @@ export interface TimelineEvent {
  * What has happened to acknowledged data. `missing`, `replaced` and `repeated` are about records; a
  * `disputed` topic is known to only a minority.
  */
-export type Violation = 'topic' | 'disputed' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
+export type ViolationKind = 'topic' | 'disputed' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
 
 /** What a client asks a node between two faults. */
 export type Question = 'latest-offset' | 'committed-offset' | 'same-record' | 'next-record';
@@ -87,7 +87,7 @@ export interface Contradiction {
   /** The offset that a response has returned as the latest one, and the higher one of an earlier response. */
   readonly latest?: { readonly returned: number; readonly earlier: number };
   /** Without it the contradiction only explains a check that a case has failed. */
-  readonly violates?: Violation;
+  readonly violates?: ViolationKind;
   /** Some correct brokers do this, so it explains only a failure of this requirement. */
   readonly onlyFor?: string;
 }

@@ -1,7 +1,7 @@
 /** Which nodes were seen to hold committed offsets, between each two faults or repairs. */
-import type { Reading } from './scope.ts';
+import type { DecodedExchange } from './scope.ts';
 
-interface Sighting extends Pick<Reading, 'sentMs' | 'atMs'> {
+interface Sighting extends Pick<DecodedExchange, 'sentMs' | 'atMs'> {
   readonly nodes: readonly number[];
 }
 
@@ -9,7 +9,7 @@ export class Holders {
   readonly #sightings = new Map<string, Sighting>();
 
   /** Notes that a response shows only these nodes to be in charge. */
-  note({ sentMs, atMs, lastFaultMs }: Reading, nodes: readonly number[]): void {
+  note({ sentMs, atMs, lastFaultMs }: DecodedExchange, nodes: readonly number[]): void {
     if (lastFaultMs !== undefined) this.#sightings.set(`${lastFaultMs} ${nodes}`, { sentMs, atMs, nodes });
   }
 

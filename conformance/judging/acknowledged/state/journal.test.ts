@@ -4,7 +4,7 @@ import { ScriptedCluster } from '../scripted-cluster.ts';
 test('a journal that is asked all the time frees old frames, except those of a contradiction', () => {
   const script = new ScriptedCluster();
   const { journal } = script;
-  const eventOf = (frames) => journal.readingOf(frames).events[0].event;
+  const eventOf = (frames) => journal.decodedOf(frames).events[0].event;
   const written = eventOf(script.acknowledges(1, 't', 0, 'old'));
   const replaced = eventOf(script.serves(1, 't', 0, 'new'));
 

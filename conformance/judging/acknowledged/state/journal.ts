@@ -11,7 +11,7 @@ import { isZkWrite } from '../../../wire/zookeeper.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
 import type { Shown } from './effects.ts';
 import type { FrameArchive } from './frame-archive.ts';
-import type { Reading } from './scope.ts';
+import type { DecodedExchange } from './scope.ts';
 import { Scopes } from './scopes.ts';
 
 type Frames = readonly TranscriptFrame[];
@@ -24,7 +24,7 @@ const overheadBytes = 200;
 /** The memory that the last frame takes. The request of an exchange was counted when it was sent. */
 const sizeOf = (frames: Frames): number => frames.at(-1)!.bytes.byteLength + overheadBytes;
 
-const sizeOfReading = ({ frames }: Reading): number => sizeOf(frames.slice(0, 1)) + sizeOf(frames);
+const sizeOfDecoded = ({ frames }: DecodedExchange): number => sizeOf(frames.slice(0, 1)) + sizeOf(frames);
 
 export class Journal implements ExchangeObserver {
   readonly watch: ClusterWatch;
@@ -41,7 +41,7 @@ export class Journal implements ExchangeObserver {
   /** Requests, and requests with their responses, in the order of time. */
   readonly #pending: Frames[] = [];
   /** Of the exchanges that have kept their frames, by their response. */
-  readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
+  readonly #exchangesDecoded = new Map<TranscriptFrame | undefined, DecodedExchange>();
   #pendingBytes = 0;
   #keptBytes = 0;
   #attemptBeganMs = 0;
@@ -111,9 +111,9 @@ export class Journal implements ExchangeObserver {
 
   /** Decodes the pending exchanges, and returns the state of all partitions, groups and transactional ids. */
   scopes(): Scopes {
-    for (const reading of this.#decode(this.#pending.length)) {
-      this.#readings.set(reading.frames[1], reading);
-      this.#keptBytes += sizeOfReading(reading);
+    for (const decoded of this.#decode(this.#pending.length)) {
+      this.#exchangesDecoded.set(decoded.frames[1], decoded);
+      this.#keptBytes += sizeOfDecoded(decoded);
     }
     if (this.#keptBytes > mostKeptBytes) this.#keepOnly(mostKeptBytes);
     return this.#scopes;
@@ -123,9 +123,9 @@ export class Journal implements ExchangeObserver {
    * Returns the decoded exchange of these frames. If it was not kept, it is decoded again without side
    * effects.
    */
-  readingOf(frames: Frames): Reading | undefined {
+  decodedOf(frames: Frames): DecodedExchange | undefined {
     const scopes = this.scopes();
-    return this.#readings.get(frames[1]) ?? scopes.readAgain(frames);
+    return this.#exchangesDecoded.get(frames[1]) ?? scopes.readAgain(frames);
   }
 
   /** Decodes the exchanges so far, and frees their frames, except those that show a contradiction. */
@@ -136,11 +136,11 @@ export class Journal implements ExchangeObserver {
 
   /** Frees the oldest decoded exchanges, until the others take at most so many bytes. */
   #keepOnly(bytes: number): void {
-    for (const [response, reading] of this.#readings) {
+    for (const [response, decoded] of this.#exchangesDecoded) {
       if (this.#keptBytes <= bytes) return;
-      dropFramesOf(reading);
-      this.#readings.delete(response);
-      this.#keptBytes -= sizeOfReading(reading);
+      dropFramesOf(decoded);
+      this.#exchangesDecoded.delete(response);
+      this.#keptBytes -= sizeOfDecoded(decoded);
     }
   }
 
@@ -153,11 +153,11 @@ export class Journal implements ExchangeObserver {
     this.#pending.push(frames);
     this.#pendingBytes += sizeOf(frames);
     while (this.#pendingBytes > budgetBytes && this.#pending.length > 1)
-      for (const reading of this.#decode(Math.ceil(this.#pending.length / 8))) dropFramesOf(reading);
+      for (const decoded of this.#decode(Math.ceil(this.#pending.length / 8))) dropFramesOf(decoded);
   }
 
   /** Applies the oldest `count` pending entries to the scopes, and returns the exchanges among them. */
-  #decode(count: number): Reading[] {
+  #decode(count: number): DecodedExchange[] {
     const { calls } = this;
     return this.#pending.splice(0, count).flatMap((frames) => {
       this.#pendingBytes -= sizeOf(frames);
@@ -168,7 +168,7 @@ export class Journal implements ExchangeObserver {
 }
 
 /** Frees the frames of the events of an exchange, except those that show a contradiction. */
-function dropFramesOf({ events }: Reading): void {
+function dropFramesOf({ events }: DecodedExchange): void {
   for (const { scope, event } of events)
     if (!scope.allContradictions.some((each) => each.event === event)) event.frames = undefined;
 }

@@ -9,7 +9,7 @@
  */
 import type { Contradiction, TimelineEvent } from './events.ts';
 import { type ServedRecord, type ShortRecord, valueText } from './records.ts';
-import type { Comparison, Reading, Sighting } from './scope.ts';
+import type { Comparison, DecodedExchange, Sighting } from './scope.ts';
 import { SentRecords } from './sent-records.ts';
 import type { Removals } from './topic-state.ts';
 import type { Transaction } from './transactions.ts';
@@ -134,7 +134,7 @@ export class PartitionLog {
    * Records a fetched record, and reports it if it replaces another one, is a duplicate, or has the wrong
    * transaction outcome.
    */
-  served({ sentMs, request }: Reading, record: ServedRecord, event: TimelineEvent): void {
+  served({ sentMs, request }: DecodedExchange, record: ServedRecord, event: TimelineEvent): void {
     const { offset, value } = record;
     const slot = this.#addSighting(offset, { value, event });
     const { required } = slot;
@@ -172,7 +172,7 @@ export class PartitionLog {
    * if the response has later records.
    */
   lacks(
-    { sentMs }: Reading,
+    { sentMs }: DecodedExchange,
     event: TimelineEvent,
     from: number,
     endOffset = Infinity,

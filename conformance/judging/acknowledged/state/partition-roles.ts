@@ -4,7 +4,7 @@
  *
  * Shape   bounded: the oldest entries are dropped. It explains failures, and decides none.
  */
-import type { Reading, Request } from './scope.ts';
+import type { DecodedExchange, Request } from './scope.ts';
 
 /** A partition as one node has described it from this time on. */
 export interface View {
@@ -85,7 +85,7 @@ export class PartitionRoles {
     if (key && !firstAttempt) setBounded(this.#firstAttempts, key, write);
   }
 
-  acknowledged({ node, sentMs, atMs, request }: Reading, lastOffset: number): void {
+  acknowledged({ node, sentMs, atMs, request }: DecodedExchange, lastOffset: number): void {
     this.#highestAcknowledged.set(node, Math.max(lastOffset, this.#highestAcknowledged.get(node) ?? 0));
     this.#presumedLeaders.add(node);
     const firstAttempt = this.#unconfirmed.get(sentMs)?.firstAttempt;
@@ -102,7 +102,7 @@ export class PartitionRoles {
     return this.#unconfirmed.has(sentMs);
   }
 
-  servedFollower({ node, atMs }: Reading, follower: number, offset: number): void {
+  servedFollower({ node, atMs }: DecodedExchange, follower: number, offset: number): void {
     const isBehindEarlierLeader = [...this.#highestAcknowledged].some(
       ([leader, highest]) => leader !== node && highest >= offset,
     );

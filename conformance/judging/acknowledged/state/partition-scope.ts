@@ -19,7 +19,7 @@ import { PartitionLog } from './partition-log.ts';
 import { PartitionRoles } from './partition-roles.ts';
 import { batchesOf, isValidBatch, type ServedRecord, servedRecords, shortRecord } from './records.ts';
 import { RoleProof } from './role-proof.ts';
-import { type Comparison, outcomeEventOf, type Reading, type Request, Scope } from './scope.ts';
+import { type Comparison, type DecodedExchange, outcomeEventOf, type Request, Scope } from './scope.ts';
 import { sequenceOf } from './sent-records.ts';
 import type { Removals, TopicState } from './topic-state.ts';
 import { producerOf, type Transactions, unknownTransaction } from './transactions.ts';
@@ -91,11 +91,11 @@ export class PartitionScope extends Scope {
   }
 
   /** Adds an event when a node names other eligible leader replicas than before. */
-  #noteEligible(reading: Reading, replicas: readonly number[]): void {
+  #noteEligible(decoded: DecodedExchange, replicas: readonly number[]): void {
     const ids = replicas.toSorted((a, b) => a - b).join(', ');
     if (ids === this.#eligibleIds) return;
     this.#eligibleIds = ids;
-    this.add(reading, {
+    this.add(decoded, {
       kind: 'state',
       text: `names the eligible leader replicas [${ids}]`,
       caption: 'eligible',
@@ -106,19 +106,19 @@ export class PartitionScope extends Scope {
    * Records the replicas, leader and ISR that a node has described. A change becomes an event, and a second
    * leader in one epoch a contradiction.
    */
-  described(reading: Reading, partition: Tree): void {
+  described(decoded: DecodedExchange, partition: Tree): void {
     const { leaderId, leaderEpoch, isrNodes, replicaNodes, eligibleLeaderReplicas } = partition;
-    if (eligibleLeaderReplicas) this.#noteEligible(reading, eligibleLeaderReplicas as number[]);
+    if (eligibleLeaderReplicas) this.#noteEligible(decoded, eligibleLeaderReplicas as number[]);
 
     this.replicas = replicaNodes as number[];
     this.fewestReplicas = Math.min(this.fewestReplicas ?? Infinity, this.replicas.length);
-    if (reading.lastFaultMs !== undefined && (isrNodes as number[]).length >= this.replicas.length)
-      this.inSyncAfterMs.add(reading.lastFaultMs);
+    if (decoded.lastFaultMs !== undefined && (isrNodes as number[]).length >= this.replicas.length)
+      this.inSyncAfterMs.add(decoded.lastFaultMs);
 
     const leader = Number(leaderId);
     const epoch = Number(leaderEpoch ?? -1);
     const isr = (isrNodes as number[]).toSorted((a, b) => a - b);
-    this.roles.described({ atMs: reading.atMs, askedNode: reading.node, leader, epoch, isr });
+    this.roles.described({ atMs: decoded.atMs, askedNode: decoded.node, leader, epoch, isr });
 
     const inEpoch = epoch < 0 ? '' : `, epoch ${epoch}`;
     const state = `${inEpoch}, ISR [${isr.join(', ')}]`;
@@ -130,13 +130,13 @@ export class PartitionScope extends Scope {
     } as const;
 
     const before = this.#newest;
-    const isKnown = view === before?.view || view === this.#views.get(reading.node);
-    this.#views.set(reading.node, view);
-    const isStill = view === before?.view && reading.hasRestarted(leader, before.event.atMs);
-    if (isKnown && !isStill) return void this.mention(reading, named);
-    if (before && epoch < before.epoch && leader >= 0) return void this.add(reading, named);
+    const isKnown = view === before?.view || view === this.#views.get(decoded.node);
+    this.#views.set(decoded.node, view);
+    const isStill = view === before?.view && decoded.hasRestarted(leader, before.event.atMs);
+    if (isKnown && !isStill) return void this.mention(decoded, named);
+    if (before && epoch < before.epoch && leader >= 0) return void this.add(decoded, named);
 
-    const source = reading.node === leader ? '' : ` (says node ${reading.node})`;
+    const source = decoded.node === leader ? '' : ` (says node ${decoded.node})`;
     const role = `leader${inEpoch}`;
     const isSameTerm = before?.event.node === leader && before.event.role === role;
     const caption = isSameTerm && !isStill ? 'new ISR' : 'leader';
@@ -146,12 +146,12 @@ export class PartitionScope extends Scope {
       caption,
       role,
     };
-    const event = this.add(reading, { ...(leader < 0 ? named : led), kind: 'role' });
+    const event = this.add(decoded, { ...(leader < 0 ? named : led), kind: 'role' });
     this.#newest = { view, epoch, event };
 
     if (epoch >= 0 && leader >= 0 && before?.event.role === role && !isSameTerm) {
       const text = `is the second leader in epoch ${epoch}${source}`;
-      this.contradict({ event, earlier: before.event, text, about: reading.api, onlyFor: 'GUA-023' });
+      this.contradict({ event, earlier: before.event, text, about: decoded.api, onlyFor: 'GUA-023' });
     }
   }
 
@@ -184,46 +184,46 @@ export class PartitionScope extends Scope {
    * `hasInvalidBatch`. The log gets no records of a deleted topic, or of a retry that is acknowledged at
    * another offset.
    */
-  acknowledged(reading: Reading, asked: Tree, row: Tree, writer: Transactions | undefined): void {
+  acknowledged(decoded: DecodedExchange, asked: Tree, row: Tree, writer: Transactions | undefined): void {
     const batches = this.#sent.get(asked) ?? [];
     const first = Number(row.baseOffset);
     const records = batches.flatMap((each) => each.records).map((each, at) => shortRecord(each, first + at));
-    this.hasInvalidBatch ||= !batches.every(isValidBatch) || (reading.version >= 3 && batches.length !== 1);
-    if (records.length === 0 || first < 0) return void this.add(reading, outcomeEventOf(reading, 0));
+    this.hasInvalidBatch ||= !batches.every(isValidBatch) || (decoded.version >= 3 && batches.length !== 1);
+    if (records.length === 0 || first < 0) return void this.add(decoded, outcomeEventOf(decoded, 0));
 
-    this.roles.acknowledged(reading, first + records.length - 1);
+    this.roles.acknowledged(decoded, first + records.length - 1);
     const batch = batches[0]!;
     const transaction = batch.transactional
-      ? (writer?.of(reading, producerOf(batch)) ?? unknownTransaction())
+      ? (writer?.of(decoded, producerOf(batch)) ?? unknownTransaction())
       : undefined;
-    const isDurable = reading.request.acks === -1;
+    const isDurable = decoded.request.acks === -1;
     const plain = acknowledgement([[first, first + records.length - 1]]);
     const remark = [
       transaction ? ` in a transaction of producer ${batch.producerId}` : '',
       this.#batches.has(sequenceOf(batch)) ? ' for a batch that is sent again' : '',
-      isDurable ? '' : ` with acks=${reading.request.acks}`,
+      isDurable ? '' : ` with acks=${decoded.request.acks}`,
     ].join('');
     const words = remark === '' ? plain : { text: `${plain.text}${remark}`, caption: plain.caption };
     const producer = batch.producerId >= 0n && {
       producerId: Number(batch.producerId),
       producerEpoch: batch.producerEpoch,
     };
-    const event = this.add(reading, { kind: 'write', ...words, ...producer });
+    const event = this.add(decoded, { kind: 'write', ...words, ...producer });
 
-    if (this.topic.mayConcernDeleted(reading)) return;
-    if (this.#isDurable) this.#keepLatestOffset(reading, batch, first);
+    if (this.topic.mayConcernDeleted(decoded)) return;
+    if (this.#isDurable) this.#keepLatestOffset(decoded, batch, first);
 
     const isRequired = isDurable && !this.log.sent.isAmbiguous(batch);
-    this.topic.requirePartitions(reading, 1);
+    this.topic.requirePartitions(decoded, 1);
     const stored = { event, offset: first, value: records[0]!.value };
     if (isRequired && this.#isRetryElsewhere(sequenceOf(batch), stored)) return;
     for (const record of records)
-      this.log.acknowledged({ ...record, event, sentMs: reading.sentMs, transaction }, isRequired);
+      this.log.acknowledged({ ...record, event, sentMs: decoded.sentMs, transaction }, isRequired);
   }
 
   /** Keeps the answer about the latest offset that counts because its node has acknowledged this batch. */
-  #keepLatestOffset(reading: Reading, batch: ParsedBatch, baseOffset: number): void {
-    const answer = this.#latestProof.acknowledged(reading);
+  #keepLatestOffset(decoded: DecodedExchange, batch: ParsedBatch, baseOffset: number): void {
+    const answer = this.#latestProof.acknowledged(decoded);
     const latest = answer?.contradiction?.latest;
     // A leader that appends below the earlier offset has more than a high watermark that lags.
     const isLagging =
@@ -238,42 +238,42 @@ export class PartitionScope extends Scope {
    * the end with the log, and updates the log's bounds. Returns when the first of its records was
    * acknowledged, or `Infinity` if none was.
    */
-  served(reading: Reading, asked: Tree, row: Tree): number {
-    const { isolationLevel } = reading.request;
-    const follower = followerOf(reading.request);
+  served(decoded: DecodedExchange, asked: Tree, row: Tree): number {
+    const { isolationLevel } = decoded.request;
+    const follower = followerOf(decoded.request);
     const from = Number(asked.fetchOffset);
     const end = Number(row.highWatermark);
     const records = servedRecords(row);
     const range = records.length > 0 && ([records[0]!.offset, records.at(-1)!.offset] as const);
     const what = range ? offsetsText(...range) : `nothing from offset ${from}`;
     const stable = isolationLevel === 1 ? `, last stable offset ${row.lastStableOffset}` : '';
-    const event = this.add(reading, {
+    const event = this.add(decoded, {
       kind: 'read',
       text: `serves ${what}${follower < 0 ? '' : ` to follower ${follower}`}, high watermark ${end}${stable}`,
       caption: range ? `read ${rangeText(...range)}` : `end ${end}`,
     });
 
-    if (follower >= 0) this.roles.servedFollower(reading, follower, from);
-    if (follower >= 0 || this.topic.mayConcernDeleted(reading)) return Infinity;
+    if (follower >= 0) this.roles.servedFollower(decoded, follower, from);
+    if (follower >= 0 || this.topic.mayConcernDeleted(decoded)) return Infinity;
     const { log } = this;
     this.lastRead = event;
     log.highWatermark = end;
     if (Number(row.logStartOffset) >= 0) log.startOffset = Number(row.logStartOffset);
     if (isolationLevel === 1) log.lastStableOffset = Number(row.lastStableOffset);
 
-    const isJudged = this.#isDurable && reading.lastFaultMs !== undefined;
+    const isJudged = this.#isDurable && decoded.lastFaultMs !== undefined;
     for (const record of records.filter(({ offset }) => offset < from))
       log.servedBeforeFetchOffset(record, event);
 
     let next = from;
     for (const record of records.filter(({ offset }) => offset >= from)) {
       if (record.offset > next && !log.mayHaveGaps) {
-        log.lacks(reading, event, next, record.offset, from);
+        log.lacks(decoded, event, next, record.offset, from);
         this.hasSkippedRecords ||= this.contradictionIn(event) !== undefined;
       }
-      if (isJudged) this.#judgeRecord(reading, event, record, next);
+      if (isJudged) this.#judgeRecord(decoded, event, record, next);
       next = Math.max(next, record.offset + 1);
-      log.served(reading, record, event);
+      log.served(decoded, record, event);
       // A record that is served withdraws the contradiction of its absence.
       if (this.contradictions.length > 0)
         this.contradictions = this.contradictions.filter(
@@ -281,7 +281,7 @@ export class PartitionScope extends Scope {
         );
     }
 
-    if (end >= 0) log.lacks(reading, event, range ? Math.max(end, next) : end);
+    if (end >= 0) log.lacks(decoded, event, range ? Math.max(end, next) : end);
     return log.firstAcknowledgedMs(records);
   }
 
@@ -290,7 +290,7 @@ export class PartitionScope extends Scope {
    * state has neither other committed records nor gaps.
    */
   #judgeRecord(
-    { sentMs, request, lastFaultMs }: Reading,
+    { sentMs, request, lastFaultMs }: DecodedExchange,
     event: TimelineEvent,
     { offset, value }: ServedRecord,
     next: number,
@@ -330,43 +330,43 @@ export class PartitionScope extends Scope {
    * Records the result of ListOffsets, and a contradiction if the latest offset has gone back or excludes
    * settled records. The earliest offset becomes the start offset of the log.
    */
-  listed(reading: Reading, { timestamp }: Tree, { offset, oldStyleOffsets }: Tree): void {
+  listed(decoded: DecodedExchange, { timestamp }: Tree, { offset, oldStyleOffsets }: Tree): void {
     const found = Number((oldStyleOffsets as bigint[] | undefined)?.[0] ?? offset);
-    const isStable = reading.request.isolationLevel === 1;
+    const isStable = decoded.request.isolationLevel === 1;
     const names: Record<string, string> = { '-1': isStable ? 'last stable' : 'latest', '-2': 'earliest' };
     const name = names[String(timestamp)];
     const text = name
       ? `returns ${found} as the ${name} offset`
       : `returns offset ${found} for timestamp ${timestamp}`;
-    const event = this.add(reading, { kind: 'other', text, caption: `offset ${found}` });
+    const event = this.add(decoded, { kind: 'other', text, caption: `offset ${found}` });
 
     if (timestamp === -2n) this.log.startOffset = found;
     if (timestamp !== -1n || isStable || found < 0) return;
-    this.log.lacks(reading, event, found);
+    this.log.lacks(decoded, event, found);
 
-    if (reading.request.replicaId === -1) {
-      this.#latestProof.answered(reading, ({ rank, event: earlier }) => {
+    if (decoded.request.replicaId === -1) {
+      this.#latestProof.answered(decoded, ({ rank, event: earlier }) => {
         if (found >= rank) return undefined;
         const latest = { returned: found, earlier: rank };
-        return { event, earlier, text: `${text}, after ${rank}`, about: reading.api, latest };
+        return { event, earlier, text: `${text}, after ${rank}`, about: decoded.api, latest };
       });
-      this.#latestProof.stated(reading.node, { rank: found, event });
+      this.#latestProof.stated(decoded.node, { rank: found, event });
     }
 
     const before = this.#latest;
     if (!before || found >= before.offset) this.#latest = { offset: found, event };
-    else if (before.event.atMs < reading.sentMs)
+    else if (before.event.atMs < decoded.sentMs)
       this.contradict({
         event,
         earlier: before.event,
         text: `${text}, after ${before.offset}`,
-        about: reading.api,
+        about: decoded.api,
       });
   }
 
   /** Records a successful DeleteRecords as an event. */
-  deletedRecords(reading: Reading, { lowWatermark }: Tree): void {
-    this.add(reading, {
+  deletedRecords(decoded: DecodedExchange, { lowWatermark }: Tree): void {
+    this.add(decoded, {
       kind: 'other',
       text: `answers DeleteRecords: the log starts at offset ${lowWatermark}`,
       caption: `start ${lowWatermark}`,
@@ -377,12 +377,12 @@ export class PartitionScope extends Scope {
   /**
    * Records an error or a missing response. OFFSET_OUT_OF_RANGE also shows the absence of the fetched offset.
    */
-  refused(reading: Reading, { fetchOffset }: Tree, errorCode: number): void {
-    const event = this.add(reading, outcomeEventOf(reading, errorCode));
-    this.#latestProof.refused(reading, errorCode);
-    if (errorCode === NOT_LEADER_OR_FOLLOWER) this.roles.refusedRole(reading);
+  refused(decoded: DecodedExchange, { fetchOffset }: Tree, errorCode: number): void {
+    const event = this.add(decoded, outcomeEventOf(decoded, errorCode));
+    this.#latestProof.refused(decoded, errorCode);
+    if (errorCode === NOT_LEADER_OR_FOLLOWER) this.roles.refusedRole(decoded);
     if (errorCode === OFFSET_OUT_OF_RANGE && fetchOffset !== undefined && !this.log.mayHaveGaps)
-      this.log.lacks(reading, event, Number(fetchOffset), Number(fetchOffset) + 1);
+      this.log.lacks(decoded, event, Number(fetchOffset), Number(fetchOffset) + 1);
   }
 
   /** Returns the log's table of the values seen at each offset. */

@@ -10,7 +10,7 @@
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import type { Contradiction, JudgedAnswer, TimelineEvent } from './events.ts';
-import type { Reading, Request } from './scope.ts';
+import type { DecodedExchange, Request } from './scope.ts';
 
 /** A value that a node has acknowledged or returned. A newer one has a higher rank. */
 export interface Statement {
@@ -51,13 +51,13 @@ export class RoleProof {
   }
 
   /** Compares an answer after a fault with the statement that it must include, and keeps it for a proof. */
-  answered(reading: Reading, compare: (required: Statement) => Contradiction | undefined): void {
-    const { node, request, sentMs, lastFaultMs } = reading;
+  answered(decoded: DecodedExchange, compare: (required: Statement) => Contradiction | undefined): void {
+    const { node, request, sentMs, lastFaultMs } = decoded;
     const required = this.#whenAsked.get(request)?.required;
     if (required === undefined || lastFaultMs === undefined) return;
 
     // A right answer does not take back a wrong one.
-    const kept = this.#provableBy(reading);
+    const kept = this.#provableBy(decoded);
     const contradiction = compare(required);
     if (!kept?.contradiction) this.#unproven.set(node, { sentMs, contradiction });
     else if (contradiction) this.#unproven.set(node, { ...kept, isRepeated: true });
@@ -76,14 +76,14 @@ export class RoleProof {
   }
 
   /** Notes the acknowledgement of a replicated write, and returns the answer that counts because of it. */
-  acknowledged(reading: Reading): JudgedAnswer | undefined {
-    const answer = this.#provableBy(reading);
-    this.#unproven.delete(reading.node);
+  acknowledged(decoded: DecodedExchange): JudgedAnswer | undefined {
+    const answer = this.#provableBy(decoded);
+    this.#unproven.delete(decoded.node);
     return answer;
   }
 
   /** Returns the kept answer of the node, unless a fault or repair has come since its question. */
-  #provableBy({ node, lastFaultMs = 0 }: Reading): JudgedAnswer | undefined {
+  #provableBy({ node, lastFaultMs = 0 }: DecodedExchange): JudgedAnswer | undefined {
     const answer = this.#unproven.get(node);
     return answer && answer.sentMs > lastFaultMs ? answer : undefined;
   }

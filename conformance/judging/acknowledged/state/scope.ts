@@ -20,7 +20,7 @@ export interface Request {
 }
 
 /** A request and what came back. */
-export interface Reading extends Request {
+export interface DecodedExchange extends Request {
   readonly atMs: number;
   /** Of the last fault or repair before the response. */
   readonly lastFaultMs: number | undefined;
@@ -95,8 +95,8 @@ export abstract class Scope {
   }
 
   /** Creates an event for an exchange, and adds it to the timeline of this scope. */
-  add(reading: Reading, said: EventContent): TimelineEvent {
-    const event = this.mention(reading, said);
+  add(decoded: DecodedExchange, said: EventContent): TimelineEvent {
+    const event = this.mention(decoded, said);
     if (this.#events.push(event) > mostEvents) this.#thinOut();
     return event;
   }
@@ -105,7 +105,7 @@ export abstract class Scope {
    * Creates an event for an exchange without adding it to the timeline. It is shown only if a check fails on
    * it.
    */
-  mention({ atMs, node, frames, events }: Reading, said: EventContent): TimelineEvent {
+  mention({ atMs, node, frames, events }: DecodedExchange, said: EventContent): TimelineEvent {
     const event = { atMs, node, frames, ...said };
     events.push({ scope: this, event });
     return event;
@@ -171,7 +171,7 @@ export abstract class Scope {
 
 /** The event of a response of which only the error code matters, or of a missing response. */
 export function outcomeEventOf(
-  { api, response, frames }: Reading,
+  { api, response, frames }: DecodedExchange,
   errorCode: Value | undefined,
 ): EventContent {
   const refusal = (text: string, caption: string): EventContent => ({ kind: 'refusal', text, caption });

@@ -18,7 +18,7 @@ import { Disturbances } from './disturbances.ts';
 import { Effects } from './effects.ts';
 import { Holders } from './holders.ts';
 import { followerOf, type PartitionScope } from './partition-scope.ts';
-import { outcomeEventOf, type Reading, type Request, type Scope } from './scope.ts';
+import { type DecodedExchange, outcomeEventOf, type Request, type Scope } from './scope.ts';
 import { listsAllTopics, Topics } from './topics.ts';
 import { producerOf, unknownTransaction } from './transactions.ts';
 
@@ -69,7 +69,7 @@ export class Scopes {
   listedMs = 0;
   /** The leaders and in-sync replicas of `__consumer_offsets`, whenever all its partitions had a leader. */
   readonly offsetsHolders = new Holders();
-  hasPlayedNode = false;
+  hasFakeNode = false;
   readonly #coordinated = new Map<string, CoordinatedScope>();
   readonly #requests = new WeakMap<TranscriptFrame, Request>();
 
@@ -86,7 +86,7 @@ export class Scopes {
 
   /**
    * Decodes a request, and tells the scopes that it concerns. It may take effect from now on, whether or not
-   * a response follows. A request that only a node would send sets `hasPlayedNode`.
+   * a response follows. A request that only a node would send sets `hasFakeNode`.
    */
   sent(frame: TranscriptFrame): void {
     const sent = decodedRequest(frame);
@@ -95,7 +95,7 @@ export class Scopes {
 
     const { api, request } = sent;
     const isOfNode = apisOfNodes.has(api) && (request.brokerId ?? request.voterId) !== noNode;
-    this.hasPlayedNode ||= isOfNode || (api === 'Fetch' && followerOf(request) >= 0);
+    this.hasFakeNode ||= isOfNode || (api === 'Fetch' && followerOf(request) >= 0);
 
     this.topics.sending(sent);
     if (api === 'Produce' || api === 'DeleteRecords') this.#noteSentEntries(sent);
@@ -110,31 +110,31 @@ export class Scopes {
    * Decodes the response to a request that `sent` has seen, applies it to its scopes, and returns the
    * exchange. Without such a request or a second frame it does nothing, and returns `undefined`.
    */
-  read(frames: readonly TranscriptFrame[], calls: readonly ControlCall[]): Reading | undefined {
+  read(frames: readonly TranscriptFrame[], calls: readonly ControlCall[]): DecodedExchange | undefined {
     const sent = frames[0] && this.#requests.get(frames[0]);
     if (!sent || frames.length < 2) return undefined;
-    const reading = withResponse(sent, frames, calls);
-    const { api, request } = reading;
-    this.topics.read(reading);
-    this.disturbances.read(reading);
-    this.effects.read(reading);
-    if (reading.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
-    if (api === 'Metadata') this.#readOffsetsHolders(reading);
-    if (api === 'Metadata') this.#readListing(reading);
-    if (api === 'DescribeQuorum') this.#readController(reading);
+    const decoded = withResponse(sent, frames, calls);
+    const { api, request } = decoded;
+    this.topics.read(decoded);
+    this.disturbances.read(decoded);
+    this.effects.read(decoded);
+    if (decoded.response) for (const group of this.#groupsDeletedBy(sent)) group.deleted();
+    if (api === 'Metadata') this.#readOffsetsHolders(decoded);
+    if (api === 'Metadata') this.#readListing(decoded);
+    if (api === 'DescribeQuorum') this.#readController(decoded);
 
-    if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
-    else if (api === 'FindCoordinator') this.#readCoordinators(reading);
-    else if (api === 'OffsetFetch') this.#readFetchedOffsets(reading);
-    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#readCommits(reading);
+    if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(decoded);
+    else if (api === 'FindCoordinator') this.#readCoordinators(decoded);
+    else if (api === 'OffsetFetch') this.#readFetchedOffsets(decoded);
+    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#readCommits(decoded);
     else if (api !== 'Produce' && (request.groupId || transactionalIdOf(request)))
-      this.#readCoordinated(reading);
-    else this.#readPartitions(reading);
-    return reading;
+      this.#readCoordinated(decoded);
+    else this.#readPartitions(decoded);
+    return decoded;
   }
 
   /** Reads an exchange a second time, without any effect on the scopes. */
-  readAgain(frames: readonly TranscriptFrame[]): Reading | undefined {
+  readAgain(frames: readonly TranscriptFrame[]): DecodedExchange | undefined {
     const scratch = new Scopes();
     for (const [id, name] of this.topics.names) scratch.topics.names.set(id, name);
     if (frames[0]) scratch.sent(frames[0]);
@@ -177,13 +177,13 @@ export class Scopes {
 
   /**
    * Marks the outcomes of transactions as unknown in the partitions to which the case sends WriteTxnMarkers.
-   * A marker for an internal topic also sets `hasPlayedNode`.
+   * A marker for an internal topic also sets `hasFakeNode`.
    */
   #noteSentMarkers({ request }: Request): void {
     for (const { name, partitionIndexes } of asList(request.markers).flatMap(({ topics }) =>
       asList(topics),
     )) {
-      this.hasPlayedNode ||= String(name).startsWith('__');
+      this.hasFakeNode ||= String(name).startsWith('__');
       for (const index of partitionIndexes as readonly number[])
         this.topics.partition(String(name), index).log.knowsOutcomes = false;
     }
@@ -206,54 +206,54 @@ export class Scopes {
   /**
    * Passes the metadata of each partition, or the error of its topic, to its scope and to the disturbances.
    */
-  #readLeaders(reading: Reading): void {
-    const topics = asList(reading.response?.topics).filter(
-      ({ name }) => !listsAllTopics(reading) || this.topics.states.has(String(name)),
+  #readLeaders(decoded: DecodedExchange): void {
+    const topics = asList(decoded.response?.topics).filter(
+      ({ name }) => !listsAllTopics(decoded) || this.topics.states.has(String(name)),
     );
     for (const part of this.#rowsIn({ topics })) {
       const scope = this.#partition(part);
-      scope.described(reading, part.row);
+      scope.described(decoded, part.row);
       // A new topic with the same name may have another leader.
-      if (!scope.topic.wasDeleted) this.disturbances.described(reading, scope, part.row);
+      if (!scope.topic.wasDeleted) this.disturbances.described(decoded, scope, part.row);
     }
     for (const { name, errorCode } of topics.filter((each) => each.errorCode))
       for (const scope of this.topics.partitionsOf(String(name)))
-        scope.add(reading, outcomeEventOf(reading, errorCode));
+        scope.add(decoded, outcomeEventOf(decoded, errorCode));
   }
 
   /**
    * Passes each partition's part of a response, such as one to Produce, Fetch or ListOffsets, to its scope.
    */
-  #readPartitions(reading: Reading): void {
-    const { api, request, response } = reading;
-    for (const [asked, row] of this.#pairsIn(reading)) {
+  #readPartitions(decoded: DecodedExchange): void {
+    const { api, request, response } = decoded;
+    for (const [asked, row] of this.#pairsIn(decoded)) {
       const scope = this.#partition(asked);
       const errorCode = Number(row?.errorCode || response?.errorCode || 0);
       const writer = request.transactionalId ? this.#transactionalScope(request.transactionalId) : undefined;
       if (writer) scope.related.add(writer);
-      if (!row || errorCode !== 0) scope.refused(reading, asked.row, errorCode);
+      if (!row || errorCode !== 0) scope.refused(decoded, asked.row, errorCode);
       else if (api === 'Produce') {
-        scope.acknowledged(reading, asked.row, row, writer?.transactions);
-        this.effects.acknowledged(reading, scope);
-      } else if (api === 'Fetch') this.effects.served(reading, scope.served(reading, asked.row, row));
-      else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
-      else if (api === 'DeleteRecords') scope.deletedRecords(reading, row);
-      else scope.add(reading, { ...outcomeEventOf(reading, 0), text: `answers ${api}${resultText(row)}` });
+        scope.acknowledged(decoded, asked.row, row, writer?.transactions);
+        this.effects.acknowledged(decoded, scope);
+      } else if (api === 'Fetch') this.effects.served(decoded, scope.served(decoded, asked.row, row));
+      else if (api === 'ListOffsets') scope.listed(decoded, asked.row, row);
+      else if (api === 'DeleteRecords') scope.deletedRecords(decoded, row);
+      else scope.add(decoded, { ...outcomeEventOf(decoded, 0), text: `answers ${api}${resultText(row)}` });
     }
   }
 
-  #readOffsetsHolders(reading: Reading): void {
-    const topic = asList(reading.response?.topics).find(({ name }) => name === '__consumer_offsets');
+  #readOffsetsHolders(decoded: DecodedExchange): void {
+    const topic = asList(decoded.response?.topics).find(({ name }) => name === '__consumer_offsets');
     const nodes = new Set(
       asList(topic?.partitions).flatMap(({ leaderId, isrNodes }) => [
         Number(leaderId),
         ...(isrNodes as number[]),
       ]),
     );
-    if (nodes.size > 0 && !nodes.has(-1)) this.offsetsHolders.note(reading, [...nodes]);
+    if (nodes.size > 0 && !nodes.has(-1)) this.offsetsHolders.note(decoded, [...nodes]);
   }
 
-  #readListing({ response, atMs }: Reading): void {
+  #readListing({ response, atMs }: DecodedExchange): void {
     if (response === undefined) return;
     const brokers = asList(response.brokers)
       .map(({ nodeId }) => Number(nodeId))
@@ -265,57 +265,57 @@ export class Scopes {
       this.listings.push({ atMs, brokers, controller });
   }
 
-  #readController({ response, atMs }: Reading): void {
+  #readController({ response, atMs }: DecodedExchange): void {
     const [row] = asList(asList(response?.topics)[0]?.partitions);
     const node = row?.errorCode === 0 ? Number(row.leaderId) : -1;
     if (node >= 0 && node !== this.controllers.at(-1)?.node) this.controllers.push({ atMs, node });
   }
 
   /** Passes each result of FindCoordinator to its group or transactional id, and to the disturbances. */
-  #readCoordinators(reading: Reading): void {
-    const { request, response } = reading;
+  #readCoordinators(decoded: DecodedExchange): void {
+    const { request, response } = decoded;
     const batch = asList(response?.coordinators);
     for (const { key, errorCode, nodeId } of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = request.keyType === 1 ? this.#transactionalScope(key) : this.#groupScope(key);
       const isFound = response && !errorCode;
-      if (isFound) scope.located(reading, Number(nodeId));
-      else scope.add(reading, outcomeEventOf(reading, errorCode));
-      if (isFound) this.disturbances.located(reading, scope, 'coordinator', Number(nodeId));
+      if (isFound) scope.located(decoded, Number(nodeId));
+      else scope.add(decoded, outcomeEventOf(decoded, errorCode));
+      if (isFound) this.disturbances.located(decoded, scope, 'coordinator', Number(nodeId));
     }
   }
 
   /** Passes each acknowledgement or error of OffsetCommit and TxnOffsetCommit to the group. */
-  #readCommits(reading: Reading): void {
-    const { groupId, transactionalId } = reading.request;
+  #readCommits(decoded: DecodedExchange): void {
+    const { groupId, transactionalId } = decoded.request;
     const scope = this.#groupScope(groupId);
     const writer = transactionalId ? this.#transactionalScope(transactionalId) : undefined;
     if (writer) scope.related.add(writer);
-    for (const [{ name, row: asked }, row] of this.#pairsIn(reading)) {
+    for (const [{ name, row: asked }, row] of this.#pairsIn(decoded)) {
       if (row?.errorCode === 0)
         scope.committed(
-          reading,
+          decoded,
           name,
           Number(asked.committedOffset),
-          writer?.transactions.of(reading, producerOf(reading.request)),
+          writer?.transactions.of(decoded, producerOf(decoded.request)),
         );
-      else scope.refused(reading, row?.errorCode, name);
+      else scope.refused(decoded, row?.errorCode, name);
     }
   }
 
   /** Passes each offset or error of OffsetFetch to its group. An unknown group has no offsets. */
-  #readFetchedOffsets(reading: Reading): void {
-    const { request, response } = reading;
+  #readFetchedOffsets(decoded: DecodedExchange): void {
+    const { request, response } = decoded;
     const batch = asList((response ?? request).groups);
     for (const group of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = this.#groupScope(group.groupId);
       const answer = group.errorCode === GROUP_ID_NOT_FOUND ? withoutOffsets(request, group.groupId) : group;
       const rows = response && !answer.errorCode ? this.#rowsIn(answer) : [];
-      if (rows.length === 0) scope.refused(reading, group.errorCode);
+      if (rows.length === 0) scope.refused(decoded, group.errorCode);
       for (const { topic, name, row } of rows) {
         const wasDeleted = this.topics.states.get(topic)?.wasDeleted ?? false;
-        if (row.errorCode === GROUP_ID_NOT_FOUND) scope.fetched(reading, name, -1, wasDeleted);
-        else if (row.errorCode) scope.refused(reading, row.errorCode, name);
-        else scope.fetched(reading, name, Number(row.committedOffset), wasDeleted);
+        if (row.errorCode === GROUP_ID_NOT_FOUND) scope.fetched(decoded, name, -1, wasDeleted);
+        else if (row.errorCode) scope.refused(decoded, row.errorCode, name);
+        else scope.fetched(decoded, name, Number(row.committedOffset), wasDeleted);
       }
     }
   }
@@ -324,25 +324,25 @@ export class Scopes {
    * Passes any other response of a coordinator, such as one to JoinGroup or EndTxn, to its group or
    * transactional id.
    */
-  #readCoordinated(reading: Reading): void {
-    const { api, request, response } = reading;
+  #readCoordinated(decoded: DecodedExchange): void {
+    const { api, request, response } = decoded;
     const id = transactionalIdOf(request);
     const scope = id ? this.#transactionalScope(id) : this.#groupScope(request.groupId);
     const errorCode = firstError(response);
-    if (api === 'EndTxn' && response) scope.transactions.answered(reading);
-    if (!response || errorCode) scope.add(reading, outcomeEventOf(reading, errorCode));
-    else if (api === 'JoinGroup') scope.joined(reading, Number(response.generationId));
-    else if (api === 'ConsumerGroupHeartbeat') scope.heartbeat(reading, response);
-    else if (api === 'InitProducerId') scope.initialized(reading, response);
-    else if (api === 'EndTxn') scope.ended(reading);
+    if (api === 'EndTxn' && response) scope.transactions.answered(decoded);
+    if (!response || errorCode) scope.add(decoded, outcomeEventOf(decoded, errorCode));
+    else if (api === 'JoinGroup') scope.joined(decoded, Number(response.generationId));
+    else if (api === 'ConsumerGroupHeartbeat') scope.heartbeat(decoded, response);
+    else if (api === 'InitProducerId') scope.initialized(decoded, response);
+    else if (api === 'EndTxn') scope.ended(decoded);
     else {
       const of = request.generationId === undefined ? '' : ` of generation ${request.generationId}`;
-      scope.add(reading, { kind: 'other', text: `accepts ${api}${of}`, caption: 'accepted' });
+      scope.add(decoded, { kind: 'other', text: `accepts ${api}${of}`, caption: 'accepted' });
     }
   }
 
   /** Each partition of the request, with its row in the response. */
-  #pairsIn({ request, response }: Reading): (readonly [PartitionRow, Tree | undefined])[] {
+  #pairsIn({ request, response }: DecodedExchange): (readonly [PartitionRow, Tree | undefined])[] {
     const answered = new Map(this.#rowsIn(response).map(({ name, row }) => [name, row]));
     return this.#rowsIn(request).map((asked) => [asked, answered.get(asked.name)]);
   }
@@ -404,7 +404,7 @@ function withResponse(
   sent: Request,
   frames: readonly TranscriptFrame[],
   calls: readonly ControlCall[],
-): Reading {
+): DecodedExchange {
   const { api, version, sentMs, request } = sent;
   const { bytes, node, atMs } = frames[1]!;
   return {

@@ -7,7 +7,7 @@
  */
 import type { Value } from '../../../wire/tree.ts';
 import type { TimelineEvent } from './events.ts';
-import type { Reading } from './scope.ts';
+import type { DecodedExchange } from './scope.ts';
 
 export interface PartitionCount {
   /** 0 if the topic is unknown. */
@@ -71,7 +71,7 @@ export class TopicState {
    * Whether the request may be about a deleted topic of this name. A paused node answers a request for the
    * deleted topic after the name has been used again.
    */
-  mayConcernDeleted({ sentMs }: Reading): boolean {
+  mayConcernDeleted({ sentMs }: DecodedExchange): boolean {
     return this.#isDeleted || (this.wasDeleted && sentMs <= this.#deletedAtMs);
   }
 
@@ -85,7 +85,7 @@ export class TopicState {
   }
 
   /** Records the response that ends a deletion. */
-  deleted({ atMs }: Reading): void {
+  deleted({ atMs }: DecodedExchange): void {
     this.#openDeletions--;
     this.#deletedAtMs = atMs;
   }
@@ -94,35 +94,35 @@ export class TopicState {
    * Records an acknowledged creation. The topic is required from now on, unless a deletion overlaps the
    * request.
    */
-  created(reading: Reading, count: number): void {
-    if (this.wasDeleted) this.recreatedMs = Math.min(this.recreatedMs, reading.atMs);
-    if (this.#openDeletions === 0 && reading.sentMs > this.#deletedAtMs) this.#isDeleted = false;
-    if (!this.acknowledged) this.requirePartitions(reading, count);
+  created(decoded: DecodedExchange, count: number): void {
+    if (this.wasDeleted) this.recreatedMs = Math.min(this.recreatedMs, decoded.atMs);
+    if (this.#openDeletions === 0 && decoded.sentMs > this.#deletedAtMs) this.#isDeleted = false;
+    if (!this.acknowledged) this.requirePartitions(decoded, count);
   }
 
   /** Raises the number of acknowledged partitions to `count`, unless the topic may be deleted. */
-  requirePartitions(reading: Reading, count: number): void {
+  requirePartitions(decoded: DecodedExchange, count: number): void {
     if (this.#isDeleted || count <= (this.acknowledged?.count ?? 0)) return;
     const text = `acknowledges the topic with ${partitionsText(count)}`;
-    this.acknowledged = { count, event: eventOf(reading, text, 'created') };
+    this.acknowledged = { count, event: eventOf(decoded, text, 'created') };
   }
 
   /**
    * Records how many partitions a node has described, 0 for an unknown topic, and adjusts the acknowledged
    * number.
    */
-  described(reading: Reading, count: number): void {
+  described(decoded: DecodedExchange, count: number): void {
     const text =
       count === 0 ? 'does not know the topic' : `describes the topic with ${partitionsText(count)}`;
-    this.views.set(reading.node, { count, event: eventOf(reading, text, 'missing') });
+    this.views.set(decoded.node, { count, event: eventOf(decoded, text, 'missing') });
     if (count === 0 || this.#isDeleted) return;
     this.#mostDescribed = Math.max(this.#mostDescribed, count);
     // A node that lags may describe the deleted topic.
-    if (!this.wasDeleted) this.requirePartitions(reading, count);
+    if (!this.wasDeleted) this.requirePartitions(decoded, count);
     // Partitions that were never created are not lost.
     if (
       this.acknowledged &&
-      reading.lastFaultMs === undefined &&
+      decoded.lastFaultMs === undefined &&
       this.#mostDescribed < this.acknowledged.count
     )
       this.acknowledged = { ...this.acknowledged, count: this.#mostDescribed };
@@ -131,7 +131,7 @@ export class TopicState {
 
 const partitionsText = (count: number): string => `${count} ${count === 1 ? 'partition' : 'partitions'}`;
 
-const eventOf = ({ atMs, node, frames }: Reading, text: string, caption: string): TimelineEvent => ({
+const eventOf = ({ atMs, node, frames }: DecodedExchange, text: string, caption: string): TimelineEvent => ({
   atMs,
   node,
   frames,

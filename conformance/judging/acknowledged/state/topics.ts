@@ -10,7 +10,7 @@ import { limits } from '../../../driver/limits.ts';
 import { entryOf } from '../../../driver/map-entries.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import { PartitionScope } from './partition-scope.ts';
-import type { Reading, Request } from './scope.ts';
+import type { DecodedExchange, Request } from './scope.ts';
 import { Removals, TopicState } from './topic-state.ts';
 
 const topicResource = 2;
@@ -83,50 +83,50 @@ export class Topics {
   }
 
   /** Records the topic ids in a response, and the topics that it describes, creates, extends or deletes. */
-  read(reading: Reading): void {
-    const { api, request, response } = reading;
+  read(decoded: DecodedExchange): void {
+    const { api, request, response } = decoded;
     if (response === undefined || request.validateOnly) return;
     for (const { name, topicId, errorCode } of asList(response.topics))
       if (name && topicId && !errorCode) this.names.set(topicId, String(name));
-    if (api === 'Metadata') this.#described(reading, asList(response.topics));
+    if (api === 'Metadata') this.#described(decoded, asList(response.topics));
     if (api === 'CreateTopics' || api === 'CreatePartitions')
-      this.#created(reading, asList(response.topics ?? response.results));
-    if (api === 'DeleteTopics') for (const row of asList(response.responses)) this.#deleted(reading, row);
+      this.#created(decoded, asList(response.topics ?? response.results));
+    if (api === 'DeleteTopics') for (const row of asList(response.responses)) this.#deleted(decoded, row);
   }
 
   /** Records the response to the deletion of one topic. A success is an event of each of its partitions. */
-  #deleted(reading: Reading, row: Tree): void {
+  #deleted(decoded: DecodedExchange, row: Tree): void {
     const name = this.nameOf(row);
-    if (endsDeletion.includes(row.errorCode)) this.states.get(name)?.deleted(reading);
+    if (endsDeletion.includes(row.errorCode)) this.states.get(name)?.deleted(decoded);
     if (row.errorCode !== NONE) return;
 
     const text = 'acknowledges the deletion of the topic';
     for (const scope of this.partitionsOf(name))
-      scope.add(reading, { kind: 'state', text, caption: 'deleted', isDeletion: true });
+      scope.add(decoded, { kind: 'state', text, caption: 'deleted', isDeletion: true });
   }
 
   /**
    * Records the number of partitions of each topic for which CreateTopics or CreatePartitions has succeeded.
    */
-  #created(reading: Reading, results: readonly Tree[]): void {
-    const asked = new Map(asList(reading.request.topics).map((row) => [row.name, row]));
+  #created(decoded: DecodedExchange, results: readonly Tree[]): void {
+    const asked = new Map(asList(decoded.request.topics).map((row) => [row.name, row]));
     for (const { name } of results.filter((row) => row.errorCode === NONE && asked.has(row.name))) {
       const { numPartitions, assignments, count } = asked.get(name)!;
       const state = this.#state(String(name));
-      if (reading.api === 'CreatePartitions') state.requirePartitions(reading, Number(count));
-      else state.created(reading, Math.max(1, Number(numPartitions), asList(assignments).length));
+      if (decoded.api === 'CreatePartitions') state.requirePartitions(decoded, Number(count));
+      else state.created(decoded, Math.max(1, Number(numPartitions), asList(assignments).length));
     }
   }
 
   /**
    * Records for each topic how many partitions a Metadata response lists, or that the node does not know it.
    */
-  #described(reading: Reading, topics: readonly Tree[]): void {
+  #described(decoded: DecodedExchange, topics: readonly Tree[]): void {
     const listed = new Map(topics.map((row) => [String(row.name), row]));
-    for (const name of listsAllTopics(reading) ? this.states.keys() : listed.keys()) {
+    for (const name of listsAllTopics(decoded) ? this.states.keys() : listed.keys()) {
       const { errorCode = UNKNOWN_TOPIC_OR_PARTITION, partitions } = listed.get(name) ?? {};
       if (errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION)
-        this.#state(name).described(reading, errorCode === NONE ? asList(partitions).length : 0);
+        this.#state(name).described(decoded, errorCode === NONE ? asList(partitions).length : 0);
     }
   }
 

@@ -1,217 +1,239 @@
 /**
- * Lists what has gone wrong in a test. The exit code, baselines, `verify`, `diff` and all formats use this
- * one list.
+ * From the attempts of each test to the exit code of a run.
  *
- * Shape   pure functions of the facts of a test. They know no excuse: every attempt and every wrong answer is
- *         listed, and excuses.ts says afterwards which of them count.
+ * A run in CI must fail for a new bug. It must not fail for a known bug or for a busy machine, and it must
+ * not pass if it could not find out. One verdict for each test cannot say all that, because a test can meet a
+ * known bug and a new one. So everything that goes wrong is listed as a *problem*, and an *excuse* accepts
+ * one problem, never a whole test.
+ *
+ *     test  attempt  what happened                  problem      excuse    code
+ *     A     1        a Fetch timed out              unconfirmed  retry
+ *           2        passed
+ *     B     1        a wrong error code             violation    baseline
+ *                    records stayed unavailable     unread       none      2     ◀ the run exits with 2
+ *
+ * The invariant is: a run exits with 0 only if every problem has an excuse. Otherwise the worst problem
+ * without one gives the code (`problemKinds` in `judging/problem.ts` has their order):
+ *
+ *     1   The broker is wrong. It has lost or changed data, violated a MUST or crashed, or it lacks a
+ *         feature that the user claims for it.
+ *     2   The run is undecided. Data could not be read back, no retry has confirmed a failure, a test could
+ *         not decide its checks, the adapter or the machine has failed, or the run lacks a test that it
+ *         needs. Or a test has seen a violation of a MUST that it is not about, and so has not judged it.
+ *     3   A problem that the baseline lists no longer occurs.
+ *     70  ktck has a bug. An interrupted run exits with 130.
+ *
+ * Before this file, `attempt.ts` gives each attempt its verdict, and `result-of.ts` combines the attempts of
+ * a test. All these functions get recorded facts, and never ask the broker or read a clock. So a run, a merge
+ * of reports and a continued run follow the same rules.
  */
 
-import { clausesOf } from '../../../../spec/requirements/clauses.ts';
-import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
-import { isAboutData } from '../../../driver/checks/consequences.ts';
-import { isOffsetAhead } from '../../../driver/checks/difference.ts';
-import type { Consequence } from '../../../driver/checks/meaning.ts';
-import { type Gap, isUndecided } from '../../../driver/gaps.ts';
-import {
-  failedChecks,
-  hasVerdict,
-  isGone,
-  isNoteworthy,
-  isRandomScenario,
-  isSeenOnce,
-} from '../../attempts.ts';
-import { type Claims, isEnforced } from '../../claims.ts';
-import { consequenceOfCheck, isViolation, readableResponse } from '../../diagnosis/checks.ts';
-import { type Harm, type Identity, keyOfProblem, type Problem, type ProblemKind } from '../../problem.ts';
-import type { Attempt, CaseResult, CheckResult } from '../../result.ts';
-import { harmsData } from '../data-rule.ts';
-import { isSkipped, provesClaim } from '../first-tests.ts';
-import { repeatsLoss } from '../one-loss.ts';
-import { classifyResponse } from '../rule.ts';
+import type { Derivation } from '../../../driver/subject/apache-release.ts';
+import { attemptsOf, hasVerdict } from '../../attempts.ts';
+import { type Baseline, explanationOf, listable, rowFor } from '../../baseline.ts';
+import type { Claims } from '../../claims.ts';
+import type { Problem } from '../../problem.ts';
+import { type Acceptance, isOutcome, type ProblemKind, problemKinds } from '../../problem.ts';
+import type { Header, OpenWait } from '../../report.ts';
+import type { CaseResult } from '../../result.ts';
+import { nameOf } from '../../result.ts';
+import { changeOfRow, rowsNaming } from '../comparison.ts';
+import { isSkipped } from '../first-tests.ts';
+import { bugCausing, bugsShownBy } from '../known-bugs.ts';
+import { staysUndecided } from '../retry-rule.ts';
+import type { FoundProblem } from './find-problems.ts';
+import { findProblems } from './find-problems.ts';
+import { isNoLongerTested } from './tested-cases.ts';
 
-/** A problem with the facts that show it. */
-export interface FoundProblem {
-  readonly problem: Problem;
-  /** The first attempt that has it, beginning with the one that the result shows. */
-  readonly attempt: Attempt;
-  readonly checks: readonly CheckResult[];
+/** A problem that no excuse accepts. A problem of the whole run has no result. */
+export interface OpenProblem extends Problem {
+  readonly result?: CaseResult;
 }
 
-/** Lists the problems of a test, each once. `claims` are those of the run. */
-export function findProblems(result: CaseResult, claims?: Claims): FoundProblem[] {
-  const ofAttempts = [result, ...(result.otherAttempts ?? [])].flatMap((attempt) => [
-    ...violationsOf(attempt, result),
-    ...endingOf(attempt, result).map((problem) => ({ problem, attempt, checks: [] })),
-  ]);
-  const ofTest = [...unreadDataOf(result), ...wrongAnswersOf(result, claims), ...missingOf(result, claims)];
-  // A report that another program has changed may lack the checks of a failure.
-  const lacksCheck = result.verdict === 'fail' && failedChecks(result).length === 0;
-  if (lacksCheck) ofTest.push({ kind: 'violation' });
-  const all = [...ofAttempts, ...ofTest.map((problem) => ({ problem, attempt: result, checks: [] }))];
+/** Returns the exit code of a run, with the problems that decide it. */
+export function decideExit(
+  results: readonly CaseResult[],
+  problemsOfRun: readonly Problem[],
+): { exitCode: number; deciding: OpenProblem[] } {
+  // Each test lists the problems of all its attempts (1), and notes the excuse beside each (2).
+  const ofTests = results.flatMap((result) => problemsOf(result).map((problem) => ({ ...problem, result })));
 
-  // An excuse for a problem of one attempt must not cover the same problem of another one.
-  const keyOf = ({ problem, attempt }: FoundProblem): string =>
-    `${problem.kind} ${keyOfProblem(problem)} ${attempt.verdict}`;
-  return [...Map.groupBy(all, keyOf).values()].map((same) => ({
-    ...same[0]!,
-    checks: [...new Set(same.flatMap(({ checks }) => checks))],
-  }));
+  // Some problems belong to no single test: the run has stopped early, has tested nothing, or was to show a
+  // failover and has not. `run/exit.ts` finds them.
+  const all: OpenProblem[] = [...ofTests, ...problemsOfRun];
+
+  // A problem with an excuse stays in the report, but does not count.
+  const open = all.filter(({ excuse }) => excuse === undefined);
+
+  // The worst kind that is left gives the code. So one lost record outweighs any number of undecided tests.
+  const kinds = Object.keys(problemKinds) as ProblemKind[];
+  const worst = kinds.find((kind) => open.some((problem) => problem.kind === kind));
+  const deciding = open.filter(({ kind }) => kind === worst);
+  return { exitCode: worst === undefined ? 0 : problemKinds[worst].code, deciding };
+}
+
+// ── 1. A test lists its problems ──
+
+/** The parts of a report's header that decide which problems count. */
+export interface Terms {
+  readonly subject?: { readonly claims?: Claims } & Pick<Header['subject'], 'derivedFrom'>;
+  readonly baseline?: { readonly content: Baseline } | undefined;
 }
 
 /**
- * Returns the checks that an attempt has violated, with its warnings. The end of a broker explains all but
- * wrong responses.
+ * Returns the result with its problems, in place of any that it had. A report calls this when it writes a
+ * result. Nothing here reads the former problems, so a report can be judged again with another baseline.
  */
-export function violatedChecks(attempt: Attempt): CheckResult[] {
-  const isWrongAnswer = (check: CheckResult): boolean =>
-    harmsData(check) ||
-    isAboutData(check.consequence) ||
-    (check.difference !== undefined && classifyResponse(check) === 'wrong');
-  return attempt.checks.filter(
-    (check) => isViolation(check) && (hasVerdict(attempt) || isWrongAnswer(check)),
-  );
+export function withProblems({ problems: _former, ...result }: CaseResult, terms: Terms = {}): CaseResult {
+  const { claims, derivedFrom } = terms.subject ?? {};
+  const baseline = terms.baseline?.content;
+
+  // These are the failed checks and the early end of every attempt, also of one whose retry has passed.
+  const found = findProblems(result, claims);
+
+  const own = found.map((each): Problem => {
+    const excuse = excuseFor(each, result, { baseline, basis: derivedFrom?.basis });
+    return excuse ? { ...each.problem, excuse } : each.problem;
+  });
+
+  // A baseline that is out of date is a problem too. It would accept the return of a fixed bug.
+  return { ...result, problems: [...own, ...(baseline ? changesSince(baseline, result, claims) : [])] };
 }
 
-/** Returns the checks that have failed in an attempt which could not confirm them. */
-export const unconfirmedChecks = ({ checks, ending }: Attempt): CheckResult[] =>
-  ['not-repeated', 'machine', 'neighbour'].includes(ending?.cause ?? '')
-    ? checks.filter(({ verdict }) => verdict === 'inconclusive')
-    : [];
+/** Returns the problems of a test. If no report has listed them yet, they are found without a baseline. */
+export const problemsOf = (result: CaseResult): readonly Problem[] =>
+  result.problems ?? withProblems(result).problems!;
 
-/** Lists the violations of an attempt, with each loss once. A warning is none unless it loses data. */
-function violationsOf(attempt: Attempt, result: CaseResult): FoundProblem[] {
-  const kindOf = (check: CheckResult): ProblemKind => {
-    // The attempt that the result shows has every failure that another attempt has confirmed.
-    const isDoubtful = check.verdict === 'inconclusive' || (check.isTransient && attempt !== result);
-    if (isDoubtful) return 'unconfirmed';
-    return harmsData(check) ? 'data' : 'violation';
-  };
+/** Lists what the baseline has recorded about the test and is no longer so. */
+function changesSince(baseline: Baseline, result: CaseResult, claims: Claims | undefined): Problem[] {
+  if (isNoLongerTested(baseline, result, claims))
+    return [{ kind: 'no-longer-tested', text: result.reason ?? 'it was skipped' }];
 
-  return [...violatedChecks(attempt), ...unconfirmedChecks(attempt)]
-    .filter((check) => (check.verdict !== 'warn' || harmsData(check)) && !repeatsLoss(check, attempt))
-    .map((check) => {
-      const seenAt = check.exchange?.api;
-      const problem = { kind: kindOf(check), ...identityOf(check, result), ...(seenAt && { seenAt }) };
-      return { problem, attempt, checks: [check] };
-    });
+  return rowsNaming(baseline, result)
+    .filter((row) => changeOfRow(baseline, row, nameOf(result), [result]).state === 'fixed')
+    .map((row) => ({ kind: 'fixed', row: explanationOf(row) }));
 }
 
-/** Returns what tells the violation of this check from others. */
-export function identityOf(check: CheckResult, result: CaseResult): Identity {
-  const { req: requirement, clause, exchange } = check;
-  const harm = harmOf(check);
-  const fault = harm === 'lost' && faultOf(check, result);
-  return {
-    requirement,
-    ...clauseOf(requirement, clause),
-    harm,
-    ...(fault && { fault }),
-    // This requirement holds for every request, so only the request tells two bugs apart.
-    ...(requirement === readableResponse && requestOf(exchange)),
-  };
+// ── 2. An excuse accepts a problem ──
+
+/** What the user has told the run to accept. */
+interface Accepted {
+  readonly baseline?: Baseline | undefined;
+  /** Whether the user has named the release of Apache Kafka, or ktck has only recognised it. */
+  readonly basis?: Derivation['basis'] | undefined;
 }
 
-/** Returns the clause only if its requirement has several. */
-function clauseOf(id: string, clause: number | undefined): Pick<Identity, 'clause'> {
-  const requirement = requirements[id as RequirementId];
-  return clause !== undefined && requirement && clausesOf(requirement).length > 1 ? { clause } : {};
+interface ExcuseRule {
+  readonly kinds: readonly ProblemKind[];
+  /** Describes the evidence that the excuse needs. docs/verdicts.md is generated from these texts. */
+  readonly needs: string;
+  accept(found: FoundProblem, result: CaseResult, accepted: Accepted): Acceptance | false | undefined;
 }
 
-/** The word for each consequence in baselines and reports. */
-export const harms: Readonly<Record<Consequence, Harm>> = {
-  lost: 'lost',
-  records: 'wrong-records',
-  crash: 'crash',
-  stall: 'stall',
-  error: 'refused',
-  offset: 'wrong-offset',
-  kept: 'kept',
-  state: 'wrong-state',
-  accepted: 'accepted',
-  timing: 'timing',
-  detail: 'detail',
-  code: 'wrong-error',
+/** The excuses, each with the kinds of problems that it can accept. Only the user can accept a loss. */
+export const excuses: Readonly<Record<Acceptance['by'], ExcuseRule>> = {
+  retry: {
+    kinds: ['unconfirmed', 'undecided', 'machine', 'crash'],
+    needs:
+      'A delay explains it, and [another attempt](#retries) has decided the test. Of crashes it accepts only a hang.',
+    accept: (found, result) => isClearedByRetry(found, result) && { by: 'retry' },
+  },
+  machine: {
+    kinds: ['unconfirmed'],
+    needs: 'ktck has seen a full disk or its own thread blocked. The problem `machine` stays.',
+    accept: ({ attempt }) => attempt.ending?.cause === 'machine' && { by: 'machine' },
+  },
+  neighbour: {
+    kinds: ['unconfirmed'],
+    needs: 'Another test has ended the broker, and has the problem `crash`. This test stays `undecided`.',
+    accept: ({ attempt }) => attempt.ending?.cause === 'neighbour' && { by: 'neighbour' },
+  },
+  'known-bug': {
+    kinds: ['data', 'violation', 'unread', 'wrong-answer'],
+    needs: 'The test shows the signature of a [known bug](#known-bugs-of-apache-kafka) of the release.',
+    accept: acceptKnownBug,
+  },
+  baseline: {
+    kinds: ['data', 'violation', 'crash', 'unread', 'unconfirmed', 'undecided', 'wrong-answer', 'overdue'],
+    needs: 'A row of your [baseline](guides/run-in-ci.md#known-failures) has recorded this problem.',
+    accept: ({ problem }, result, { baseline }) => {
+      const row = baseline && rowFor(baseline, problem, listable(result));
+      return row && { by: 'baseline', row: explanationOf(row) };
+    },
+  },
 };
 
-/** A consumer begins to read at the offsets in their responses. */
-const positioningApis: readonly (string | undefined)[] = ['ListOffsets', 'OffsetFetch'];
-
-/** Names the harm of a failed check. A consumer that gets too high an offset, or none, skips records. */
-export function harmOf(check: CheckResult): Harm {
-  const { difference, exchange } = check;
-  const harm = harms[consequenceOfCheck(check)];
-  if (harm === 'wrong-records' && difference?.records?.repeated) return 'repeated';
-  const skips = isOffsetAhead(difference) && positioningApis.includes(exchange?.api);
-  return harm !== 'lost' && skips ? 'skipped' : harm;
-}
-
-/** Names the fault of a loss. Reports of earlier releases have not recorded it. */
-function faultOf({ lastFault, isAfterFault }: CheckResult, result: CaseResult): string | undefined {
-  if (isRandomScenario(result)) return 'random';
-  return isAfterFault === false ? 'none' : lastFault;
-}
-
-/** Returns the API and the error code of an exchange. */
-const requestOf = (exchange: Attempt['exchange']): Pick<Identity, 'api' | 'error'> => ({
-  ...(exchange && { api: exchange.api }),
-  ...(exchange?.error && { error: exchange.error }),
-});
-
-/** Returns the problem of an attempt that has ended without a verdict on its checks, if it has one. */
-function endingOf(attempt: Attempt, result: CaseResult): Problem[] {
-  const { verdict, ending, exchange, reason } = attempt;
-  const found = (kind: ProblemKind, more: Partial<Problem> = {}): Problem[] => [
-    { kind, ...more, ...(reason && { text: reason }) },
-  ];
-
-  if (isGone(attempt)) return found('crash');
-  if (verdict === 'kit-fault') return found('kit-error');
-  if (verdict === 'harness-fault') return found('adapter-error');
-  if (ending?.cause === 'too-little-evidence') return found('undecided');
-  if (verdict !== 'inconclusive' || (attempt !== result && !isNoteworthy(attempt))) return [];
-
-  if (ending?.cause === 'not-read') return found('unread');
-  if (ending?.cause === 'machine') return found('machine');
-  if (isSeenOnce(attempt) && unconfirmedChecks(attempt).length > 0) return [];
-  // The last request says nothing about the cause if it has succeeded.
-  const hasFailed = exchange?.error !== undefined || exchange?.isUnanswered;
-  return found('undecided', {
-    ...(hasFailed && requestOf(exchange)),
-    ...(exchange && { seenAt: exchange.api }),
-  });
-}
-
-const unreadDataOf = ({ whyUnread }: CaseResult): Problem[] =>
-  whyUnread === undefined ? [] : [{ kind: 'unread', text: whyUnread }];
-
-/** Lists the wrong answers that the test has seen and not judged, under each MUST that they violate. */
-function wrongAnswersOf({ gaps = [] }: CaseResult, claims: Claims | undefined): Problem[] {
-  const isEnforcedMust = (id: string): boolean => {
-    const requirement = id in requirements ? requirements[id as RequirementId] : undefined;
-    return requirement?.level === 'MUST' && (claims === undefined || isEnforced(requirement, claims));
-  };
-  const problemsOfGap = ({ requirements: ids, clause, consequence, text }: Gap): Problem[] =>
-    ids.filter(isEnforcedMust).map((requirement) => ({
-      kind: 'wrong-answer',
-      requirement,
-      ...clauseOf(requirement, clause),
-      harm: consequence ? harms[consequence] : 'undecided',
-      text,
-    }));
-  return gaps.filter(isUndecided).flatMap(problemsOfGap);
+/** Finds the first excuse that accepts a problem of a test. */
+function excuseFor(found: FoundProblem, result: CaseResult, accepted: Accepted): Acceptance | undefined {
+  for (const { kinds, accept } of Object.values(excuses)) {
+    const acceptance = kinds.includes(found.problem.kind) && accept(found, result, accepted);
+    if (acceptance) return acceptance;
+  }
+  return undefined;
 }
 
 /**
- * Returns a problem if the run needs something of this test, and has not got it. A test that has run without
- * a situation that it needs is undecided. No excuse accepts one that was due and has not run.
+ * Whether a retry clears the problem. It must come from an attempt that the result does not show, a delay
+ * must explain it, and another attempt must have decided the test or found that it does not apply. A second
+ * attempt that passes proves little else, because a bug in replication often shows in only some runs.
  */
-function missingOf(result: CaseResult, claims: Claims | undefined): Problem[] {
-  const { caseId, gaps = [], ending, reason = 'it was skipped' } = result;
-  if (claims !== undefined && isSkipped(result) && provesClaim(caseId, claims))
-    return [{ kind: 'missing-evidence', text: reason }];
+function isClearedByRetry({ problem, attempt }: FoundProblem, result: CaseResult): boolean {
+  if (attempt === result || attempt.verdict === 'crash' || attempt.ending?.isRace) return false;
+  if (problem.kind === 'undecided' && staysUndecided(attempt)) return false;
 
-  const required = gaps.find(({ isRequired }) => isRequired);
-  if (required === undefined || ending?.cause === 'too-little-evidence') return [];
-  const hasRun = !isSkipped(result) && ending?.cause !== 'subject-gone' && ending?.cause !== 'throttled';
-  return [{ kind: hasRun ? 'undecided' : 'missing-evidence', text: required.text }];
+  return isSkipped(result) || attemptsOf(result).some((other) => other !== attempt && hasVerdict(other));
+}
+
+/**
+ * Accepts a violation whose checks all have the signature of a known bug. What a test could not read or judge
+ * is accepted only if known bugs explain all its failures.
+ */
+function acceptKnownBug(
+  { problem, checks }: FoundProblem,
+  result: CaseResult,
+  { basis }: Accepted,
+): Acceptance | undefined {
+  // A test that harms data has a `knownFault` only if the user has named the release.
+  const isNamed = basis === 'stated' || (basis === undefined && result.knownFault !== undefined);
+  if (!isNamed && (problem.kind === 'data' || problem.kind === 'unread')) return undefined;
+
+  const bugs = checks.map((check) => bugCausing(check, bugsShownBy(result)));
+  const bug = checks.length === 0 ? result.knownFault : bugs.every(Boolean) ? bugs[0] : undefined;
+  return bug && { by: 'known-bug', bug: bug.id };
+}
+
+// ── 3. What commands and reports ask about the problems ──
+
+/** Whether a row of a baseline can record the problem. */
+export const isListable = ({ kind, requirement }: Problem): boolean =>
+  excuses.baseline.kinds.includes(kind) && (requirement !== undefined || isOutcome(kind));
+
+/** Returns the problems that count for the exit code. */
+export const openProblemsOf = (result: CaseResult): Problem[] =>
+  problemsOf(result).filter(({ excuse }) => excuse === undefined);
+
+/** Whether the user has accepted the problem, by a row of the baseline or as a known bug of the release. */
+export const isKnown = ({ excuse }: Problem): boolean =>
+  excuse?.by === 'baseline' || excuse?.by === 'known-bug';
+
+/** Whether the problem is one of the test itself, and not of the baseline or of another requirement. */
+export const isOwnProblem = ({ kind }: Problem): boolean => kind !== 'wrong-answer' && kind !== 'fixed';
+
+/** Whether the test has gone wrong only in ways that the user has accepted. */
+export function failsAsExpected(result: CaseResult): boolean {
+  const own = problemsOf(result).filter(isOwnProblem);
+  return own.some(isKnown) && own.every(({ excuse }) => excuse !== undefined);
+}
+
+/**
+ * Returns the waits that were overdue at the end of a run, without those for which the baseline lists each
+ * requirement in that test.
+ */
+export function unacceptedWaits(waits: readonly OpenWait[] = [], { baseline }: Terms = {}): OpenWait[] {
+  const isAccepted = ({ test, requirements }: OpenWait): boolean =>
+    requirements.every((requirement) => {
+      const problem = { kind: 'overdue', requirement, harm: 'undecided' } as const;
+      return baseline && rowFor(baseline.content, problem, { name: test });
+    });
+  return waits.filter((wait) => !isAccepted(wait));
 }

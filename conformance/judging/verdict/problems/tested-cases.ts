@@ -9,8 +9,7 @@ import { hasVerdict, isGone } from '../../attempts.ts';
 import type { ApiVersions, Baseline } from '../../baseline.ts';
 import { type Claims, isEnforced } from '../../claims.ts';
 import { isCutShort, readableResponse } from '../../diagnosis/checks.ts';
-import { type CaseResult, idOf } from '../../result.ts';
-import { nameOf } from '../comparison.ts';
+import { type CaseResult, idOf, nameOf } from '../../result.ts';
 import { isSkipped } from '../first-tests.ts';
 
 /** Whether an entry of `tested` names this test. A case that could not start has no parameter values. */

@@ -5,15 +5,14 @@
  */
 
 import { isOwnCase } from '../../../case.ts';
-import { type Problem, type ProblemKind, problemKinds } from '../../problem.ts';
-import { type CaseResult, restartTest } from '../../result.ts';
-import { nameOf } from '../comparison.ts';
+import type { Problem, ProblemKind } from '../../problem.ts';
+import { type CaseResult, nameOf, restartTest } from '../../result.ts';
 import { isSkipped } from '../first-tests.ts';
-import { openProblemsOf, unacceptedWaits } from '../problems/settle.ts';
+import { decideExit, type OpenProblem, unacceptedWaits } from '../problems/problems.ts';
 import { droppedVersions } from '../problems/tested-cases.ts';
 import type { FeatureResult } from './features.ts';
+import { missingEvidenceOf } from './missing-evidence.ts';
 import type { RunFacts } from './run-facts.ts';
-import { missingEvidenceOf } from './run-gaps.ts';
 
 export interface Demands {
   /** A skipped MUST leaves the run undecided. */
@@ -27,23 +26,10 @@ export interface Exit {
   readonly exitReason?: string;
 }
 
-/** A problem that counts. One of the whole run has no result, and its text is a whole sentence. */
-interface OpenProblem extends Problem {
-  readonly result?: CaseResult;
-}
-
 /** Returns the exit code of a run, and the reason for any code other than 0. */
 export function exitOf(run: RunFacts, features: readonly FeatureResult[], demands: Demands): Exit {
-  const open: OpenProblem[] = [
-    ...run.cases.flatMap((result) => openProblemsOf(result).map((problem) => ({ ...problem, result }))),
-    ...problemsOfRun(run, features, demands),
-  ];
-
-  const kinds = Object.keys(problemKinds) as ProblemKind[];
-  const worst = kinds.find((kind) => open.some((problem) => problem.kind === kind));
-  if (worst === undefined) return { exitCode: 0 };
-  const ofKind = open.filter(({ kind }) => kind === worst);
-  return { exitCode: problemKinds[worst].code, exitReason: reasonOf(ofKind, run) };
+  const { exitCode, deciding } = decideExit(run.cases, problemsOfRun(run, features, demands));
+  return deciding.length === 0 ? { exitCode } : { exitCode, exitReason: reasonOf(deciding, run) };
 }
 
 /** Lists the problems that no single test has, and those that only a flag of the run makes one. */

@@ -14,9 +14,9 @@ import { coreFaults } from '../core-faults.ts';
 import { casesOfFeature, decidingCases } from '../deciding-cases.ts';
 import { featureOfResult, firstResultsOf, isSkipped } from '../first-tests.ts';
 import { gapRules } from '../gap-rules.ts';
-import { failsAsExpected } from '../problems/settle.ts';
+import { failsAsExpected } from '../problems/problems.ts';
+import type { CoreFaultResult } from './core-fault-results.ts';
 import { type NpmStartOutcome, npmStartText } from './npm-start.ts';
-import type { PlayedFault } from './played-faults.ts';
 import { type Advertised, cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
 
 export interface FeatureResult {
@@ -36,7 +36,7 @@ export interface FeatureResult {
   /** The MUSTs and SHOULDs that apply to the subject, and are neither met nor violated. */
   readonly untested: number;
   /** The faults that test it. Only a run on a broker has them, and `npm start` has none. */
-  readonly faults: readonly PlayedFault[];
+  readonly faults: readonly CoreFaultResult[];
   /** Whether one of its cases has a result. */
   readonly isSelected: boolean;
   /** The subject may have it, and the budget has left out some of its cases. */
@@ -55,7 +55,7 @@ type Run = RunFacts &
   Pick<Summary, 'requirements'> & {
     readonly outcomes: CaseOutcomes;
     readonly ofNpmStart: NpmStartOutcome | undefined;
-    readonly coreFaults: readonly PlayedFault[];
+    readonly coreFaults: readonly CoreFaultResult[];
   };
 
 export const ownTitle = 'Own requirements';
@@ -118,7 +118,7 @@ export function featureResults(run: Run): FeatureResult[] {
   return all.filter((each) => (advertisedBy(run) && each.feature?.firstTest) || hasResult(each));
 }
 
-const faultsOf = (feature: Feature | undefined, run: Run): PlayedFault[] =>
+const faultsOf = (feature: Feature | undefined, run: Run): CoreFaultResult[] =>
   run.coreFaults.filter(({ tests }) => feature !== undefined && tests.includes(feature.id));
 
 /** Whether the requirement is a MUST or SHOULD that is enforced under the subject's claims. */

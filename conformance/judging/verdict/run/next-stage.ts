@@ -10,7 +10,7 @@ import { type Feature, features } from '../../../../spec/features/index.ts';
 import { nextStageText, type Stage, stages } from '../../../../spec/features/stages.ts';
 import { hasFailed } from '../../attempts.ts';
 import { featureOfResult, firstResultsOf, isFirstTest, isSkipped } from '../first-tests.ts';
-import { failsAsExpected } from '../problems/settle.ts';
+import { failsAsExpected } from '../problems/problems.ts';
 import { advertisedBy, lackingVersions } from './features.ts';
 import type { Advertised, RunFacts } from './run-facts.ts';
 

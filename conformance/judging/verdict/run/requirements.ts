@@ -9,7 +9,7 @@ import { type RequirementId, requirements } from '../../../../spec/requirements/
 import { zooKeeperFormOf } from '../../../case.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { decidingCases } from '../deciding-cases.ts';
-import { unplayedText } from '../unplayed-faults.ts';
+import { untestedText } from '../untested-faults.ts';
 
 /** The worst first. Only published results have `known-fault`. */
 const violations = ['covered-fail', 'known-fault', 'covered-warn'];
@@ -73,10 +73,10 @@ export function requirementStates(
   /** Names the faults of the requirement under which no case has seen it hold, if there are any. */
   const missingFaultsOf = (id: string): string | undefined => {
     const held = byRequirement.get(id)!.filter(({ state }) => state === 'covered-pass');
-    const unplayed = faultsOfRequirement(id).filter((fault) =>
-      held.every(({ caseId }) => outcomes.get(caseId)!.unplayed?.[id]?.includes(fault)),
+    const untested = faultsOfRequirement(id).filter((fault) =>
+      held.every(({ caseId }) => outcomes.get(caseId)!.untested?.[id]?.includes(fault)),
     );
-    return unplayed.length > 0 ? unplayedText(unplayed) : undefined;
+    return untested.length > 0 ? untestedText(untested) : undefined;
   };
 
   /**

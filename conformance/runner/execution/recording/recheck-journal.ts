@@ -7,15 +7,15 @@
 
 import type { CaseDefinition } from '../../../case.ts';
 import { acknowledgedData } from '../../../judging/acknowledged/acknowledged-data.ts';
+import { dataVerdict } from '../../../judging/acknowledged/data-verdict.ts';
 import { journalFromBytes } from '../../../judging/acknowledged/stored-journal.ts';
 import { unreadableKey } from '../../../judging/acknowledged/unreadable.ts';
-import { dataVerdict } from '../../../judging/acknowledged/verdict.ts';
 import type { Claims } from '../../../judging/claims.ts';
 import { isViolation } from '../../../judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult } from '../../../judging/result.ts';
 import { judge } from '../../../judging/verdict/attempt.ts';
-import { withVerdict } from '../../../judging/verdict/changed-verdict.ts';
-import { asDataChecks, isOfChecker, withDataChecks } from '../../../judging/verdict/data.ts';
+import { withVerdict } from '../../../judging/verdict/change-result.ts';
+import { asDataChecks, isOfChecker, withDataChecks } from '../../../judging/verdict/data-checks.ts';
 
 /** Returns the result with the violations that the journal shows now, or the reason why it cannot. */
 export function recheckJournal(
@@ -48,7 +48,7 @@ function checksIn(bytes: Uint8Array, definition: CaseDefinition, claims: Claims)
   if (stored === undefined) return undefined;
 
   const { journal, session, isJudged } = stored;
-  const acknowledged = acknowledgedData(journal, session, { isJudged, playsRounds: true });
+  const acknowledged = acknowledgedData(journal, session, { isJudged, runsRounds: true });
   const { observations } = dataVerdict({ acknowledged, journal });
   return asDataChecks(judge(definition, { observations, counters: {} }, claims).checks);
 }

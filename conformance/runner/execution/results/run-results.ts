@@ -14,9 +14,9 @@ import type { NotRun } from '../../../judging/report.ts';
 import type { CaseResult } from '../../../judging/result.ts';
 import { caseName } from '../../../judging/result.ts';
 import { judge } from '../../../judging/verdict/attempt.ts';
+import { withGaps } from '../../../judging/verdict/change-result.ts';
 import { type SharedEnd, type Suspected, sharedEndOf } from '../../../judging/verdict/crashes.ts';
 import { joinedRestart } from '../../../judging/verdict/restart-result.ts';
-import { withGaps } from '../../../judging/verdict/result-gaps.ts';
 import {
   type AttemptFacts,
   isVoid,

@@ -7,11 +7,11 @@
 
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { entryOf } from '../../driver/map-entries.ts';
-import type { AcknowledgedData, Finding } from './acknowledged-data.ts';
+import type { AcknowledgedData, Violation } from './acknowledged-data.ts';
 import type { CaseData } from './case-data.ts';
 import { reachedLimitIn } from './reached-limit.ts';
 import type { ControlCall } from './state/cluster-watch.ts';
-import type { Violation } from './state/events.ts';
+import type { ViolationKind } from './state/events.ts';
 import { lastFaultIn } from './state/faults.ts';
 import { PartitionScope } from './state/partition-scope.ts';
 import { type Unreadable, unreadableKey } from './unreadable.ts';
@@ -19,7 +19,7 @@ import { type Unreadable, unreadableKey } from './unreadable.ts';
 export interface DataVerdict {
   readonly outcome: 'kept' | 'violated' | 'unread';
   /**
-   * A failed one for each kind of finding and for each fault with a loss, and one that held for each other
+   * A failed one for each kind of violation and for each fault with a loss, and one that held for each other
    * kind of data that has survived a fault.
    */
   readonly observations: readonly Observation[];
@@ -65,7 +65,7 @@ const dataRules = {
     actual: 'wrong',
     expected: 'that of EndTxn',
   },
-} as const satisfies Record<Violation, Pick<Observation, 'requirement' | 'at' | 'actual' | 'expected'>>;
+} as const satisfies Record<ViolationKind, Pick<Observation, 'requirement' | 'at' | 'actual' | 'expected'>>;
 
 const recordCounts = {
   missing: { missing: 1, extra: 0, changed: 0 },
@@ -86,10 +86,10 @@ export function dataVerdict({
 }: Pick<CaseData, 'acknowledged' | 'journal'> &
   Partial<Pick<CaseData, 'readBack' | 'whyUnread' | 'unreadable'>>): DataVerdict {
   const byKind = new Map<string, Observation>();
-  for (const finding of acknowledged.findings) {
-    const lastFault = lastFaultBefore(finding, journal.calls);
-    const kind = `${finding.violates} ${finding.isLoss && lastFault}`;
-    entryOf(byKind, kind, () => ({ ...observationOf(finding), lastFault }));
+  for (const violation of acknowledged.violations) {
+    const lastFault = lastFaultBefore(violation, journal.calls);
+    const kind = `${violation.violates} ${violation.isLoss && lastFault}`;
+    entryOf(byKind, kind, () => ({ ...observationOf(violation), lastFault }));
   }
   const answers = acknowledged.answers?.() ?? [];
   const failed = [...byKind.values(), ...answers.filter(({ passed }) => !passed)];
@@ -113,9 +113,9 @@ export function dataVerdict({
 }
 
 /**
- * Names the last fault before a finding was seen. Without one of the runner, a leader has moved by itself.
+ * Names the last fault before a violation was seen. Without one of the runner, a leader has moved by itself.
  */
-function lastFaultBefore({ event, isAfterFault }: Finding, calls: readonly ControlCall[]): string {
+function lastFaultBefore({ event, isAfterFault }: Violation, calls: readonly ControlCall[]): string {
   return lastFaultIn(calls.filter(({ atMs }) => atMs <= event.atMs)) ?? (isAfterFault ? 'election' : 'none');
 }
 
@@ -123,7 +123,11 @@ function lastFaultBefore({ event, isAfterFault }: Finding, calls: readonly Contr
  * Returns the rules that the data has tested: those for which it has topics, or records or commits that were
  * read back.
  */
-function rulesThatApplyTo({ topics, partitions, groups }: AcknowledgedData): (typeof dataRules)[Violation][] {
+function rulesThatApplyTo({
+  topics,
+  partitions,
+  groups,
+}: AcknowledgedData): (typeof dataRules)[ViolationKind][] {
   const records = partitions
     .flatMap(({ log, isUnreadable }) => (isUnreadable ? [] : log.acknowledgedRecords))
     .filter(({ readAtMs }) => readAtMs !== undefined);
@@ -158,8 +162,8 @@ function observationOfUnreadable({ scope, why, after }: Unreadable, isAfterFault
   };
 }
 
-/** Turns a finding into a failed check of the requirement that it violates. */
-function observationOf({ violates, scope, event, text, isLoss, isAfterFault }: Finding): Observation {
+/** Turns a violation into a failed check of the requirement that it violates. */
+function observationOf({ violates, scope, event, text, isLoss, isAfterFault }: Violation): Observation {
   const rule = dataRules[violates!];
   const records = recordCounts[violates as keyof typeof recordCounts];
   // Unless the log lacks the record, the response to Produce has named a wrong offset.

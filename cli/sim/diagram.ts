@@ -4,10 +4,11 @@
  *
  * Units   virtual milliseconds; pixels.
  */
-import type { JournalEntry } from './journal.ts';
-import { layoutOf, type Size } from './layout.ts';
-import type { SentMessage } from './message-log.ts';
-import type { PlannedFault } from './planned-fault.ts';
+import { escapeXml } from '../../conformance/reports/formats/xml.ts';
+import type { JournalEntry } from '../../reference/simulation/journal.ts';
+import { layoutOf, type Size } from '../../reference/simulation/layout.ts';
+import type { SentMessage } from '../../reference/simulation/message-log.ts';
+import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
 
 export interface Scene {
   readonly plan: Size;
@@ -81,10 +82,10 @@ class Drawing {
       const name = `<text x="${x}" y="${TOP - 16}" text-anchor="middle" class="node">${nameOf(at + 1, plan)}</text>`;
       return `${name}<line x1="${x}" y1="${TOP}" x2="${x}" y2="${this.#y(untilMs)}" class="lane"/>`;
     });
-    return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escaped(title)}">
+    return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeXml(title)}">
 <defs><marker id="a" markerWidth="7" markerHeight="7" refX="6" refY="3" orient="auto"><path d="M0,0 L6,3 L0,6 z" fill="context-stroke"/></marker></defs>
 <style>${STYLE}</style>
-<text x="10" y="22" class="title">${escaped(title)}</text>
+<text x="10" y="22" class="title">${escapeXml(title)}</text>
 ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.lines].join('\n')}
 </svg>
 `;
@@ -128,7 +129,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
       const what = `${api} ${isRequest ? 'request' : 'response'}, ${sizeBytes} bytes, ${sentMs} ms`;
       const label = `<text x="${(x1 + x2) / 2}" y="${(y1 + y2) / 2 - 3}" text-anchor="middle">${api}</text>`;
       const ends = `x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"`;
-      return `<line ${ends} class="${style}" marker-end="url(#a)"><title>${escaped(what)}</title></line>${isQuiet || (!isRequest && api !== 'Fetch') ? '' : label}`;
+      return `<line ${ends} class="${style}" marker-end="url(#a)"><title>${escapeXml(what)}</title></line>${isQuiet || (!isRequest && api !== 'Fetch') ? '' : label}`;
     });
   }
 
@@ -141,7 +142,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
       const y = this.#y(atMs);
       endY = Math.max(y, endY + LINE);
       const pointer = `<line x1="${x - 50}" y1="${y}" x2="${x - 4}" y2="${endY}" class="note"/>`;
-      return `${pointer}<text x="${x}" y="${endY + 4}">${atMs} ms  ${escaped(event)}</text>`;
+      return `${pointer}<text x="${x}" y="${endY + 4}">${atMs} ms  ${escapeXml(event)}</text>`;
     });
     return { lines, endY };
   }
@@ -155,7 +156,3 @@ function nameOf(node: number, plan: Scene['plan']): string {
   if (node === clients) return 'clients';
   return node === zookeeper ? 'ZooKeeper' : 'controller';
 }
-
-/** Escapes text for HTML. The simulation imports no library. */
-const escaped = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');

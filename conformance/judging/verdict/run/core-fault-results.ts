@@ -3,11 +3,11 @@ import { featureOf } from '../../../../spec/features/index.ts';
 import { failedChecks, hasRequiredGap, isGone } from '../../attempts.ts';
 import type { CaseResult } from '../../result.ts';
 import type { CaseOutcomes } from '../case-outcomes.ts';
-import { type CoreFault, coreFaults, missingEffects, playsFault } from '../core-faults.ts';
+import { type CoreFault, coreFaults, injectsFault, missingEffects } from '../core-faults.ts';
 import { isSkipped } from '../first-tests.ts';
 import { cutsOf, type RunFacts } from './run-facts.ts';
 
-export interface PlayedFault extends Pick<CoreFault, 'name' | 'tests'> {
+export interface CoreFaultResult extends Pick<CoreFault, 'name' | 'tests'> {
   /**
    * `not shown` means that its test has run without the evidence, or not to its end. `skipped` means that the
    * subject does not offer the fault, or that it has no effect there.
@@ -17,10 +17,10 @@ export interface PlayedFault extends Pick<CoreFault, 'name' | 'tests'> {
   readonly reason?: string | undefined;
 }
 
-type Standing = Pick<PlayedFault, 'state' | 'reason'>;
+type Standing = Pick<CoreFaultResult, 'state' | 'reason'>;
 
 /** Of several results of one fault, the earliest state in this list stands. */
-const precedence: readonly PlayedFault['state'][] = ['failed', 'passed', 'not shown', 'skipped'];
+const precedence: readonly CoreFaultResult['state'][] = ['failed', 'passed', 'not shown', 'skipped'];
 
 /**
  * Decides the state of a fault by one result. A failure of an unrelated feature does not count against it.
@@ -47,7 +47,7 @@ function standingIn(result: CaseResult, { tests, shows }: CoreFault): Standing {
 function standingOf(fault: CoreFault, run: RunFacts & { readonly outcomes: CaseOutcomes }): Standing {
   const ofCase = run.cases.filter(({ caseId }) => caseId === fault.caseId);
   // A case that is skipped as a whole has one result without parameters.
-  const results = ofCase.filter((each) => playsFault(each, fault) || Object.keys(each.axes).length === 0);
+  const results = ofCase.filter((each) => injectsFault(each, fault) || Object.keys(each.axes).length === 0);
   const [first] = results
     .map((result) => standingIn(result, fault))
     .sort((a, b) => precedence.indexOf(a.state) - precedence.indexOf(b.state));
@@ -59,5 +59,5 @@ function standingOf(fault: CoreFault, run: RunFacts & { readonly outcomes: CaseO
 }
 
 /** Returns each core fault with its outcome. */
-export const playedFaults = (run: RunFacts & { readonly outcomes: CaseOutcomes }): PlayedFault[] =>
+export const coreFaultResults = (run: RunFacts & { readonly outcomes: CaseOutcomes }): CoreFaultResult[] =>
   coreFaults.map((fault) => ({ name: fault.name, tests: fault.tests, ...standingOf(fault, run) }));

@@ -22,11 +22,11 @@ const faults: Readonly<Record<Fault, { readonly kinds: readonly string[]; readon
  * Returns the faults of the requirement after which the cluster has answered in none of these results. A
  * result without a cluster, such as that of a library, has no faults to show.
  */
-export const unplayedFaults = (id: string, results: readonly CaseResult[]): Fault[] =>
+export const untestedFaults = (id: string, results: readonly CaseResult[]): Fault[] =>
   faultsOfRequirement(id).filter((wanted) =>
     results.every(({ shown }) => shown?.every(({ fault = '' }) => !faults[wanted].kinds.includes(fault))),
   );
 
 /** Says why a requirement is undecided without these faults. */
-export const unplayedText = (unplayed: readonly Fault[]): string =>
-  `its cases passed, but no test has checked it after ${unplayed.map((fault) => faults[fault].text).join(' or ')}`;
+export const untestedText = (untested: readonly Fault[]): string =>
+  `its cases passed, but no test has checked it after ${untested.map((fault) => faults[fault].text).join(' or ')}`;

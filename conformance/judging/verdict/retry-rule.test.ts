@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { classifyResponse } from './rule.ts';
+import { classifyResponse } from './retry-rule.ts';
 
 test.each([
   ['INVALID_REPLICA_ASSIGNMENT', 'NONE', 'error', 'cluster-state'],

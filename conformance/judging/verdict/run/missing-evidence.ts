@@ -1,10 +1,11 @@
 /** Finds the evidence that a run as a whole requires and lacks. */
+
 import { realLibrary } from '../../../testkit/emulated-clients/client-features.ts';
 import { hasVerdict } from '../../attempts.ts';
-import { type CaseResult, caseName } from '../../result.ts';
-import { coreFaults, missingEffects, playsFault } from '../core-faults.ts';
+import { type CaseResult, nameOf } from '../../result.ts';
+import { coreFaults, injectsFault, missingEffects } from '../core-faults.ts';
 import { isSkipped, provesClaim } from '../first-tests.ts';
-import { failsAsExpected, isKnown, problemsOf } from '../problems/settle.ts';
+import { failsAsExpected, isKnown, problemsOf } from '../problems/problems.ts';
 import type { RunFacts } from './run-facts.ts';
 
 /** The requirement that promises a new leader, and its case. */
@@ -18,13 +19,13 @@ function unprovenClaims({ header, summary: { leftOut } = {} }: RunFacts): string
 
 const testsFailover = (result: CaseResult): boolean =>
   result.caseId === failover.caseId ||
-  coreFaults.some((fault) => fault.shows.effect === 'failover' && playsFault(result, fault));
+  coreFaults.some((fault) => fault.shows.effect === 'failover' && injectsFault(result, fault));
 
 /** A leader that stops cleanly hands its partitions over, so the cluster need not notice any loss. */
 const isHandOver = (fault: string | undefined): boolean => fault === 'restart';
 
 const testsHandOver = (result: CaseResult): boolean =>
-  coreFaults.some((fault) => fault.shows.faults?.every(isHandOver) && playsFault(result, fault));
+  coreFaults.some((fault) => fault.shows.faults?.every(isHandOver) && injectsFault(result, fault));
 
 /**
  * Whether a known problem is the reason why the test has shown no failover: no leader was elected, or the
@@ -58,9 +59,7 @@ function missingFailover({ header, cases, summary: { leftOut } = {} }: RunFacts)
     (each) => testsFailover(each) && !isSkipped(each) && !(failovers[0] && testsHandOver(each)),
   );
   if (tried === undefined || header?.invocation?.shard !== undefined) return [];
-  return [
-    `no test has shown a failover: in ${caseName(tried.caseId, tried.axes)}, ${missingEffects.failover}`,
-  ];
+  return [`no test has shown a failover: in ${nameOf(tried)}, ${missingEffects.failover}`];
 }
 
 function missingRealClients({ header, cases }: RunFacts): string[] {

@@ -8,13 +8,12 @@ import type { Gap } from '../../driver/gaps.ts';
 import type { Derivation } from '../../driver/subject/apache-release.ts';
 import { hasFailed, isGone } from '../attempts.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
-import { withVerdict } from './changed-verdict.ts';
+import { joinedEvidence, withGaps, withVerdict } from './change-result.ts';
 import { harmsData } from './data-rule.ts';
 import { bugBehind, withKnownBugs } from './known-bugs.ts';
-import { withGaps } from './result-gaps.ts';
 
 export interface DataFacts {
-  /** See `Observed` in rule.ts. */
+  /** See `Observed` in retry-rule.ts. */
   readonly isLogChecked: boolean;
   /** Fetch has returned every record of the case afterwards. */
   readonly hasAllRecords?: boolean;
@@ -66,10 +65,6 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
   if (data === undefined) return own;
   const { evidence, readBack, faults, shown, gaps, whyUnread, noEffect } = data;
 
-  // The later output of a node contains the earlier one.
-  const earlier = own.evidence.filter(
-    ({ of }) => of === undefined || !evidence.some((each) => each.of === of),
-  );
   const result = {
     ...withDataChecks(
       withGaps(data.hasAllRecords ? { ...own, checks: own.checks.map(asWrongOffset) } : own, gaps),
@@ -77,7 +72,7 @@ export function withData(own: CaseResult, data: DataFacts | undefined): CaseResu
       data.held,
       data.basis,
     ),
-    evidence: [...evidence, ...earlier],
+    evidence: joinedEvidence(evidence, own.evidence),
     ...(readBack && { readBack }),
     ...(faults && { faults }),
     ...(shown && { shown }),
