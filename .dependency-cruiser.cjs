@@ -10,7 +10,6 @@ const groups = {
     'markers',
     'legacy',
     'validation',
-    'retention',
     'log',
     'directories',
     'compaction',

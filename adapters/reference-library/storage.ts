@@ -8,8 +8,8 @@ import { OffsetIndex } from '../../reference/storage/index/offset-index.ts';
 import { TimeIndex } from '../../reference/storage/index/time-index.ts';
 import { LeaderEpochCache } from '../../reference/storage/log/leader-epoch-cache.ts';
 import { mustRoll } from '../../reference/storage/log/log.ts';
+import { expiredSegments } from '../../reference/storage/log/retention.ts';
 import { abortedBetween } from '../../reference/storage/markers/transaction-index.ts';
-import { expiredSegments } from '../../reference/storage/retention/retention.ts';
 import { at, logConfig, newDisk, startManager } from '../../reference/testing/disk-log.ts';
 import { diskWith, pathOf, read } from './killed-disk.ts';
 
@@ -126,7 +126,7 @@ const segments: LibraryFunctions = {
       highWatermark: Number(log.highWatermark),
       logEndOffset: Number(log.logEndOffset),
     };
-    const deletedSegments = expiredSegments(view, { ...limits, byAge: limits.delete }, Number(now));
+    const deletedSegments = expiredSegments(view, { ...limits, hasDeletePolicy: limits.delete }, Number(now));
     const firstLeft = view.segments[deletedSegments]?.baseOffset ?? view.logEndOffset;
     const start = Math.max(view.logStartOffset, deletedSegments > 0 ? firstLeft : 0);
     return { deletedSegments, logStartOffset: String(start) };

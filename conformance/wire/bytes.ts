@@ -21,7 +21,10 @@ export function fromHex(text: string): Uint8Array | undefined {
   return Uint8Array.fromHex(digits);
 }
 
-/** Parses base64 that may contain white space and may lack its padding. Returns `undefined` for any other text. */
+/**
+ * Parses base64 that may contain white space and may lack its padding. Returns `undefined` for any other
+ * text.
+ */
 export function fromBase64(text: string): Uint8Array | undefined {
   const letters = text.replace(/\s+/g, '').replace(/={1,2}$/, '');
   if (letters.length % 4 === 1 || !/^[A-Za-z0-9+/]*$/.test(letters)) return undefined;

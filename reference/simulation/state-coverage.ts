@@ -3,7 +3,7 @@
  *
  * Shape   the tables are plain objects, and `watchStateTables` puts counters in the place of their entries.
  */
-import { roleRules } from '../cluster/quorum/roles.ts';
+import { ROLE_TRANSITIONS } from '../cluster/quorum/roles.ts';
 import { partitionStatesBefore, replicaStatesBefore } from '../cluster/state-machines/transitions.ts';
 import { GROUP_TRANSITIONS } from '../coordinators/groups/group-states.ts';
 import { CONNECTION_TRANSITIONS } from '../network/requests/connection.ts';
@@ -53,8 +53,7 @@ let watched: Record<Mode, StateCoverage> | undefined;
 export function watchStateTables(mode: Mode): StateCoverage {
   if (watched === undefined) {
     const both = { connections: countNext(CONNECTION_TRANSITIONS), groups: countNext(GROUP_TRANSITIONS) };
-    const roles = Object.entries(roleRules).map(([role, { after }]) => [role, after]);
-    const quorum = { quorum: countNext(Object.fromEntries(roles)) };
+    const quorum = { quorum: countNext(ROLE_TRANSITIONS) };
     const zk = {
       ...both,
       partitions: countBefore(partitionStatesBefore),

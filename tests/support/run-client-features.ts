@@ -1,4 +1,6 @@
-/** Runs the emulated clients with some of their features, and returns their cells for the table of clients. */
+/**
+ * Runs the emulated clients with some of their features, and returns their cells for the table of clients.
+ */
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { ClientCell } from '../../conformance/judging/report.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';

@@ -19,8 +19,8 @@ import {
   writeLeaderEpochs,
 } from '../../reference/storage/log/leader-epoch-cache.ts';
 import { mustRoll } from '../../reference/storage/log/log.ts';
+import { expiredSegments } from '../../reference/storage/log/retention.ts';
 import { abortedBetween } from '../../reference/storage/markers/transaction-index.ts';
-import { expiredSegments } from '../../reference/storage/retention/retention.ts';
 import { at, logConfig, startManager } from '../../reference/testing/disk-log.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 
@@ -91,7 +91,11 @@ test.each(readVectors<RetentionRow>('retention.json'))('RET-001 to RET-011: $con
   const logEndOffset = Number(row.logEndOffset);
   const view = { segments, logStartOffset, highWatermark: Number(row.highWatermark), logEndOffset };
   const { retentionMs, retentionBytes } = config;
-  const gone = expiredSegments(view, { byAge: config.delete, retentionMs, retentionBytes }, Number(row.now));
+  const gone = expiredSegments(
+    view,
+    { hasDeletePolicy: config.delete, retentionMs, retentionBytes },
+    Number(row.now),
+  );
   const firstLeft = segments[gone]?.baseOffset ?? logEndOffset;
   expect({
     gone,

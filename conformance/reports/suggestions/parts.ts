@@ -223,12 +223,7 @@ export const parts = {
     '12-log.md',
     'storage/directories/checkpoints.ts',
   ],
-  retention: [
-    'storage',
-    'which segments retention deletes',
-    '15-retention.md',
-    'storage/retention/retention.ts',
-  ],
+  retention: ['storage', 'which segments retention deletes', '15-retention.md', 'storage/log/retention.ts'],
   directories: [
     'storage',
     'the handling of log directories',

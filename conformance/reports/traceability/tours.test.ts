@@ -11,8 +11,8 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const tours = toursIn(read(toursPath));
 const suite = await outlineSuite();
 
-test('each of the eight mechanisms has a tour', () => {
-  expect(new Set(tours.map(({ anchor }) => anchor)).size).toBe(8);
+test('each of the ten mechanisms has a tour', () => {
+  expect(new Set(tours.map(({ anchor }) => anchor)).size).toBe(10);
 });
 
 test.each(tours)('$anchor: $caseId checks a requirement of the main files', (tour) => {

@@ -1,12 +1,11 @@
 /** Pictures of the chapters on KRaft mode. */
-import { roleRules } from '../../../reference/cluster/quorum/roles.ts';
+import { ROLE_TRANSITIONS } from '../../../reference/cluster/quorum/roles.ts';
 import { edgesOfEvents, graph } from '../drawing/graph.ts';
 import { cells, gaps, logs } from '../drawing/logs.ts';
 import { sequence } from '../drawing/sequence.ts';
 import type { Picture } from '../drawing/svg.ts';
 
 const electionEvents: readonly (string | undefined)[] = ['timeout', 'majority', 'resignation'];
-const roleChanges = Object.fromEntries(Object.entries(roleRules).map(([role, { after }]) => [role, after]));
 
 export const kraft: Readonly<Record<string, Picture>> = {
   quorum: {
@@ -36,7 +35,7 @@ export const kraft: Readonly<Record<string, Picture>> = {
         Unattached: [1, 1, 'Unattached'],
         Resigned: [1.5, 2, 'Resigned'],
       },
-      edgesOfEvents(roleChanges).filter(([, , event]) => electionEvents.includes(event)),
+      edgesOfEvents(ROLE_TRANSITIONS).filter(([, , event]) => electionEvents.includes(event)),
     ),
     caption:
       'In every role, a voter that learns of a new leader becomes a Follower. The table has all events.',

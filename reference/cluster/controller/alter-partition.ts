@@ -159,7 +159,8 @@ function checkEligibility(
 ): number | undefined {
   const isCurrent = newIsrWithEpochs.every(({ brokerId, brokerEpoch }) => {
     const registered = view.image.brokers.get(brokerId)?.epoch ?? -2;
-    return checkEpoch('AlterPartition.isr.brokerEpoch', Number(brokerEpoch), registered) === 'NONE'; // FEN-004
+    // FEN-004
+    return checkEpoch('AlterPartition.isr.brokerEpoch', Number(brokerEpoch), registered) === 'NONE';
   });
   return isCurrent && isr.every(view.isActive) ? undefined : errorCodes.INELIGIBLE_REPLICA; // ELE-010
 }

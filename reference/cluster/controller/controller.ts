@@ -1,13 +1,21 @@
 /**
- * The controller of a node: while it is active it decides what is written to the metadata log; on standby it
- * follows the log.
+ * The KRaft controller: a standby follows the metadata log, and the active controller writes it.
  *
- * Shape   an actor. The active controller decides the events in its mailbox in order, each on the metadata
- *         that the previous one left, appends the records and flushes once. It responds when the records are
- *         committed. Callers submit events only while the controller is active; `deposed` tells them when
- *         that ends.
- * Units   offsets count records; producer ids come in blocks.
- * Errors  per topic, as values. A disk that fails below the metadata log ends the node.
+ * All metadata is the result of applying that log. Every controller applies each record when it is committed
+ * (1), so a standby has the whole cluster in memory. When the quorum elects it (2), it has nothing to load,
+ * and the time of a failover does not depend on the number of partitions.
+ *
+ *     metadata log   ■ ■ ■ ■ ■ ■ □ □        ■ committed   □ not yet
+ *     standby        ──────────┘   │        has applied the committed records
+ *     active         ──────────────┘        decides on all records, and responds after their commit
+ *
+ * The active controller decides one request after the other, each on the metadata that the previous one has
+ * left (3). The invariant: no response depends on a record that is not committed. So a controller that loses
+ * its leadership can simply drop its uncommitted changes (4).
+ *
+ * `quorum/election.ts` has the election.
+ *
+ * Errors  a refused request is a value. A disk that fails below the metadata log ends the node.
  * Source  kafka@4.3.1:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java. OURS: Kafka
  *         also writes a NoOpRecord every 500 ms when idle; here an idle log does not grow.
  */
@@ -133,6 +141,59 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#leadership !== undefined;
   }
 
+  // ── 1. Follow the log ──
+
+  /** Applies a committed batch, passes it on to the node, and delivers the responses that waited for it. */
+  committed(batch: MetadataBatch, now: Now): void {
+    const delta = this.#committed.apply(batch);
+    this.#standbyView?.follow(delta);
+    this.#committedOffset = batch.nextOffset;
+    this.#leadership?.committed(batch.nextOffset);
+    this.#options.committed(batch, now);
+    this.#deliverCommittedAnswers();
+  }
+
+  /** Replaces the committed metadata with a snapshot, and passes the snapshot on to the node. */
+  loaded(snapshot: MetadataSnapshot, now: Now): void {
+    this.#committed.load(snapshot);
+    this.#standbyView = this.#newView();
+    this.#committedOffset = snapshot.id.endOffset;
+    this.#options.loaded(snapshot, now);
+  }
+
+  // ── 2. Take over ──
+
+  /**
+   * Makes this controller the active one. The quorum calls it when the first record of the new epoch is
+   * committed, so `committed` has already applied everything that earlier leaders have left.
+   */
+  elected(_epoch: QuorumEpoch, _now: Now): void {
+    // Nothing is read or copied: uncommitted changes go into a layer above the committed metadata.
+    const loader = this.#committed.ahead();
+    const view = this.#standbyView ?? this.#newView();
+    this.#leadership = new ActiveController(this.#options.quorum, loader, view.over(loader.image));
+    this.#standbyView = undefined;
+    this.#events = [(leadership, now) => this.#activate(leadership, now)];
+  }
+
+  /**
+   * Aborts a metadata transaction that the previous leader left open, appends the activation records, and
+   * calls `activated`.
+   */
+  #activate(leadership: ActiveController, now: Now): void {
+    const { configs, keepsEligibleLeaders, bootstrap, migrates, activated } = this.#options;
+    const { image } = leadership.view;
+    if (leadership.loader.isInTransaction)
+      leadership.append([{ type: 'AbortTransactionRecord', version: 0, value: { reason: null } }], now);
+    const { release } = configs;
+    const records = activationRecords(image, release, keepsEligibleLeaders, bootstrap, migrates);
+    // Before the transaction ends.
+    leadership.append(records.toSpliced(-1, 0, ...this.#sharedMinIsrRecords(records, image)), now);
+    activated?.(now);
+  }
+
+  // ── 3. Decide ──
+
   /**
    * Queues a decision for the next turn. `reply` is called when its records are committed, and never if the
    * leadership ends before. Throws unless this controller is active.
@@ -145,6 +206,40 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
       leadership.whenCommitted(() => reply(result));
     });
   }
+
+  /**
+   * Decides all queued events in order, flushes their records once, and delivers the responses that are
+   * committed.
+   */
+  turn(now: Now): void {
+    const events = this.#events;
+    const leadership = this.#leadership;
+    if (leadership === undefined) return;
+    this.#events = [];
+    for (const decide of events) decide(leadership, now);
+    leadership.flush(now);
+    this.#deliverCommittedAnswers();
+  }
+
+  #deliverCommittedAnswers(): void {
+    const answers = this.#leadership?.takeAnswers(this.#committedOffset) ?? [];
+    for (const answer of answers) this.#options.deliver(answer);
+  }
+
+  // ── 4. Step down ──
+
+  /**
+   * Returns to standby, and drops the uncommitted changes, queued events and waiting responses. It then calls
+   * `deposed`.
+   */
+  resigned(_now: Now): void {
+    this.#standbyView = this.#leadership?.takenBack(this.image);
+    this.#leadership = undefined;
+    this.#events = [];
+    this.#options.deposed?.();
+  }
+
+  // ── The requests ──
 
   createTopics(command: CreateTopicsCommand, reply: (created: readonly CreatedTopic[]) => void): void {
     this.submit((view) => {
@@ -234,84 +329,8 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return undefined;
   }
 
-  /**
-   * Decides all queued events in order, flushes their records once, and delivers the responses that are
-   * committed.
-   */
-  turn(now: Now): void {
-    const events = this.#events;
-    const leadership = this.#leadership;
-    if (leadership === undefined) return;
-    this.#events = [];
-    for (const decide of events) decide(leadership, now);
-    leadership.flush(now);
-    this.#deliverCommittedAnswers();
-  }
-
-  /** Applies a committed batch, passes it on to the node, and delivers the responses that waited for it. */
-  committed(batch: MetadataBatch, now: Now): void {
-    const delta = this.#committed.apply(batch);
-    this.#standbyView?.follow(delta);
-    this.#committedOffset = batch.nextOffset;
-    this.#leadership?.committed(batch.nextOffset);
-    this.#options.committed(batch, now);
-    this.#deliverCommittedAnswers();
-  }
-
-  /**
-   * Makes this controller the active one, and queues its activation. `image` must have everything that
-   * earlier leaders have committed.
-   */
-  elected(_epoch: QuorumEpoch, _now: Now): void {
-    const loader = this.#committed.ahead();
-    const view = this.#standbyView ?? this.#newView();
-    this.#leadership = new ActiveController(this.#options.quorum, loader, view.over(loader.image));
-    this.#standbyView = undefined;
-    this.#events = [(leadership, now) => this.#activate(leadership, now)];
-  }
-
-  /**
-   * Returns to standby, and drops the uncommitted changes, queued events and waiting responses. It then calls
-   * `deposed`.
-   */
-  resigned(_now: Now): void {
-    this.#standbyView = this.#leadership?.takenBack(this.image);
-    this.#leadership = undefined;
-    this.#events = [];
-    this.#options.deposed?.();
-  }
-
-  /** Replaces the committed metadata with a snapshot, and passes the snapshot on to the node. */
-  loaded(snapshot: MetadataSnapshot, now: Now): void {
-    this.#committed.load(snapshot);
-    this.#standbyView = this.#newView();
-    this.#committedOffset = snapshot.id.endOffset;
-    this.#options.loaded(snapshot, now);
-  }
-
-  /**
-   * Aborts a metadata transaction that the previous leader left open, appends the activation records, and
-   * calls `activated`.
-   */
-  #activate(leadership: ActiveController, now: Now): void {
-    const { configs, keepsEligibleLeaders, bootstrap, migrates, activated } = this.#options;
-    const { image } = leadership.view;
-    if (leadership.loader.isInTransaction)
-      leadership.append([{ type: 'AbortTransactionRecord', version: 0, value: { reason: null } }], now);
-    const { release } = configs;
-    const records = activationRecords(image, release, keepsEligibleLeaders, bootstrap, migrates);
-    // Before the transaction ends.
-    leadership.append(records.toSpliced(-1, 0, ...this.#sharedMinIsrRecords(records, image)), now);
-    activated?.(now);
-  }
-
   /** The records that give all brokers one min.insync.replicas, if `records` switch eligible leaders on. */
   #sharedMinIsrRecords(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
     return oneMinIsrRecords(records, image, Number(this.#options.configs.valueOf(new Map(), MIN_ISR) ?? 1));
-  }
-
-  #deliverCommittedAnswers(): void {
-    const answers = this.#leadership?.takeAnswers(this.#committedOffset) ?? [];
-    for (const answer of answers) this.#options.deliver(answer);
   }
 }

@@ -39,6 +39,7 @@ function start(disk: SimDisk): Election {
       }),
     logEnd: () => ({ epoch: 0, endOffset: 0 }),
     entered: () => {},
+    leadership: { announce: () => {}, trackFetches: () => {}, appendLeaderChange: () => {} },
   } satisfies ConstructorParameters<typeof Election>[0];
   return new Election(parts, initialRole(state, { self: key(1), voters, lastEpoch: 0 }));
 }

@@ -9,6 +9,10 @@
  * (2). If a majority would, it raises the epoch and asks for their votes (3). With a majority it leads (4),
  * and commits records once a majority has them (5).
  *
+ * The winner takes over quickly, because it has nothing to load. As a standby it has applied each committed
+ * record to its metadata in memory, so it only applies the last few (`controller/controller.ts`). In
+ * ZooKeeper mode a new controller must first read the state of every partition.
+ *
  * The former leader may only have been paused. When it resumes, it commits nothing, because no majority
  * fetches from it, and it answers a request for a change only after the commit. The winner's
  * BeginQuorumEpoch, or any other message with the new epoch, ends its role (`learn`). Without one, `RaftNode`
@@ -33,17 +37,19 @@ import {
   type MonotonicMs,
   monotonicMs,
   type Offset,
+  offset,
   type QuorumEpoch,
   quorumEpoch,
+  ZERO_UUID,
 } from '../../core/base/ids.ts';
 import { LAST_EPOCH } from './quorum-state.ts';
 import {
   type ElectionState,
   type KnownLeader,
   type QuorumEvent,
+  ROLE_TRANSITIONS,
   type Role,
   type RoleName,
-  roleRules,
 } from './roles.ts';
 import type { ReplicaKey, VoterSet } from './voter-set.ts';
 
@@ -73,6 +79,15 @@ export interface ElectionParts {
   readonly logEnd: () => { readonly epoch: number; readonly endOffset: number };
   /** Called when the new role has taken effect. */
   readonly entered: (role: Role, before: Role, now: Now) => void;
+  /** Absent in a node that only votes. */
+  readonly leadership?: Leadership;
+}
+
+/** The steps with which the node begins to lead. */
+export interface Leadership {
+  readonly announce: (role: Role, now: Now) => void;
+  readonly trackFetches: (start: { epochStartOffset: Offset; checkQuorumMs: number }, now: Now) => void;
+  readonly appendLeaderChange: (grantingVoters: ReadonlySet<number>, now: Now) => void;
 }
 
 /** A request for a vote, after its form was checked. */
@@ -87,6 +102,7 @@ export interface VoteRequest {
 export class Election {
   readonly #parts: ElectionParts;
   #role: Role;
+  /** The voters that have granted and refused this role's request. A node grants its own. */
   #granted = new Set<number>();
   #refused = new Set<number>();
 
@@ -106,11 +122,6 @@ export class Election {
 
   get leader(): KnownLeader | undefined {
     return this.#role.electionState.leader;
-  }
-
-  /** The voters that have granted this role's request, including this node. */
-  get granted(): ReadonlySet<number> {
-    return this.#granted;
   }
 
   // ── 1. A follower times out ──
@@ -166,10 +177,10 @@ export class Election {
     const { majority, ids } = voters();
     if (name !== 'Prospective' && name !== 'Candidate') return;
 
-    const isSure = name === 'Prospective' && !this.#parts.preVotes;
+    const skipsPreVote = name === 'Prospective' && !this.#parts.preVotes;
     const hasMajority = ids.filter((id) => this.#granted.has(id)).length >= majority;
     const canReachMajority = ids.length - this.#refused.size >= majority;
-    if (isSure || hasMajority) {
+    if (skipsPreVote || hasMajority) {
       const epoch = quorumEpoch(electionState.epoch + 1);
       if (name === 'Prospective') this.#become('majority', { epoch, voted: self }, now);
       else this.#become('majority', { epoch: electionState.epoch, leader: { id: self.id } }, now);
@@ -198,16 +209,58 @@ export class Election {
     // QUO-056, GUA-080: the log with the later last epoch is more up to date, and in one epoch the longer
     // log. A candidate with an older log may lack committed records, and would remove them from the others.
     const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset);
-    const isGranted = roleRules[this.#role.name].grants(this.#role, { candidate, isPreVote, isUpToDate });
+    const isGranted = isPreVote ? this.#grantsPreVote(isUpToDate) : this.#grantsVote(candidate, isUpToDate);
     if (isGranted && !isPreVote && this.#role.electionState.voted === undefined)
       this.#become('vote given', { epoch: this.epoch, voted: candidate }, now);
     return isGranted;
   }
 
+  /**
+   * Whether to grant a pre-vote. It is not binding, so any number of nodes can get one. A follower whose
+   * leader answers grants none, so that a working leader stays.
+   */
+  #grantsPreVote(isUpToDate: boolean): boolean {
+    const { name, hearsLeader } = this.#role;
+    if (name === 'Leader') return false;
+    if (name === 'Follower' && hearsLeader) return false; // QUO-054
+    return isUpToDate; // QUO-091
+  }
+
+  /**
+   * Whether to grant a vote. At most one candidate gets it in an epoch, and any two majorities share a voter,
+   * so an epoch has at most one leader. An Observer votes too, because the candidate may know a later set of
+   * voters.
+   */
+  #grantsVote(candidate: ReplicaKey, isUpToDate: boolean): boolean {
+    const { name, electionState } = this.#role;
+    const { leader, voted } = electionState;
+    // A Candidate has voted for itself, and in the other three roles the epoch has had its winner.
+    if (['Candidate', 'Leader', 'Follower', 'Resigned'].includes(name)) return false;
+    if (voted === undefined) return leader === undefined && isUpToDate; // QUO-093
+
+    // The same candidate gets the vote again, because the first response may have been lost.
+    const isSameDirectory = voted.directoryId === ZERO_UUID || voted.directoryId === candidate.directoryId;
+    return voted.id === candidate.id && isSameDirectory; // QUO-055
+  }
+
   // ── 4. The winner leads ──
-  //
-  // It appends a record of its new epoch, and sends BeginQuorumEpoch to the other voters, which then fetch
-  // from it. It becomes the active controller when that record is committed.
+
+  #lead(now: Now): void {
+    const { leadership, logEnd, timeouts } = this.#parts;
+    assert(leadership !== undefined, 'a node that asks for votes can lead');
+
+    // It tells the other voters with BeginQuorumEpoch. They follow it (`learn`), and fetch its log.
+    leadership.announce(this.#role, now);
+
+    // Their fetches show which records they have. If no majority fetches for 1.5 fetch timeouts, it resigns,
+    // because the others may have elected another leader.
+    const epochStartOffset = offset(logEnd().endOffset);
+    leadership.trackFetches({ epochStartOffset, checkQuorumMs: Math.floor(timeouts.fetchMs * 1.5) }, now);
+
+    // It can commit only through a record of its own epoch (5), so it appends one at once. That commit also
+    // commits the records that it has inherited, and makes it the active controller.
+    leadership.appendLeaderChange(this.#granted, now);
+  }
 
   /**
    * Moves to the epoch of a message if it is higher, and follows the leader that it names if the address is
@@ -236,6 +289,8 @@ export class Election {
     this.#become('resignation', this.#role.electionState, now);
   }
 
+  // ── Every change of the role ──
+
   /**
    * Enters the role that the table gives for the event. It first stores a changed election state, and then
    * resets timeout and votes, and notifies the node. A Prospective or Candidate counts its own vote at once,
@@ -243,7 +298,7 @@ export class Election {
    */
   #become(event: QuorumEvent, electionState: ElectionState, now: Now): void {
     const before = this.#role;
-    const name = roleRules[before.name].after[event];
+    const name = ROLE_TRANSITIONS[before.name][event];
     assert(name !== undefined, `a ${before.name} does not expect the event "${event}"`); // QUO-002
 
     // A single voter wins at once, so it stores only its leadership, and not its vote before that.
@@ -263,6 +318,7 @@ export class Election {
     this.#refused = new Set();
 
     this.#parts.entered(this.#role, before, now);
+    if (name === 'Leader') this.#lead(now);
     if (asks) this.#countVotes(now);
   }
 

@@ -27,7 +27,7 @@ import type { MetadataRecord } from '../metadata/records.ts';
 import { CommitFeed } from './commit-feed.ts';
 import { type CommitOutcome, CommitWaits } from './commit-waits.ts';
 import type { ControlRecord } from './control-batch.ts';
-import { Election } from './election.ts';
+import { Election, type Leadership } from './election.ts';
 import { epochRecords } from './epoch-records.ts';
 import { completeVoters, upgradeRecords } from './kraft-version.ts';
 import { LeaderState } from './leader-state.ts';
@@ -91,6 +91,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
         persistState: (electionState) => this.#persistState(electionState),
         logEnd: () => ({ epoch: log.lastEpoch, endOffset: log.logEndOffset }),
         entered: (entered, before, now) => this.#enterRole(entered, before, now),
+        leadership: this.#leadership(),
       },
       role,
     );
@@ -393,7 +394,6 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.#snapshotFetcher?.stop();
     const log = { epoch: this.log.lastEpoch, endOffset: this.log.logEndOffset };
     this.#messages.entered(role, { log, successors }, now);
-    if (role.name === 'Leader') this.#lead(role, now);
   }
 
   /**
@@ -415,23 +415,20 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.#commit(id.endOffset, now);
   }
 
-  /**
-   * Begins a leadership, and appends and flushes the leader change as the first batch of the epoch. Its
-   * commit also commits all earlier records.
-   */
-  #lead(role: Role, now: Now): void {
-    const { self, timeouts } = this.#options;
-    const { epoch } = role.electionState;
-    const epochStartOffset = this.log.logEndOffset;
-    const checkQuorumMs = Math.floor(timeouts.fetchMs * 1.5);
-    this.#leading = new LeaderState(
-      { self, voters: () => this.voters, epochStartOffset, checkQuorumMs },
-      now,
-    );
-
-    this.log.beginEpoch(epoch);
-    this.#appendControl(epochRecords(self.id, this.election.granted, this.#history), now);
-    this.flush(now);
+  /** Returns the steps with which `Election` makes this node lead. */
+  #leadership(): Leadership {
+    const { self } = this.#options;
+    return {
+      announce: (role, now) => this.#messages.announce(role, now),
+      trackFetches: (start, now) => {
+        this.#leading = new LeaderState({ self, voters: () => this.voters, ...start }, now);
+      },
+      appendLeaderChange: (grantingVoters, now) => {
+        this.log.beginEpoch(this.epoch);
+        this.#appendControl(epochRecords(self.id, grantingVoters, this.#history), now);
+        this.flush(now);
+      },
+    };
   }
 
   /** Appends a control batch as leader, without a flush. A set of voters in it takes effect at once. */

@@ -48,15 +48,19 @@ export class RoleMessages {
   }
 
   /**
-   * Starts the requests of a new role in place of the former ones: Vote, BeginQuorumEpoch or EndQuorumEpoch.
+   * Ends the requests of the former role, and sends Vote or EndQuorumEpoch if the new role needs them.
    */
   entered(role: Role, { log, successors }: RoleContext, now: Now): void {
-    const { requests, silenceMs } = this.#parts;
+    const { requests } = this.#parts;
     const asks = role.name === 'Candidate' || (role.name === 'Prospective' && requests.preVotes);
     this.#votes = asks ? new VoteCollection(requests, role, this.#otherVoters, log, now) : undefined;
-    this.#announcements =
-      role.name === 'Leader' ? new EpochAnnouncements(requests, role, silenceMs, now) : undefined;
+    this.#announcements = undefined;
     if (role.name === 'Resigned') this.resigned(role, successors); // QUO-074
+  }
+
+  /** Begins to send BeginQuorumEpoch to the voters that do not fetch from this leader. */
+  announce(role: Role, now: Now): void {
+    this.#announcements = new EpochAnnouncements(this.#parts.requests, role, this.#parts.silenceMs, now);
   }
 
   /** Sends EndQuorumEpoch to all other voters. */

@@ -8,104 +8,70 @@
  *
  * Source  KIP-595, KIP-996; kafka@4.3.1:raft/src/main/java/org/apache/kafka/raft/QuorumState.java
  */
-import { type MonotonicMs, type QuorumEpoch, ZERO_UUID } from '../../core/base/ids.ts';
+import type { MonotonicMs, QuorumEpoch } from '../../core/base/ids.ts';
 import type { NodeAddress } from '../../core/ports/network.ts';
 import type { ReplicaKey } from './voter-set.ts';
 
-export const roleRules: Readonly<Record<RoleName, RoleRules>> = {
+/** The next role after each event. Any other event is a broken invariant. */
+export const ROLE_TRANSITIONS: Readonly<Record<RoleName, Partial<Record<QuorumEvent, RoleName>>>> = {
   /** It knows an epoch, but not its leader or the leader's address. */
   Unattached: {
-    after: {
-      'higher epoch': 'Unattached',
-      'leader found': 'Follower',
-      'vote given': 'Unattached',
-      timeout: 'Prospective',
-      removed: 'Observer',
-    },
-    grants: grantsOnce,
+    'higher epoch': 'Unattached',
+    'leader found': 'Follower',
+    'vote given': 'Unattached',
+    timeout: 'Prospective',
+    removed: 'Observer',
   },
   /** It asks for pre-votes, and keeps its epoch (KIP-996). @requirement QUO-007 */
   Prospective: {
-    after: {
-      'higher epoch': 'Unattached',
-      'leader found': 'Follower',
-      'vote given': 'Unattached',
-      timeout: 'Unattached',
-      majority: 'Candidate',
-      'no majority': 'Unattached',
-      removed: 'Observer',
-    },
-    grants: grantsOnce,
+    'higher epoch': 'Unattached',
+    'leader found': 'Follower',
+    'vote given': 'Unattached',
+    timeout: 'Unattached',
+    majority: 'Candidate',
+    'no majority': 'Unattached',
+    removed: 'Observer',
   },
   /**
    * It has voted for itself in a new epoch, and asks for votes. If it is rejected, it waits for its timeout.
    */
   Candidate: {
-    after: {
-      'higher epoch': 'Unattached',
-      'leader found': 'Follower',
-      timeout: 'Prospective',
-      majority: 'Leader',
-      removed: 'Observer',
-    },
-    grants: (_role, { isPreVote, isUpToDate }) => isPreVote && isUpToDate,
+    'higher epoch': 'Unattached',
+    'leader found': 'Follower',
+    timeout: 'Prospective',
+    majority: 'Leader',
+    removed: 'Observer',
   },
   /** It appends records, and serves them to the others. */
   Leader: {
-    after: {
-      'higher epoch': 'Unattached',
-      'leader found': 'Follower',
-      resignation: 'Resigned',
-    },
-    grants: () => false,
+    'higher epoch': 'Unattached',
+    'leader found': 'Follower',
+    resignation: 'Resigned',
   },
-  /** It fetches from the leader. While that answers it grants no pre-vote, so a working leader stays. */
+  /** It fetches from the leader. */
   Follower: {
-    after: {
-      'higher epoch': 'Unattached',
-      'leader found': 'Follower',
-      timeout: 'Prospective',
-      removed: 'Observer',
-    },
-    // QUO-054
-    grants: ({ hearsLeader }, { isPreVote, isUpToDate }) => isPreVote && isUpToDate && !hearsLeader,
+    'higher epoch': 'Unattached',
+    'leader found': 'Follower',
+    timeout: 'Prospective',
+    removed: 'Observer',
   },
   /** It led this epoch, in this process or the previous one, and asks the others to elect a new leader. */
   Resigned: {
-    after: {
-      'higher epoch': 'Unattached',
-      'leader found': 'Follower',
-      timeout: 'Unattached',
-      removed: 'Observer',
-    },
-    grants: (_role, { isPreVote, isUpToDate }) => isPreVote && isUpToDate, // QUO-091
+    'higher epoch': 'Unattached',
+    'leader found': 'Follower',
+    timeout: 'Unattached',
+    removed: 'Observer',
   },
   /**
-   * It fetches and is no voter. It still answers Vote, because the candidate may know a later set of voters.
+   * It fetches, and is not a voter.
    */
   Observer: {
-    after: {
-      'higher epoch': 'Observer',
-      'leader found': 'Observer',
-      'vote given': 'Observer',
-      added: 'Unattached',
-    },
-    grants: grantsOnce,
+    'higher epoch': 'Observer',
+    'leader found': 'Observer',
+    'vote given': 'Observer',
+    added: 'Unattached',
   },
 };
-
-/**
- * Whether to grant a vote: to at most one candidate in an epoch, not if the leader is known, and not if the
- * candidate's log is older. Any two majorities share a voter, so an epoch has at most one leader. A pre-vote
- * is not binding, and depends only on the log.
- */
-function grantsOnce({ electionState }: Role, { candidate, isPreVote, isUpToDate }: Ballot): boolean {
-  const { leader, voted } = electionState;
-  if (isPreVote) return isUpToDate;
-  if (voted === undefined) return leader === undefined && isUpToDate; // QUO-093
-  const isSameDirectory = voted.directoryId === ZERO_UUID || voted.directoryId === candidate.directoryId;
-  return voted.id === candidate.id && isSameDirectory; // QUO-055
-}
 
 export type RoleName =
   'Unattached' | 'Prospective' | 'Candidate' | 'Follower' | 'Leader' | 'Resigned' | 'Observer';
@@ -151,19 +117,4 @@ export interface Role {
   deadline: MonotonicMs | undefined;
   /** The leader has answered a Fetch in this role, and has not resigned. */
   hearsLeader: boolean;
-}
-
-/** A request for a vote or pre-vote. */
-interface Ballot {
-  readonly candidate: ReplicaKey;
-  readonly isPreVote: boolean;
-  /** The candidate's log is at least as up to date as this node's. */
-  readonly isUpToDate: boolean;
-}
-
-interface RoleRules {
-  /** The next role after each event. Any other event is a broken invariant. */
-  readonly after: Readonly<Partial<Record<QuorumEvent, RoleName>>>;
-  /** The answer to a vote request of the node's epoch. */
-  readonly grants: (role: Role, ballot: Ballot) => boolean;
 }

@@ -16,10 +16,9 @@ import { ISR_CHANGES_PATH, LOG_DIR_EVENTS_PATH } from '../../zookeeper/znodes/pa
 import { ControlBatch } from '../control-requests/control-batch.ts';
 import type { StoppedReplica } from '../control-requests/request-bodies.ts';
 import type { Partition } from '../state-machines/cluster-state.ts';
-import { replicasOn } from './brokers.ts';
+import { loseReplicas, replicasOn } from './brokers.ts';
 import { changeReplicas } from './change-replicas.ts';
 import { type Control, deleteAll } from './control.ts';
-import { loseReplicas } from './lost-replicas.ts';
 import { completeIfInSync } from './reassignment.ts';
 import { refreshStates } from './state-znodes.ts';
 import { ask, askAll, type Steps } from './steps.ts';

@@ -19,11 +19,10 @@ import {
 import { ControlBatch } from '../control-requests/control-batch.ts';
 import { isAtLeast } from '../control-requests/request-versions.ts';
 import { type Replica, replicasOf } from '../state-machines/cluster-state.ts';
-import { readBrokers, watchBrokers } from './brokers.ts';
+import { electMissingLeaders, readBrokers, watchBrokers } from './brokers.ts';
 import { changeReplicas } from './change-replicas.ts';
 import { type Control, deleteAll } from './control.ts';
 import { electFromZnode } from './elect-leaders.ts';
-import { electMissingLeaders } from './lost-replicas.ts';
 import { reassign } from './reassignment.ts';
 import { reassignFromZnode } from './reassignment-requests.ts';
 import { refreshStates } from './state-znodes.ts';

@@ -28,11 +28,11 @@ import { ControlSenders } from '../control-requests/control-senders.ts';
 import { peerEndpoint } from '../control-requests/request-bodies.ts';
 import { ClusterState } from '../state-machines/cluster-state.ts';
 import { learnDeletedReplicas, learnFailedReplicas } from './broker-notifications.ts';
+import { electMissingLeaders } from './brokers.ts';
 import type { Control } from './control.ts';
 import { balanceLeaders } from './elect-leaders.ts';
 import { type ControllerTerm, namedController, race } from './election.ts';
 import { setUpFeatures, takeOver } from './failover.ts';
-import { electMissingLeaders } from './lost-replicas.ts';
 import { StepRunner, type Steps } from './steps.ts';
 import { jobFor } from './watch-jobs.ts';
 

@@ -20,17 +20,17 @@ import type { Frame, FrameReader } from './frames.ts';
  */
 export type ConnectionState = 'reading' | 'queued' | 'processing' | 'answering' | 'throttled' | 'closed';
 export type ConnectionInput =
-  'frame' | 'taken' | 'answer' | 'nothing' | 'sent' | 'throttle' | 'release' | 'close';
+  'mute' | 'handle' | 'respond' | 'skip response' | 'response sent' | 'throttle' | 'end throttle' | 'close';
 
 /** (state, input) → state. Other transitions cannot happen. */
 export const CONNECTION_TRANSITIONS: Readonly<
   Record<ConnectionState, Partial<Record<ConnectionInput, ConnectionState>>>
 > = {
-  reading: { frame: 'queued', throttle: 'throttled', close: 'closed' },
-  queued: { taken: 'processing', close: 'closed' },
-  processing: { answer: 'answering', nothing: 'reading', close: 'closed' },
-  answering: { sent: 'reading', close: 'closed' },
-  throttled: { release: 'reading', close: 'closed' },
+  reading: { mute: 'queued', throttle: 'throttled', close: 'closed' },
+  queued: { handle: 'processing', close: 'closed' },
+  processing: { respond: 'answering', 'skip response': 'reading', close: 'closed' },
+  answering: { 'response sent': 'reading', close: 'closed' },
+  throttled: { 'end throttle': 'reading', close: 'closed' },
   closed: { close: 'closed' },
 };
 
@@ -76,10 +76,20 @@ export class Connection implements Origin {
     this.reader = reader;
   }
 
+  /** Whether no request is read from this connection now. */
+  get isMuted(): boolean {
+    return this.state !== 'reading';
+  }
+
+  /** Stops reading requests, until the one that was just read has its response. */
+  mute(): void {
+    this.transition('mute');
+  }
+
   /** Takes the state transition for this input, and asserts that the table has it. */
-  move(input: ConnectionInput): void {
+  transition(input: ConnectionInput): void {
     const next = CONNECTION_TRANSITIONS[this.state][input];
-    if (next === undefined) assert(false, `a connection that is ${this.state} sees no ${input}`);
+    if (next === undefined) assert(false, `a connection that is ${this.state} does not expect "${input}"`);
     this.state = next; // PIPE-001, WIRE-005: no second request before the response to the first was sent.
   }
 

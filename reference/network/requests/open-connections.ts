@@ -111,7 +111,7 @@ export class OpenConnections implements Actor {
 
   /** Mutes the connection for the time that `admission` gives in the next turn. */
   throttle(connection: Connection, admission: (now: Now) => Admission): void {
-    connection.move('throttle');
+    connection.transition('throttle');
     this.#throttled.add(connection, admission);
   }
 
@@ -121,7 +121,7 @@ export class OpenConnections implements Actor {
       this.drop(connection, `${connection.address} connects faster than its connection_creation_rate allows`);
       return;
     }
-    connection.move('release');
+    connection.transition('end throttle');
     this.#unmute(connection);
   }
 
@@ -216,7 +216,7 @@ export class OpenConnections implements Actor {
 
   /** Releases the state and the quota of a closed connection, and admits waiting ones. */
   #forget(connection: Connection): void {
-    connection.move('close');
+    connection.transition('close');
     connection.reader.drop();
     connection.rest = undefined;
     connection.restBorrowed = false;

@@ -63,7 +63,7 @@ export class SocketServer implements NetworkListener {
     const connection = this.connections.get(id);
     if (connection === undefined) return;
     connection.add(bytes);
-    if (connection.state === 'reading') {
+    if (!connection.isMuted) {
       this.connections.touch(connection); // PIPE-007: bytes after an unanswered request are not read yet.
       this.#queueNextFrame(connection);
     }
@@ -84,9 +84,9 @@ export class SocketServer implements NetworkListener {
       return;
     }
 
-    // Only the state `reading` accepts a frame. Two handlers could otherwise append a producer's batches in
-    // the wrong order.
-    connection.move('frame'); // PIPE-001
+    // No further frame is taken from this connection. Two handlers could otherwise append a producer's
+    // batches in the wrong order.
+    connection.mute(); // PIPE-001
     const request: QueuedRequest = { connection, frame, borrowed: isBorrowed && frame.inPlace };
     this.#borrowed.noteRequest(request);
     // PIPE-003: if the queue is full, the request waits for a place. Its client gets no error.
@@ -111,7 +111,7 @@ export class SocketServer implements NetworkListener {
   #handle(queued: QueuedRequest, now: Now): void {
     const { connection } = queued;
     // A request whose client has gone is still carried out (PIPE-006); its response is dropped.
-    if (connection.state !== 'closed') connection.move('taken');
+    if (connection.state !== 'closed') connection.transition('handle');
     if (connection.login?.(queued.frame.bytes, now) === false) return; // AUN-001
 
     const parsed = parseRequest(queued.frame.bytes, this.#options.apis);
@@ -158,7 +158,7 @@ export class SocketServer implements NetworkListener {
     }
     // PIPE-008: a slow client delays only its own connection.
     connection.throttleMs = throttleMs;
-    connection.move('answer');
+    connection.transition('respond');
     this.#options.network.send(connection.id, parts); // PIPE-011
   }
 
@@ -171,7 +171,7 @@ export class SocketServer implements NetworkListener {
   /** Completes a request that has no response, such as a Produce with acks=0. */
   skip(connection: Connection, throttleMs = 0): void {
     if (connection.state === 'closed') return;
-    connection.move('nothing');
+    connection.transition('skip response');
     this.#unmuteAfter(connection, throttleMs);
   }
 
@@ -189,7 +189,7 @@ export class SocketServer implements NetworkListener {
   sent(id: ConnectionId): void {
     const connection = this.connections.get(id);
     if (connection?.state !== 'answering') return;
-    connection.move('sent');
+    connection.transition('response sent');
     this.connections.touch(connection);
     if (connection.closeReason !== undefined) this.drop(connection, connection.closeReason);
     else this.#unmuteAfter(connection, connection.throttleMs);
@@ -207,7 +207,7 @@ export class SocketServer implements NetworkListener {
   /** Queues the next buffered request. If there is none, it lets the host read from the connection again. */
   #unmute(connection: Connection): void {
     if (connection.rest !== undefined) this.#queueNextFrame(connection);
-    if (connection.paused && connection.state === 'reading') {
+    if (connection.paused && !connection.isMuted) {
       connection.paused = false;
       this.#options.network.resume(connection.id);
     }
@@ -236,7 +236,7 @@ export class SocketServer implements NetworkListener {
   /** Where the host should read the next bytes of this connection, when a large frame has begun. */
   readInto(id: ConnectionId): Uint8Array | undefined {
     const connection = this.connections.get(id);
-    return connection?.state === 'reading' ? connection.reader.wants() : undefined;
+    return connection === undefined || connection.isMuted ? undefined : connection.reader.wants();
   }
 
   /** Notes that the host is about to overwrite the bytes of earlier `received` calls. */

@@ -1,8 +1,11 @@
 /**
- * Registers a broker: an ephemeral znode in `/brokers/ids`, whose czxid is the broker epoch.
+ * How a broker of ZooKeeper mode joins the cluster. `cluster/zk-controller/brokers.ts` has the whole story.
  *
- * Shape   steps that wait for ZooKeeper.
- * Errors  a refusal is a sentence: the id or an address belongs to another broker that is alive.
+ * The broker creates the ephemeral znode `/brokers/ids/<id>` with its endpoints, at its start and again after
+ * its session has expired. ZooKeeper lets only one session create it, so two processes cannot have one id.
+ *
+ * Shape   each `yield*` waits for a response from ZooKeeper.
+ * Errors  the start is refused if the id or an address belongs to another live broker.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#registerBroker, #CheckedEphemeral;
  *         server/KafkaServer.scala#createBrokerInfo; KIP-380, KAFKA-7165
  */
@@ -20,13 +23,14 @@ export interface OwnSessions {
   readonly previous: () => bigint | undefined;
 }
 
-/** Returns the broker epoch. */
+/** Creates the znode, and returns the broker epoch: its czxid, the id of the transaction that created it. */
 export function* register(
   brokerId: number,
   data: Uint8Array,
   { current, previous }: OwnSessions,
 ): Steps<number | Refused> {
   const path = brokerPath(brokerId);
+  // The response to a create has no czxid, but that to setData has.
   const operations = [
     { op: 'create', path, data: null, mode: 'ephemeral' },
     { op: 'setData', path, data, version: 0 },
@@ -35,12 +39,16 @@ export function* register(
     const answer = yield* ask({ op: 'multi', operations });
     if (!isZkFailure(answer)) return (answer.results[1] as { stat: { czxid: number } }).stat.czxid;
     if (answer.failed !== 'node-exists') return { refused: `ZooKeeper refuses ${path}: ${answer.failed}` };
+
+    // The znode exists. Its owner tells whether it is this process's own.
     const found = yield* ask({ op: 'exists', path });
     if (isZkFailure(found)) continue; // It has gone meanwhile.
     const { ephemeralOwner, czxid } = found.stat;
     if (ephemeralOwner === current()) return czxid; // MEM-015: the first response was lost.
     if (ephemeralOwner !== previous())
       return { refused: `another process is registered as broker ${brokerId}`, unavailable: true }; // MEM-004
+
+    // The expired session of this process has left it.
     yield* ask({ op: 'delete', path, version: ANY_VERSION });
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The Fetch API: reads the partitions of a request or waits for records. Local records leave as regions of
- * segment files.
+ * The Fetch API: applies the fetch session, the permissions and the quotas to a request, and builds its
+ * response. `fetch/fetch.ts` reads the partitions, or waits for records.
  *
  * Shape   a handler made for the replicas of one node.
  * Units   `maxWaitMs` from the turn that read first.
@@ -18,9 +18,8 @@ import type { FetchableTopicResponse, PartitionData } from '../../core/protocol/
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { type Access, accessOf } from '../../security/authorization/access.ts';
 import { CLUSTER } from '../../security/authorization/operations.ts';
-import { DelayedFetch, delayIdleFetch } from '../fetch/delayed-fetch.ts';
 import { downConversion } from '../fetch/down-conversion.ts';
-import { type FetchOutcome, mustWait, readAll, releaseAll, splitTargets } from '../fetch/fetch.ts';
+import { type FetchOutcome, releaseAll, serveFetch, splitTargets } from '../fetch/fetch.ts';
 import {
   type FetchParams,
   type FetchSettings,
@@ -30,8 +29,7 @@ import {
   TOPIC_IDS_SINCE_VERSION,
 } from '../fetch/fetch-params.ts';
 import { limitedTo, responseBytes } from '../fetch/fetch-quota.ts';
-import { IdleFollowers } from '../fetch/idle-followers.ts';
-import { noteFollower } from '../fetch/note-follower.ts';
+import { delayIdleFetch, IdleFollowers } from '../fetch/idle-followers.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
 import { RemoteFetch } from '../fetch/remote-fetch.ts';
 import { heldBack, recordSent } from '../fetch/throttled-followers.ts';
@@ -115,34 +113,20 @@ export function fetchHandler({
 
     const deadline = monotonicMs(now.monotonicMs + params.maxWaitMs);
     if (follower?.idle !== undefined) {
-      delayIdleFetch(replicas, params, targets, deadline, answer, now);
+      delayIdleFetch({ replicas, params, targets, deadline, answer }, now);
       return;
     }
 
-    const known = heldBack(replicas, throttle, params, targets, now);
-    let hasNews = false;
-    const note = isFollower(params)
-      ? (result: PartitionResult) => {
-          if (noteFollower(replicas, params, result, now)) hasNews = true;
-        }
-      : undefined;
-    const outcome = readAll(replicas, params, known, note);
-
-    if (remoteReader !== undefined && outcome.results.some(({ isRemote }) => isRemote)) {
-      const fetch = { replicas, params, targets: known, answer };
-      if (RemoteFetch.begin(fetch, outcome, remoteReader, now)) {
-        releaseAll(outcome);
-        return;
-      }
-    }
-
-    if (!mustWait(params, outcome)) {
-      answer(outcome, now);
-      return;
-    }
-    releaseAll(outcome);
-    const found = outcome.bytes > 0 || hasNews ? undefined : outcome;
-    new DelayedFetch(replicas, params, known, deadline, answer, found).watch(now);
+    const fetch = {
+      replicas,
+      params,
+      targets: heldBack(replicas, throttle, params, targets, now),
+      deadline,
+      answer,
+    };
+    const waitsForRemoteTier = (first: FetchOutcome): boolean =>
+      remoteReader !== undefined && RemoteFetch.begin(fetch, first, remoteReader, now);
+    serveFetch(fetch, waitsForRemoteTier, now);
   };
 }
 

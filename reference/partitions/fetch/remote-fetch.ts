@@ -12,20 +12,12 @@ import type { Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs, offset } from '../../core/base/ids.ts';
 import type { DelayedOperation } from '../../core/purgatory/purgatory.ts';
 import { Partition } from '../replication/partition.ts';
-import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { RemoteReader } from '../tiered/remote-reader.ts';
 import type { Leave, ReadListener } from '../tiered/shared-reads.ts';
-import { type FetchOutcome, readAll } from './fetch.ts';
-import type { FetchParams, FetchTarget } from './fetch-params.ts';
+import { type FetchInProgress, type FetchOutcome, readAll } from './fetch.ts';
+import type { FetchTarget } from './fetch-params.ts';
 import { boundOf } from './read-partition.ts';
 import type { RemoteAnswer } from './remote-answer.ts';
-
-export interface FetchInProgress {
-  readonly replicas: ReplicaManager;
-  readonly params: FetchParams;
-  readonly targets: readonly FetchTarget[];
-  readonly answer: (outcome: FetchOutcome, now: Now) => void;
-}
 
 export class RemoteFetch implements DelayedOperation {
   readonly deadline: MonotonicMs;
@@ -42,9 +34,11 @@ export class RemoteFetch implements DelayedOperation {
 
   /**
    * Begins the remote reads that the first read has found necessary, and delays the request until they end.
-   * It responds at once if earlier reads have left all records. Returns false if none can begin now.
+   * It responds at once if earlier reads have left all records. Returns false if none is needed, or none can
+   * begin now.
    */
   static begin(fetch: FetchInProgress, first: FetchOutcome, reader: RemoteReader, now: Now): boolean {
+    if (!first.results.some(({ isRemote }) => isRemote)) return false;
     const operation = new RemoteFetch(fetch, reader, now);
     operation.#beginReads(first, now);
     if (operation.#awaited.size + operation.#answers.size === 0) return false;

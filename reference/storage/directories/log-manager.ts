@@ -1,5 +1,6 @@
 /**
- * All logs of one node: its log directories, their locks and markers, loading, checkpoints, deletion.
+ * Owns the logs of one node: it loads them at the start, knows the log directory of each, and creates, moves
+ * and deletes them. It keeps the checkpoint files of each directory in step with its logs.
  *
  * How to call it:
  *
@@ -55,7 +56,7 @@ export class LogManager {
   readonly #failedAtOpen: readonly LogDirectory[];
   readonly #logs = new Map<string, PartitionLog>();
   readonly #schedule = new Schedule();
-  /** Those whose checkpoints still name logs that went. */
+  /** The directories whose checkpoints still have deleted logs or truncated offsets. */
   readonly #outdated = new Set<ClaimedDirectory>();
   readonly #watchers: LogWatcher[] = [];
   readonly #moves: ReplicaMoves;
@@ -91,7 +92,7 @@ export class LogManager {
   }
 
   /**
-   * Locks and claims the directories; makes and formats those that are not there.
+   * Locks and claims the directories. It creates and formats those that do not exist.
    * @requirement RCV-011
    */
   static open(options: LogManagerOptions): LogManager | Refused {
@@ -99,7 +100,7 @@ export class LogManager {
     return 'refused' in opened ? opened : new LogManager(options, opened.claimed, opened.failed);
   }
 
-  /** Takes what may change of the broker's configuration; topics have `updateConfig` of their logs. */
+  /** Applies a changed broker configuration. A topic's settings go to `PartitionLog.updateConfig`. */
   reconfigure(config: BrokerConfig): void {
     this.#config = config;
   }
@@ -180,8 +181,8 @@ export class LogManager {
   }
 
   /**
-   * The log. If there is none, it is created in the directory with the fewest logs. `isNew` says that the
-   * partition is new, so that no directory can have its log.
+   * Returns the log of a partition. If there is none, it is created in the directory with the fewest logs.
+   * `isNew` says that the partition is new, so that no directory can have its log.
    * @requirement DIR-007
    */
   getOrCreate(
@@ -207,7 +208,7 @@ export class LogManager {
       // DIR-032: not a new partition.
       return logError(errorCodes.KAFKA_STORAGE_ERROR, 'a log directory is offline');
     }
-    this.#forgetGone();
+    this.#renewCheckpoints();
     const log = PartitionLog.open({
       ports: this.#options.ports,
       logDir,
@@ -233,7 +234,7 @@ export class LogManager {
   }
 
   /**
-   * Renames the directory to `…-delete` at once; its files go after file.delete.delay.ms.
+   * Renames the log's directory to `…-delete` at once, and removes its files after file.delete.delay.ms.
    */
   deleteLog(topic: string, partition: number, now: Now, isStray = false): LogError | undefined {
     const log = this.get(topic, partition);
@@ -246,7 +247,7 @@ export class LogManager {
   }
 
   /**
-   * These logs were truncated: neither checkpoints nor moving copies may contain what went.
+   * Removes the truncated offsets of these logs from the checkpoints, and from copies that are being moved.
    * @requirement REP-003
    */
   truncated(logs: readonly PartitionLog[], now: Now): void {
@@ -255,7 +256,7 @@ export class LogManager {
       this.#moves.get(log.topic, log.partition)?.truncateTo(log.logEndOffset, now);
       for (const watcher of this.#watchers) watcher.truncated(log);
     }
-    this.#forgetGone();
+    this.#renewCheckpoints();
   }
 
   /**
@@ -269,8 +270,8 @@ export class LogManager {
   }
 
   /**
-   * Begins to move a replica into the directory with this path; answers an error code. If the partition does
-   * not exist yet, it will be created there.
+   * Begins to move a replica into the directory with this path, and returns an error code. If the partition
+   * does not exist yet, it will be created there.
    */
   moveTo(topic: string, partition: number, path: string, now: Now): number {
     const directory = this.#directoryAt(path);
@@ -285,12 +286,12 @@ export class LogManager {
     return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
-  /** Goes on with every move by one slice; answers the replicas that are in force from now on. */
+  /** Copies one more slice of every move. Returns the copies that have now replaced their replicas. */
   advanceMoves(now: Now): readonly PartitionLog[] {
     return this.#moves.step(now);
   }
 
-  /** Paths that failed. When all did, the node must stop (RCV-011). */
+  /** The paths of the failed directories. When all have failed, the node must stop (RCV-011). */
   offlineDirectories(): readonly string[] {
     return this.failedDirectories().map(({ path }) => path);
   }
@@ -358,7 +359,7 @@ export class LogManager {
 
   /** Runs the work that is due. A disk failure takes its directory offline. */
   tick(now: Now): void {
-    this.#forgetGone();
+    this.#renewCheckpoints();
     this.checkpointLogStarts();
     for (const { directory } of this.#claimed) {
       directory.writes.next();
@@ -369,7 +370,7 @@ export class LogManager {
   }
 
   /**
-   * Stops cleanly: everything durable, checkpoints and the marker written, locks given back.
+   * Stops cleanly: flushes all logs, writes the checkpoints and the marker, and releases the locks.
    * @requirement CKP-004
    */
   close(stop: { readonly brokerEpoch: number }, _now: Now): void {
@@ -393,7 +394,7 @@ export class LogManager {
     for (const lock of this.#options.locks ?? []) lock.release();
   }
 
-  /** Gives the locks back and changes nothing else: the start was called off. */
+  /** Releases the locks and changes nothing else, because the start was cancelled. */
   abandon(): void {
     for (const { lock } of this.#claimed) lock.release();
     for (const lock of this.#options.locks ?? []) lock.release();
@@ -436,7 +437,7 @@ export class LogManager {
   }
 
   /**
-   * Takes a log's name from the disk at once and its files later; a stray keeps its files.
+   * Renames a log's directory at once, and removes its files later. A stray log keeps its files.
    */
   #retire(log: PartitionLog, now: Now, isStray = false): LogError | undefined {
     const { logDir } = log;
@@ -456,10 +457,10 @@ export class LogManager {
   }
 
   /**
-   * What the checkpoints say about a log that went must not be believed of a new one by the same name. Logs
-   * that go together, as those of a topic do, are forgotten together.
+   * Writes the outdated checkpoints again, or a new log would get the offsets of a deleted one with its name.
+   * One write covers all logs that were deleted together, such as those of a topic.
    */
-  #forgetGone(): void {
+  #renewCheckpoints(): void {
     for (const { directory, checkpoints } of this.#outdated) {
       directory.guard(() => checkpoints.write(this.#logsOf(directory)));
     }
@@ -467,7 +468,8 @@ export class LogManager {
   }
 
   /**
-   * A moved replica is vouched for in its new directory before it is forgotten in the old one.
+   * Puts a moved replica in the place of the old one. The checkpoints of its new directory have it before
+   * those of the old directory lose it.
    */
   #replace(replica: PartitionLog, now: Now): void {
     const old = this.get(replica.topic, replica.partition);
@@ -496,8 +498,7 @@ export class LogManager {
   }
 
   #uniqueHex(): string {
-    const bytes = this.#options.ports.random.bytes('deleted-log', 16);
-    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    return this.#options.ports.random.bytes('deleted-log', 16).toHex();
   }
 }
 

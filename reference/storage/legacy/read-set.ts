@@ -54,7 +54,8 @@ export function readMessageSet(
   const places = placesIn(bytes, maxMessageBytes);
   if ('error' in places) return places;
   if (places.wrappers > 0 && places.found.length > 1) {
-    return setError(errorCodes.INVALID_RECORD, 'a compressed wrapper is mixed with other messages'); // OLD-006
+    // OLD-006
+    return setError(errorCodes.INVALID_RECORD, 'a compressed wrapper is mixed with other messages');
   }
   const entries: LegacyBatch[] = [];
   for (const { at, size } of places.found) {
@@ -92,7 +93,8 @@ function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetError
     }
     const codec = compressionByNumber(codecNumberOf(bytes, at));
     if (codec === undefined) {
-      return setError(errorCodes.UNKNOWN_SERVER_ERROR, 'a message has an unknown compression codec'); // OLD-007
+      // OLD-007
+      return setError(errorCodes.UNKNOWN_SERVER_ERROR, 'a message has an unknown compression codec');
     }
     if (codec !== 'none') wrappers += 1;
     found.push({ at, size });

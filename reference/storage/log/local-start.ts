@@ -15,8 +15,8 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import type { Offset } from '../../core/base/ids.ts';
+import type { LogConfig } from '../../core/config/topic-config.ts';
 import { decodeSnapshot } from '../idempotence/producer-snapshot.ts';
-import { expiredSegments } from '../retention/retention.ts';
 import type { EpochEntry } from './leader-epoch-cache.ts';
 import {
   loadProducers,
@@ -27,7 +27,14 @@ import {
 } from './load-producers.ts';
 import { roll } from './log.ts';
 import { type LogError, logError } from './log-results.ts';
-import { type LogState, lacksProducers, unknownProducers } from './log-state.ts';
+import {
+  type LogState,
+  lacksProducers,
+  localStartOf,
+  NOTHING_COPIED,
+  unknownProducers,
+} from './log-state.ts';
+import { expiredSegments, raiseLogStart } from './retention.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 import { beginSegmentsAt, endAt, restartAt } from './truncate.ts';
 
@@ -87,6 +94,28 @@ export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Arr
 }
 
 /**
+ * If `next` turns tiered storage on or off, moves the log start offset to the first local record, and forgets
+ * which offsets were copied.
+ * @requirement TIR-018
+ */
+export function switchTiers(state: LogState, next: LogConfig): void {
+  if (state.config.tiered === next.tiered) return;
+  const { segments, logStartOffset } = state;
+  raiseLogStart(state, localStartOf({ config: next.tiered ? next : state.config, segments, logStartOffset }));
+  state.highestCopiedOffset = NOTHING_COPIED;
+  // The name of the first segment does not tell the start of a tiered log.
+  state.logDir.hasMovedLogStart = true;
+}
+
+/**
+ * Whether local retention applies to the log, in place of the usual one. Without copying, local segments
+ * expire like those of any log, but not before the remote ones.
+ * @requirement TIR-017
+ */
+export const hasLocalRetention = (state: LogState): boolean =>
+  state.config.tiered && (!state.config.remoteCopyDisabled || localStartOf(state) > state.logStartOffset);
+
+/**
  * Deletes the copied segments that exceed local retention, and returns their number. It rolls an expired
  * active segment if no other segment is left, and does nothing while the log lacks its producers.
  */
@@ -94,7 +123,7 @@ export function applyLocalRetention(state: LogState, now: Now): number {
   if (lacksProducers(state)) return 0; // The snapshot at the next local start would be wrong.
   const { config, segments } = state;
   const limits = {
-    byAge: true,
+    hasDeletePolicy: true,
     retentionMs: config.localRetentionMs, // TIR-011
     retentionBytes: config.localRetentionBytes, // TIR-010
   };

@@ -35,7 +35,15 @@ import { appendFollower } from './append-follower.ts';
 import { appendMarker } from './append-marker.ts';
 import type { EpochEntry } from './leader-epoch-cache.ts';
 import { loadLog } from './load-log.ts';
-import { type LocalStart, producerSnapshotAt, restartAtLocalStart, restoreProducers } from './local-start.ts';
+import {
+  applyLocalRetention,
+  hasLocalRetention,
+  type LocalStart,
+  producerSnapshotAt,
+  restartAtLocalStart,
+  restoreProducers,
+  switchTiers,
+} from './local-start.ts';
 import { appendBatches, flushAll, readRegion } from './log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import {
@@ -48,7 +56,6 @@ import {
   type ReadResult,
   type TimestampedOffset,
 } from './log-results.ts';
-import { applyRetention, raiseLogStart, switchTiers } from './log-start.ts';
 import {
   activeSegment,
   clamp,
@@ -61,6 +68,7 @@ import {
   unknownProducers,
   writeMetadata,
 } from './log-state.ts';
+import { applyRetention, raiseLogStart } from './retention.ts';
 import type { LogSegment } from './segment.ts';
 import { replace } from './segment-replacement.ts';
 import { findByTimestamp, findMaxTimestamp } from './timestamp-lookup.ts';
@@ -392,7 +400,8 @@ export class PartitionLog {
 
   /** Deletes the segments that exceed retention, and returns their number. */
   applyRetention(now: Now): number | LogError {
-    return this.logDir.guard(() => applyRetention(this.#state, now));
+    const apply = hasLocalRetention(this.#state) ? applyLocalRetention : applyRetention;
+    return this.logDir.guard(() => apply(this.#state, now));
   }
 
   /**

@@ -19,7 +19,9 @@ export interface RemoteGet {
 /** A read gives `undefined` for a missing object. If the store fails, the work does not continue. */
 export type RemoteWork<Result> = Generator<RemoteGet, Result, Uint8Array | undefined>;
 
-/** The remote tier does not have what its metadata promises. Like `DiskFault` it is thrown, and not returned. */
+/**
+ * The remote tier does not have what its metadata promises. Like `DiskFault` it is thrown, and not returned.
+ */
 export class RemoteError extends Error {
   override readonly name = 'RemoteError';
   readonly errorCode: number;

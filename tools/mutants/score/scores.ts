@@ -51,7 +51,6 @@ const coreCode = [
   'storage/log/',
   'storage/idempotence/',
   'storage/markers/',
-  'storage/retention/',
   'storage/index/',
   'storage/compaction/',
 ];

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { expiredSegments, type RetentionLimits, type RetentionView } from './retention.ts';
 
 const NOW = 10_000;
-const unlimited: RetentionLimits = { byAge: true, retentionMs: -1, retentionBytes: -1 };
+const unlimited: RetentionLimits = { hasDeletePolicy: true, retentionMs: -1, retentionBytes: -1 };
 
 /** Segments of ten offsets and a hundred bytes with these largest timestamps. */
 const view = (timestamps: readonly number[], more: Partial<RetentionView> = {}): RetentionView => ({
@@ -48,7 +48,7 @@ describe('retention rules', () => {
   });
 
   test('RET-010, RET-011: without delete in the policy, deletes only segments below the log start offset', () => {
-    const limits = { byAge: false, retentionMs: 0, retentionBytes: 0 };
+    const limits = { hasDeletePolicy: false, retentionMs: 0, retentionBytes: 0 };
     expect(expiredSegments(view([0, 0, 0], { logStartOffset: 19 }), limits, NOW)).toBe(1);
     expect(expiredSegments(view([0, 0, 0], { logStartOffset: 30 }), limits, NOW)).toBe(2);
   });
@@ -65,10 +65,12 @@ function oneByOne(log: RetentionView, limits: RetentionLimits, nowMs: number): n
   const isBelowStart = (): boolean => left[1] !== undefined && left[1].baseOffset <= log.logStartOffset;
   const isTooMuch = (): boolean => {
     const rest = left.slice(1).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-    return limits.byAge && limits.retentionBytes >= 0 && rest >= limits.retentionBytes;
+    return limits.hasDeletePolicy && limits.retentionBytes >= 0 && rest >= limits.retentionBytes;
   };
   const isTooOld = (): boolean =>
-    limits.byAge && limits.retentionMs >= 0 && nowMs - left[0]!.largestTimestampMs > limits.retentionMs;
+    limits.hasDeletePolicy &&
+    limits.retentionMs >= 0 &&
+    nowMs - left[0]!.largestTimestampMs > limits.retentionMs;
   for (const rule of [isBelowStart, isTooMuch, isTooOld]) while (mayEver() && rule()) left.shift();
   return log.segments.length - left.length;
 }
@@ -78,7 +80,7 @@ test('property: deletes the same segments at once as one by one', () => {
   const property = fc.property(
     fc.array(segment, { minLength: 1, maxLength: 6 }),
     fc.record({
-      byAge: fc.boolean(),
+      hasDeletePolicy: fc.boolean(),
       retentionMs: fc.integer({ min: -1, max: 9 }),
       retentionBytes: fc.integer({ min: -1, max: 12 }),
     }),
