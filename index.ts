@@ -69,7 +69,8 @@ export { preparation, promised } from './conformance/driver/waits.ts';
 export * as clientKit from './conformance/other-subjects/client-cases/kit.ts';
 export { Brokers } from './conformance/testkit/cluster/brokers.ts';
 export { createDurableTopic } from './conformance/testkit/cluster/durable-topics.ts';
-export { findGroup, Member } from './conformance/testkit/groups/classic-member.ts';
+export { findGroup } from './conformance/testkit/groups/classic-group.ts';
+export { Member } from './conformance/testkit/groups/classic-member.ts';
 export { Consumer, openConsumers } from './conformance/testkit/groups/consumer-member.ts';
 export { IdempotentProducer } from './conformance/testkit/producers/idempotent-producer.ts';
 export {

@@ -17,7 +17,7 @@ import { startCluster } from '../conformance/runner/execution/cluster-host.ts';
 import { errorOfElection } from '../conformance/testkit/admin/elections.ts';
 import { errorOfReassignment } from '../conformance/testkit/admin/reassignments.ts';
 import { deleteAtLeader, untilInSync } from '../conformance/testkit/cluster/replicas.ts';
-import { playedClients } from '../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../conformance/testkit/emulated-clients/clients.ts';
 import { IdempotentProducer } from '../conformance/testkit/producers/idempotent-producer.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { decodeRequest, decodeResponse } from '../conformance/wire/request.ts';
@@ -86,7 +86,7 @@ const recorded = (subject: Subject, recording: Recording): Subject => ({
 });
 
 async function runClients(session: Session, recording: Recording): Promise<void> {
-  for (const facts of playedClients.filter(({ key }) => key === 'java' || key === 'kafkajs'))
+  for (const facts of knownClients.filter(({ key }) => key === 'java' || key === 'kafkajs'))
     for (const feature of ['consume', 'groups', 'transactions', 'admin'] as const) {
       const failure = await tryOnNewTopic(session, facts, feature, recorded(session.subject, recording));
       if (failure) throw new Error(`${facts.name} fails in ${feature}: ${failure}`);

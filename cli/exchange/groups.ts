@@ -6,7 +6,8 @@
  * Errors  what differs is a finding; a coordinator that never answers throws.
  */
 
-import { findGroup, type Group, type Member, text } from '../../conformance/testkit/groups/classic-member.ts';
+import { findGroup, type Group } from '../../conformance/testkit/groups/classic-group.ts';
+import { type Member, text } from '../../conformance/testkit/groups/classic-member.ts';
 import { commit, fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
 import { errorText } from './error-text.ts';

@@ -19,8 +19,8 @@
  */
 import type { Client } from '../../conformance/driver/client/client.ts';
 import type { ClientFeature } from '../../conformance/testkit/emulated-clients/client-features.ts';
-import type { PlayedClient } from '../../conformance/testkit/emulated-clients/clients.ts';
-import { Broken } from '../../conformance/testkit/emulated-clients/player.ts';
+import type { KnownClient } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { Broken } from '../../conformance/testkit/emulated-clients/emulator.ts';
 import {
   committedOffset,
   partitionCount,
@@ -39,7 +39,7 @@ const arrivalMs = 5_000;
 const intervalMs = 200;
 
 export interface Application {
-  readonly facts: PlayedClient;
+  readonly facts: KnownClient;
   readonly command: Command;
   readonly feature: ClientFeature;
   readonly server: string;

@@ -20,11 +20,11 @@ import {
 } from '../../conformance/testkit/emulated-clients/client-features.ts';
 import {
   type ClientKey,
-  type PlayedClient,
-  playedClients,
+  type KnownClient,
+  knownClients,
 } from '../../conformance/testkit/emulated-clients/clients.ts';
-import { play } from '../../conformance/testkit/emulated-clients/features.ts';
-import { Broken, Player } from '../../conformance/testkit/emulated-clients/player.ts';
+import { Broken, Emulator } from '../../conformance/testkit/emulated-clients/emulator.ts';
+import { runFeature } from '../../conformance/testkit/emulated-clients/features.ts';
 import { advertisedHosts } from './advertised-hosts.ts';
 import { runApplication } from './applications.ts';
 import { type Command, commandOf } from './libraries.ts';
@@ -32,7 +32,7 @@ import { type Command, commandOf } from './libraries.ts';
 /** Installs what the toolchains of this machine allow, and notes what the other libraries need. */
 export function installLibraries(note: (line: string) => void): Map<ClientKey, Command> {
   const commands = new Map<ClientKey, Command>();
-  for (const { key, name } of playedClients)
+  for (const { key, name } of knownClients)
     try {
       commands.set(key, commandOf(key, note));
     } catch (error) {
@@ -47,12 +47,12 @@ export function installLibraries(note: (line: string) => void): Map<ClientKey, C
 /** Runs one application with a real library, and throws `Broken` if it fails. */
 async function runReal(
   context: CaseContext,
-  facts: PlayedClient,
+  facts: KnownClient,
   feature: ClientFeature,
   command: Command,
 ): Promise<void> {
   const { client, topicName } = context;
-  const player = new Player(facts, client);
+  const emulator = new Emulator(facts, client);
   // The runner deletes the topics whose names it has given.
   for (const suffix of ['new', 'emulated-new']) if (feature === 'admin') topicName(suffix);
   const { brokers } = await client.call('Metadata', client.version('Metadata', 9), { topics: [] });
@@ -62,7 +62,7 @@ async function runReal(
     await runApplication(client, { facts, command, feature, server, topic: topicName() });
   } catch (real) {
     if (real instanceof Broken && real.requirement) throw real;
-    await play(player, feature, topicName('emulated')).catch((emulated: unknown) => {
+    await runFeature(emulator, feature, topicName('emulated')).catch((emulated: unknown) => {
       if (!(emulated instanceof Broken) || (!emulated.facts.lacks && !(real instanceof Broken))) return;
       if (emulated.facts.lacks) throw emulated;
       const message = `${(real as Broken).message}. In the emulation ${emulated.message}`;
@@ -73,7 +73,7 @@ async function runReal(
   if (feature !== 'groups') return;
   // Between real members a race decides whose SyncGroup is first, so they have shown only one of the two
   // orders.
-  await play(player, feature, topicName('emulated')).catch((emulated: unknown) => {
+  await runFeature(emulator, feature, topicName('emulated')).catch((emulated: unknown) => {
     if (!(emulated instanceof Broken) || emulated.requirement === 'GRP-015') throw emulated;
   });
 }
@@ -89,7 +89,7 @@ export const realCases = (
   clientFeatures.map((feature) => {
     const emulated = clientFeatureCase(feature);
     const run = async (context: CaseContext): Promise<void> => {
-      const facts = playedClients.find(({ key }) => key === context.axis.client)!;
+      const facts = knownClients.find(({ key }) => key === context.axis.client)!;
       const command = commands.get(facts.key);
       if (!command) return await emulated.run(context);
       const hosts = await advertisedHosts(context, feature, context.topicName());

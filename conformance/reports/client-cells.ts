@@ -18,17 +18,17 @@ import {
   realLibrary,
   unprepared,
 } from '../testkit/emulated-clients/client-features.ts';
-import { type PlayedClient, playedClients } from '../testkit/emulated-clients/clients.ts';
+import { type KnownClient, knownClients } from '../testkit/emulated-clients/clients.ts';
 import { features } from '../testkit/emulated-clients/features.ts';
 
 /** The pattern that selects the case of a cell. */
 export const patternOfCell = ({ client, feature }: Pick<ClientCell, 'client' | 'feature'>): string =>
-  `${featureCases[feature].caseId}[client=${playedClients.find(({ name }) => name === client)?.key}]`;
+  `${featureCases[feature].caseId}[client=${knownClients.find(({ name }) => name === client)?.key}]`;
 
 /** Converts the result of a known client's case into its cell in the table of clients. */
 export function cellOf(result: CaseResult): ClientCell | undefined {
   const feature = clientFeatureOf(result.caseId);
-  const client = playedClients.find(({ key }) => key === result.axes.client)?.name;
+  const client = knownClients.find(({ key }) => key === result.axes.client)?.name;
   if (!feature || !client) return undefined;
   const isReal = result.vacuity.got[realLibrary] !== undefined;
   // A wrong field that this client does not read leaves its cell as it is.
@@ -52,7 +52,7 @@ export const lackingState = (feature: ClientFeature, lacks: readonly string[]): 
   lacks.includes(features[feature].offeredBy) ? 'not offered' : 'breaks';
 
 /** Returns the cell of a feature that has no result. */
-export const untestedCell = ({ name, without }: PlayedClient, feature: ClientFeature): ClientCell => ({
+export const untestedCell = ({ name, without }: KnownClient, feature: ClientFeature): ClientCell => ({
   client: name,
   feature,
   state: 'not tested',
@@ -108,7 +108,7 @@ export function cellsOf(results: readonly CaseResult[]): ClientCell[] | undefine
   const cells = results.flatMap((result) => cellOf(result) ?? []);
   if (cells.length === 0) return undefined;
   const shown = clientFeatures.filter((feature) => cells.some((cell) => cell.feature === feature));
-  return playedClients
+  return knownClients
     .filter(({ name }) => cells.some(({ client }) => client === name))
     .flatMap((played) =>
       shown.map(

@@ -14,7 +14,7 @@ import {
   clientFeatures,
   featureCases,
 } from '../testkit/emulated-clients/client-features.ts';
-import { playedClients } from '../testkit/emulated-clients/clients.ts';
+import { knownClients } from '../testkit/emulated-clients/clients.ts';
 import { missingFor } from '../testkit/emulated-clients/features.ts';
 import { lacksText } from './causes.ts';
 import { lackingState, untestedCell } from './client-cells.ts';
@@ -36,7 +36,7 @@ function allCells(advertised: Advertised, tested: readonly ClientCell[]): Client
   };
   const isKnown = Object.keys(advertised).length > 0;
 
-  return playedClients.flatMap((client) =>
+  return knownClients.flatMap((client) =>
     clientFeatures.map((feature): ClientCell => {
       const cell =
         tested.find((each) => each.client === client.name && each.feature === feature) ??
@@ -56,7 +56,7 @@ function allCells(advertised: Advertised, tested: readonly ClientCell[]): Client
 export function shownCells({ header, summary }: Report): readonly ClientCell[] | undefined {
   const tested = summary.clients;
   // An earlier release may have played other versions of the clients.
-  if (!tested?.every(({ client }) => playedClients.some(({ name }) => name === client))) return tested;
+  if (!tested?.every(({ client }) => knownClients.some(({ name }) => name === client))) return tested;
 
   const clients = new Set(tested.map(({ client }) => client));
   const features = new Set([...basicWork, ...tested.map(({ feature }) => feature)]);
@@ -90,7 +90,7 @@ function worstBlock(cells: readonly ClientCell[]): [api: string, blocked: Client
 /** Names the clients of these cells, or counts them if they are many. */
 function whoText(cells: readonly ClientCell[]): string {
   const clients = clientsIn(cells);
-  return clients.length <= 3 ? listed(clients) : `${clients.length} of ${playedClients.length} clients`;
+  return clients.length <= 3 ? listed(clients) : `${clients.length} of ${knownClients.length} clients`;
 }
 
 /**

@@ -14,7 +14,7 @@ import { Permits } from '../../conformance/driver/permits.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { type ClientCell, clientFeatures } from '../../conformance/judging/report.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
-import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { versionsOf } from '../../conformance/wire/schema.ts';
 import { at, type ComparedBroker, generatedBrokers } from '../real-clients/features/generated-brokers.ts';
 import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
@@ -56,7 +56,7 @@ async function compare(
     ...cell,
     failure: await tryOnNewTopic(
       session,
-      playedClients.find(({ name }) => name === cell.client)!,
+      knownClients.find(({ name }) => name === cell.client)!,
       cell.feature,
     ).catch(String),
   });

@@ -9,7 +9,7 @@ import type { NodeAddress } from '../../conformance/driver/subject/operations.ts
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { designs } from '../../conformance/mutants/messages/designs.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
-import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';
@@ -31,7 +31,7 @@ async function failuresOn(inner: Subject, names: readonly string[]): Promise<str
     const session = await startCluster(subject, { config: {}, brokers: 3, release: newestRelease });
     nodes.push(...session.nodes);
     const server = `${nodes[0]!.host}:${nodes[0]!.port}`;
-    for (const facts of playedClients.slice(0, 2))
+    for (const facts of knownClients.slice(0, 2))
       for (const feature of ['groups', 'transactions', 'admin'] as const) {
         const failure = await tryAt(session, facts, feature, server);
         if (failure) failures.push(`${facts.name}, ${feature} on ${names}: ${failure}`);

@@ -15,7 +15,7 @@ import type { StructChange } from '../../conformance/mutants/messages/struct-cha
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { clientFeatureCase } from '../../conformance/testkit/emulated-clients/client-feature-case.ts';
 import type { ClientFeature } from '../../conformance/testkit/emulated-clients/client-features.ts';
-import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
 import {
   decoded,
@@ -116,7 +116,7 @@ const applicationsOf = (feature: ClientFeature): ClientFeature[] =>
 async function realFailure(session: Session, { fault, senders }: Broker): Promise<string | undefined> {
   for (const [client, feature] of new Map(senders.map((each) => [each.client, each.feature])))
     for (const application of applicationsOf(feature)) {
-      const facts = playedClients.find(({ key }) => key === client)!;
+      const facts = knownClients.find(({ key }) => key === client)!;
       const failure = await tryOnNewTopic(session, facts, application, withFaults(session.subject, [fault]));
       if (failure) return `${facts.name}, ${application}: ${failure}`;
     }

@@ -7,7 +7,8 @@
  *         protocol if the broker offers it.
  */
 import type { Client } from '../../conformance/driver/client/client.ts';
-import { Group, subscription } from '../../conformance/testkit/groups/classic-member.ts';
+import { Group } from '../../conformance/testkit/groups/classic-group.ts';
+import { subscription } from '../../conformance/testkit/groups/classic-requests.ts';
 import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
 import { textBatch } from '../../conformance/testkit/records/batches.ts';

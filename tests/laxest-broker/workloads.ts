@@ -16,7 +16,7 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
 import { perform } from '../../conformance/driver/subject/perform.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
-import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';
 import type { Freedom } from './freedom.ts';
 import { withBrokers } from './open.ts';
@@ -61,7 +61,7 @@ const program = (client: string, commandFor: (client: string) => Command, name =
 /** `produce` is left out, because the limitation that forwards requests cannot forward those with acks=0. */
 const features = ['compression', 'idempotence', 'groups', 'transactions'] as const;
 
-const applications: readonly Workload[] = playedClients
+const applications: readonly Workload[] = knownClients
   .filter(({ isTool }) => !isTool)
   .flatMap((facts) =>
     features

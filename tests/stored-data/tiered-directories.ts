@@ -9,7 +9,7 @@ import { Partner, type PartnerOptions } from '../../cli/exchange/partner.ts';
 import type { Client } from '../../conformance/driver/client/client.ts';
 import { remoteRoot } from '../../conformance/inspect/names.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
-import { endOfEpoch, special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
+import { endOfEpoch, offsetSpec, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { committedIn } from '../../conformance/testkit/records/read-committed.ts';
 
 export type Files = ReadonlyMap<string, Uint8Array>;
@@ -72,10 +72,10 @@ async function viewOf(client: Client, topic: string, partition: number): Promise
   await untilServed(client, topic, partition);
   // After a start the broker does not know its remote segments at once (TIR-040).
   const lastTiered = await client.eventually(
-    async () => await offsetAt(special.latestTiered),
+    async () => await offsetAt(offsetSpec.latestTiered),
     (offset) => offset >= 0n,
   );
-  const from = await offsetAt(special.earliest);
+  const from = await offsetAt(offsetSpec.earliest);
   await client.eventually(
     async () => await client.fetch(topic, partition, from),
     ({ batches }) => batches.length > 0,
@@ -97,10 +97,10 @@ async function viewOf(client: Client, topic: string, partition: number): Promise
   }
   return {
     logStartOffset: String(from),
-    localLogStartOffset: String(await offsetAt(special.earliestLocal)),
+    localLogStartOffset: String(await offsetAt(offsetSpec.earliestLocal)),
     lastTieredOffset: String(lastTiered),
-    highWatermark: String(await offsetAt(special.latest)),
-    lastStableOffset: String(await offsetAt(special.latest, 1)),
+    highWatermark: String(await offsetAt(offsetSpec.latest)),
+    lastStableOffset: String(await offsetAt(offsetSpec.latest, 1)),
     readUncommitted: records.map(({ offset, timestamp, key, value, partitionLeaderEpoch }) => [
       String(offset),
       String(timestamp),

@@ -11,7 +11,7 @@ import type { Client } from '../../conformance/driver/client/client.ts';
 import { deleteAtLeader } from '../../conformance/testkit/cluster/replicas.ts';
 import { openProducer } from '../../conformance/testkit/producers/transactions.ts';
 import { sizedBatch } from '../../conformance/testkit/records/batches.ts';
-import { special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { tieredPartitions } from './tiered-directories.ts';
 
 const tiered = {
@@ -23,7 +23,7 @@ const tiered = {
 const oneLocal = { ...tiered, 'local.retention.bytes': '1' };
 
 async function write(client: Client, topic: string, count: number, partition = 0): Promise<void> {
-  const { offset } = await client.listOffset(topic, partition, special.latest);
+  const { offset } = await client.listOffset(topic, partition, offsetSpec.latest);
   for (let at = 0n; at < count; at++)
     await client.store(topic, partition, sizedBatch(200, 1_700_000_000_000n + 1_000n * (offset + at)));
 }
@@ -36,7 +36,7 @@ async function until(
   partition = 0,
 ): Promise<void> {
   const look = async (): Promise<bigint> =>
-    (await client.listOffset(topic, partition, special[boundary])).offset;
+    (await client.listOffset(topic, partition, offsetSpec[boundary])).offset;
   const found = await client.eventually(look, (now) => now >= offset);
   if (found < offset)
     throw new Error(`${boundary} of ${topic}-${partition} stays at ${found}, before ${offset}`);
@@ -92,7 +92,7 @@ export async function appendTiered(broker: Partner): Promise<void> {
  */
 async function untilSettled({ client, disk }: Partner): Promise<void> {
   for (const [topic, partition] of tieredPartitions) {
-    const end = (await client.listOffset(topic, partition, special.latest)).offset;
+    const end = (await client.listOffset(topic, partition, offsetSpec.latest)).offset;
     const names = (await disk.list(`${topic}-${partition}`)).map(({ name }) => name);
     const lastBase = BigInt(
       names

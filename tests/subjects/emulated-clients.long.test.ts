@@ -10,10 +10,10 @@ import { withLimitations } from '../../conformance/mutants/messages/limited-subj
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { connect } from '../../conformance/testkit/emulated-clients/api-versions.ts';
 import { clientFeatures } from '../../conformance/testkit/emulated-clients/client-features.ts';
-import { playedClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../conformance/testkit/emulated-clients/clients.ts';
+import { Emulator } from '../../conformance/testkit/emulated-clients/emulator.ts';
 import { features } from '../../conformance/testkit/emulated-clients/features.ts';
 import { formsOf } from '../../conformance/testkit/emulated-clients/forms.ts';
-import { Player } from '../../conformance/testkit/emulated-clients/player.ts';
 import { prepareTopic } from '../../conformance/testkit/emulated-clients/preparation.ts';
 import { decoded, recordings } from '../../conformance/testkit/emulated-clients/recorded.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -50,16 +50,16 @@ async function playedRequests(facts) {
     new Transcript(),
   );
   for (const helper of ['store', 'fetchAll', 'call']) client[helper] = runner[helper].bind(runner);
-  const player = new Player(facts, client);
-  for (const [name, { play }] of Object.entries(features)) {
+  const emulator = new Emulator(facts, client);
+  for (const [name, { run }] of Object.entries(features)) {
     if (facts.without?.includes(name)) continue;
     await prepareTopic(runner, name, `ktck-${name}`);
-    await play(player, `ktck-${name}`, await connect(player));
+    await run(emulator, `ktck-${name}`, await connect(emulator));
   }
   return requests;
 }
 
-test.each(playedClients)('$name sends only forms that the real client has sent', limits, async (facts) => {
+test.each(knownClients)('$name sends only forms that the real client has sent', limits, async (facts) => {
   const real = recordings
     .filter(({ client }) => client === facts.key)
     .map(decoded)
@@ -73,7 +73,7 @@ test.each(playedClients)('$name sends only forms that the real client has sent',
 const wronglyBroken = {
   'EndTxn up to v3': ['franz-go 1.22'],
   // The assignment has the leader's partitions, but other bytes.
-  'an assignment of the broker': playedClients.map(({ name }) => name),
+  'an assignment of the broker': knownClients.map(({ name }) => name),
 };
 
 test.each(everyNth(2, Object.entries(oddities(1))))(

@@ -3,7 +3,7 @@ import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.t
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { recordsIn } from '../workload/known-log.ts';
 import { readFrom, type Snapshot } from '../workload/snapshot.ts';
@@ -197,7 +197,7 @@ export async function timestampLookups({
 
   const largest = records.find(({ timestamp }) => timestamp === newest);
   if (hasRemoved || largest === undefined || client.version('ListOffsets', 7) < 7) return;
-  const row = await log.partition.listOffset(leader, special.largest);
+  const row = await log.partition.listOffset(leader, offsetSpec.largest);
   compare(row, 'LOF-005', 'the offset with the largest timestamp', row?.offset, largest.offset);
 }
 

@@ -17,7 +17,7 @@ import {
   produceTimeoutMs,
   type ReadOptions,
 } from '../../testkit/cluster/partition-requests.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import type { Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { KnownLog, SentBatch } from './known-log.ts';
@@ -164,7 +164,7 @@ export async function fetchAll(
 export async function listAll(
   node: number,
   logs: Logs,
-  timestamp: bigint = special.latest,
+  timestamp: bigint = offsetSpec.latest,
 ): Promise<ByLog<ListedRow>> {
   if (logs.length === 0) return new Map();
   const { brokers } = logs[0]!.partition;

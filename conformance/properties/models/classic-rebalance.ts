@@ -5,7 +5,8 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { bytes, text } from '../../testkit/groups/classic-member.ts';
+import { text } from '../../testkit/groups/classic-member.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';

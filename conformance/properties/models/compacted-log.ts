@@ -5,11 +5,11 @@
 
 import type { Content } from '../../testkit/records/batches.ts';
 import {
+  type CompactedTopic,
   dataOf,
   earlyTombstones,
   type Row,
   removedEarly,
-  type Table,
 } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
@@ -20,7 +20,10 @@ export const rowsField = (keys: number, mostRows: number) =>
   listOf(recordOf({ key: between(0, keys - 1), size: oneOf(1, 20, 60, 120, null) }), 1, mostRows);
 
 /** Converts drawn records into keys and values. Each value differs from all that the table has. */
-export const rowsFor = (table: Table, drawn: readonly { key: number; size: number | null }[]): Row[] =>
+export const rowsFor = (
+  table: CompactedTopic,
+  drawn: readonly { key: number; size: number | null }[],
+): Row[] =>
   drawn.map(({ key, size }, at) => [
     `k${key}`,
     size === null ? null : `${table.sent.length + at}-`.padEnd(size, 'v'),
@@ -32,7 +35,7 @@ export const offsetsOf = (records: readonly Pick<Content, 'offset'>[]): bigint[]
 /** Checks that each record that was found is one that was sent, unchanged and in order. */
 export function expectUnchanged(
   { check }: ScenarioContext,
-  { sent }: Table,
+  { sent }: CompactedTopic,
   found: readonly Content[],
 ): void {
   const offsets = new Set(offsetsOf(found));
@@ -64,10 +67,10 @@ export function lastOfKeysLacking(records: readonly Content[], found: readonly C
 
 /** Closes the active segment, and restarts the broker while its cleaner may be at work. */
 export async function restartDuringCleaning(
-  { context: { client, cluster }, table }: { context: ScenarioContext; table: Table },
+  { context: { client, cluster }, table }: { context: ScenarioContext; table: CompactedTopic },
   { how, waitMs }: { how: 'kill' | 'clean'; waitMs: number },
 ): Promise<void> {
-  await table.close();
+  await table.closeSegment();
   await client.sleep(waitMs);
   await cluster.restart(await client.leaderOf(table.topic), how);
   await untilServed(client, table.topic);
@@ -77,8 +80,8 @@ export async function restartDuringCleaning(
  * Closes the active segment and waits for the cleaner. Returns the records that are left although they should
  * be gone.
  */
-export async function leftAfterCleaning(table: Table): Promise<bigint[]> {
-  await table.close();
+export async function leftAfterCleaning(table: CompactedTopic): Promise<bigint[]> {
+  await table.closeSegment();
   const survivors = new Set(offsetsOf(table.survivors));
   const superfluous = (found: readonly Content[]): bigint[] =>
     offsetsOf(found).filter((offset) => !survivors.has(offset));

@@ -6,7 +6,7 @@
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { dataOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
@@ -34,7 +34,7 @@ const waitMs = oneOf(0, 120, 400);
 
 interface State {
   readonly context: ScenarioContext;
-  readonly table: Table;
+  readonly table: CompactedTopic;
   readonly writers: readonly TransactionalWriter[];
   /** By offset; a record outside transactions has none. */
   readonly transactions: Map<bigint, Transaction>;
@@ -103,7 +103,7 @@ const end = stepKind(
 
 /** The cleaner may begin while transactions are open. */
 const roll = stepKind(4, { waitMs }, async (state: State, step) => {
-  await state.table.close();
+  await state.table.closeSegment();
   await state.context.client.sleep(step.waitMs);
   await verify(state);
 });
@@ -143,7 +143,7 @@ export const compactedTransactions: Model<State> = {
   faults: { needsFlush: true, checks: ['TXN-011'], steps: { 'stop-during-cleaning': stop } },
 
   async begin(context) {
-    const table = await Table.create(context, context.topicName(), context.durable);
+    const table = await CompactedTopic.create(context, context.topicName(), context.durable);
     const writers = [];
     for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(context, table.topic, name));
     return { context, table, writers, transactions: new Map() };

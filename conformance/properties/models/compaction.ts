@@ -4,8 +4,8 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { codecs } from '../../testkit/records/batches.ts';
-import { dataOf, Table } from '../../testkit/records/compacted-topic.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { CompactedTopic, dataOf } from '../../testkit/records/compacted-topic.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import {
@@ -20,7 +20,7 @@ import {
 
 interface State {
   readonly context: ScenarioContext;
-  readonly table: Table;
+  readonly table: CompactedTopic;
 }
 
 /** The time that the cleaner gets after a step. */
@@ -38,7 +38,7 @@ async function verify({ context, table }: State, lacking: RequirementId): Promis
     [],
     'lost-records',
   );
-  const { offset } = await context.client.listOffset(table.topic, 0, special.latest);
+  const { offset } = await context.client.listOffset(table.topic, 0, offsetSpec.latest);
   context.check(
     lacking === 'CMP-010' ? lacking : 'CMP-002',
     'the log end offset',
@@ -54,7 +54,7 @@ const write = stepKind(
 );
 
 const roll = stepKind(3, { waitMs }, async ({ context, table }: State, step) => {
-  await table.close();
+  await table.closeSegment();
   await context.client.sleep(step.waitMs);
 });
 
@@ -73,7 +73,7 @@ export const compaction: Model<State> = {
   faults: { needsFlush: true, checks: ['CMP-010'], steps: { 'stop-during-cleaning': stop } },
   begin: async (context) => ({
     context,
-    table: await Table.create(context, context.topicName(), context.durable),
+    table: await CompactedTopic.create(context, context.topicName(), context.durable),
   }),
 
   async end(state) {

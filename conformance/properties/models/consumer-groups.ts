@@ -10,7 +10,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { consumerApis, consumersSince } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';

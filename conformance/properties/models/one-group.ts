@@ -10,14 +10,9 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { UNKNOWN_SERVER_ERROR, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import { unexpected } from '../../driver/endings.ts';
-import {
-  bytes,
-  findGroup,
-  type Group,
-  groupApis,
-  type Member,
-  text,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
+import { type Member, text } from '../../testkit/groups/classic-member.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';

@@ -11,7 +11,7 @@ import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { invalidRequest } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, flipBit } from '../../testkit/records/batches.ts';
-import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
+import { firstAtOrAfter, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
@@ -216,7 +216,7 @@ const listEnd = stepKind(
   { end: oneOf('earliest', 'latest'), version: listVersion },
   async (state: State, step) => {
     const { client, check, version } = state.context;
-    const { errorCode, offset } = await client.listOffset(state.topic, 0, special[step.end], {
+    const { errorCode, offset } = await client.listOffset(state.topic, 0, offsetSpec[step.end], {
       version: version('ListOffsets', step.version),
     });
     if (step.end === 'earliest') check.success('LOF-002.1', 'offset', [errorCode, offset], 0n);

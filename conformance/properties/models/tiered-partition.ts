@@ -9,7 +9,7 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
 import { type Row, recordRows } from '../../testkit/tiered/rows.ts';
 import { isRetriableError } from '../../testkit/tiered/tier.ts';
@@ -243,9 +243,9 @@ async function checkEnds(
   { context, topic, log, start }: TieredState,
   requirement: RequirementId,
 ): Promise<void> {
-  context.check(requirement, 'the log start offset', await topic.offset(special.earliest), start);
+  context.check(requirement, 'the log start offset', await topic.offset(offsetSpec.earliest), start);
   const end = (log.at(-1)?.offset ?? -1n) + 1n;
-  const latest = await topic.untilOffset(special.latest, end);
+  const latest = await topic.untilOffset(offsetSpec.latest, end);
   // Markers may follow the last record.
   context.check(
     'TIR-028.1',

@@ -12,7 +12,7 @@ import {
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { readProduce } from '../../driver/client/data-requests.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
@@ -20,7 +20,7 @@ import { classic } from '../../testkit/producers/transactional-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import { askInOrder } from '../scenarios/concurrent-requests.ts';
@@ -120,8 +120,11 @@ async function verifyRecords(
 async function verifyStableOffset({ context, topic, logs }: State, at: number): Promise<void> {
   const firstOpen = logs[at]!.find(isOpen)?.offset;
   const look = async (): Promise<bigint[]> => {
-    const stable = await context.client.listOffset(topic, at, special.latest, { isolationLevel: 1 });
-    return [stable.offset, firstOpen ?? (await context.client.listOffset(topic, at, special.latest)).offset];
+    const stable = await context.client.listOffset(topic, at, offsetSpec.latest, { isolationLevel: 1 });
+    return [
+      stable.offset,
+      firstOpen ?? (await context.client.listOffset(topic, at, offsetSpec.latest)).offset,
+    ];
   };
   const [found, expected] = await context.eventually(look, ([now, wanted]) => now === wanted);
   context.check('MARK-006.2', `the last stable offset of partition ${at}`, found, expected);

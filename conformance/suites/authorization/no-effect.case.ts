@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { Acls, aclApis, allow, everyAcl, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { createResources } from './row-requests.ts';
@@ -74,8 +74,8 @@ export default defineCase({
         'topics.partitions.partitionIndex',
       ),
       offsets: [
-        (await client.listOffset(topic, 0, special.earliest)).offset,
-        (await client.listOffset(topic, 0, special.latest)).offset,
+        (await client.listOffset(topic, 0, offsetSpec.earliest)).offset,
+        (await client.listOffset(topic, 0, offsetSpec.latest)).offset,
       ],
       committed: await ask(
         'OffsetFetch',

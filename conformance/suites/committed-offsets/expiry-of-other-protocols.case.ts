@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const lastWithRetentionTime = 4;

@@ -1,11 +1,7 @@
 import { defineCase } from '../../case.ts';
-import {
-  findGroup,
-  type Group,
-  groupApis,
-  type Member,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const lastWithRetentionTime = 4;

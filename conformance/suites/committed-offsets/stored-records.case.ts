@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const fields = [

@@ -8,7 +8,7 @@ import {
   placeOf,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { firstDirtyOffset, untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 export default defineCase({
@@ -23,10 +23,10 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const table = await Table.create(context, topicName());
+    const table = await CompactedTopic.create(context, topicName());
     for (let at = 0; at < 4; at++) await table.send(keyedRows(20, 4, at));
-    await table.close();
-    await table.cleaned('CMP-027', 'remaining offsets before the move');
+    await table.closeSegment();
+    await table.expectCleaned('CMP-027', 'remaining offsets before the move');
 
     // From here on nothing is cleaned, so an entry in the checkpoint can only come from the other directory.
     await setTopicConfigs(context, table.topic, { 'min.compaction.lag.ms': '3600000' });

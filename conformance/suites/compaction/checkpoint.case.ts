@@ -7,7 +7,7 @@ import {
   segmentsOf,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, keyedRows, type Row, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { firstDirtyOffset } from './cleaner-checkpoint.ts';
 
@@ -15,9 +15,9 @@ const hourMs = 3_600_000n;
 const cleanRecords = 200;
 
 /** A log with a large clean part, and replaced records in a dirty part that is too small for a cleaning. */
-async function mostlyClean(context: CaseContext): Promise<Table> {
+async function mostlyClean(context: CaseContext): Promise<CompactedTopic> {
   const configs = { 'min.cleanable.dirty.ratio': '0.6', 'segment.ms': String(hourMs) };
-  const table = await Table.create(context, context.topicName('clean'), configs, 1_048_576, {
+  const table = await CompactedTopic.create(context, context.topicName('clean'), configs, 1_048_576, {
     replicas: [context.cluster.nodes[0]!],
   });
   const now = await wallClock(context.client);
@@ -46,11 +46,11 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, axis, topicName } = context;
-    const table = await Table.create(context, topicName());
+    const table = await CompactedTopic.create(context, topicName());
     const node = cluster.nodes[0]!;
     for (let at = 0; at < 4; at++) await table.send(keyedRows(20, 4, at));
-    await table.close();
-    await table.cleaned('CMP-020', 'remaining offsets after the first round');
+    await table.closeSegment();
+    await table.expectCleaned('CMP-020', 'remaining offsets after the first round');
     const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsets, table.topic);
     await client.within(60_000, readEntry, (offset) => offset !== undefined);
     const active = (await segmentsOf(cluster.disk(node), table.topic)).at(-1)!.base;

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000;
 
@@ -13,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const configs = { 'min.cleanable.dirty.ratio': '0.6', 'segment.ms': String(hourMs) };
-    const table = await Table.create(context, topicName('dirty'), configs, 1_048_576);
+    const table = await CompactedTopic.create(context, topicName('dirty'), configs, 1_048_576);
     const now = Math.floor((await client.now()).wallMs);
     /** Sends the records of one segment, hours later than the previous one. */
     const segment = async (hoursAgo: number, rows: ReturnType<typeof keyedRows>): Promise<void> => {
@@ -23,12 +23,12 @@ export default defineCase({
     };
     await segment(9, [...keyedRows(200, 200, 'once', 'only'), ...keyedRows(50, 2, 'first')]);
     await segment(6, keyedRows(20, 2, 'few'));
-    await table.cleaned('CMP-019', 'remaining offsets of a log that is dirty from its beginning');
+    await table.expectCleaned('CMP-019', 'remaining offsets of a log that is dirty from its beginning');
     evidence('rounds');
     await segment(3, keyedRows(500, 2, 'many'));
 
     // Another topic shows that the cleaner has run more than once.
-    const control = await Table.create(context, topicName('control'));
+    const control = await CompactedTopic.create(context, topicName('control'));
     for (let round = 0; round < 3; round++) {
       await control.cleanRound(
         'CMP-019',
@@ -46,7 +46,7 @@ export default defineCase({
     ).equals(dirty.map(({ offset }) => offset));
     evidence('leftAlone', dirty.length);
     await segment(0, keyedRows(1, 1, 'end'));
-    await table.cleaned('CMP-019', 'remaining offsets when it is dirty enough');
+    await table.expectCleaned('CMP-019', 'remaining offsets when it is dirty enough');
     evidence('rounds');
   },
 });

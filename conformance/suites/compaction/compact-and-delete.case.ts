@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
 const hourMs = 3_600_000n;
@@ -24,10 +24,13 @@ export default defineCase({
       await expectRefused(context, 'VAL-001', topic, keyless, { what: 'a null key with compact,delete' });
     });
 
-    const table = await Table.create(context, topicName(), configs);
-    const bySize = await Table.create(context, topicName('size'), { ...configs, 'retention.bytes': '1' });
+    const table = await CompactedTopic.create(context, topicName(), configs);
+    const bySize = await CompactedTopic.create(context, topicName('size'), {
+      ...configs,
+      'retention.bytes': '1',
+    });
     await bySize.send(keyedRows(3, 3, 'last'));
-    await bySize.close();
+    await bySize.closeSegment();
     const now = await wallClock(client);
     const old = Array.from({ length: 20 }, (_, at) => ({
       key: `old${at}`,
@@ -35,10 +38,10 @@ export default defineCase({
       timestamp: now - 3n * hourMs,
     }));
     await table.sendRecords(old);
-    await table.close(now - 3n * hourMs);
+    await table.closeSegment(now - 3n * hourMs);
     const start = BigInt(table.sent.length);
     await table.send(keyedRows(40, 2, 'young'));
-    await table.close();
+    await table.closeSegment();
     const wanted = table.survivingOffsets.filter((offset) => offset >= start);
     await client.within(
       patienceFor(cluster.waits.retentionMs),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { dataOf, keyedRows, notYetCompacted, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows, notYetCompacted } from '../../testkit/records/compacted-topic.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -23,14 +23,14 @@ export default defineCase({
     // Afterwards the damaged log could keep a control topic from being cleaned too.
     await requireWork(context, 'compaction');
     const place = { replicas: [node] };
-    const bad = await Table.create(context, topicName('bad'), notYetCompacted, undefined, place);
-    const good = await Table.create(context, topicName('good'), {}, undefined, place);
+    const bad = await CompactedTopic.create(context, topicName('bad'), notYetCompacted, undefined, place);
+    const good = await CompactedTopic.create(context, topicName('good'), {}, undefined, place);
     await bad.send([
       ['a', 'old'],
       ['b', written],
     ]);
     await bad.send([['a', 'new']]);
-    await bad.close();
+    await bad.closeSegment();
 
     const first = `${bad.topic}-0/${'0'.repeat(20)}.log`;
     await cluster.restart(node, 'clean', async (disk) => {
@@ -47,7 +47,7 @@ export default defineCase({
     await setTopicConfigs(context, bad.topic, { 'cleanup.policy': 'compact' });
     for (const round of [1, 2]) {
       await good.send(keyedRows(40, 2, round));
-      await good.close();
+      await good.closeSegment();
       const isCleaned = (found: readonly unknown[]): boolean => found.length <= good.survivors.length;
       if (!isCleaned(dataOf(await good.readUntil(isCleaned))))
         untestable('the cleaner does not go on beside a damaged log (CMP-022)');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 export default defineCase({
@@ -13,10 +13,10 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
-    const first = await Table.create(context, topic);
+    const first = await CompactedTopic.create(context, topic);
     for (let at = 0; at < 4; at++) await first.send(keyedRows(20, 4, at));
-    await first.close();
-    await first.cleaned('CMP-028', 'remaining offsets of the first log');
+    await first.closeSegment();
+    await first.expectCleaned('CMP-028', 'remaining offsets of the first log');
     const offset = await untilDirtyOffset(context, topic, 0, (at) => at !== undefined);
     expect('CMP-028', offset !== undefined, 'the cleaned log has an entry in cleaner-offset-checkpoint')
       .equals(true)
@@ -24,11 +24,11 @@ export default defineCase({
     await client.deleteTopic(topic);
     const left = await untilDirtyOffset(context, topic, 0, (at) => at === undefined);
     expect('CMP-028', left, 'checkpoint offset of the deleted partition').isAbsent();
-    const second = await Table.create(context, topic);
+    const second = await CompactedTopic.create(context, topic);
     for (let at = 0; at < 2; at++) await second.send(keyedRows(20, 4, `again${at}`));
-    await second.close();
+    await second.closeSegment();
     second.expectWhole(
-      await second.cleaned('CMP-028', 'remaining offsets of the second log'),
+      await second.expectCleaned('CMP-028', 'remaining offsets of the second log'),
       'of the second',
     );
   },

@@ -4,25 +4,25 @@ import { promised } from '../../driver/waits.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 /** Several times the pause of an idle cleaner. */
 const idleMs = 1_000;
 
-const isCleaned = async (table: Table): Promise<boolean> =>
+const isCleaned = async (table: CompactedTopic): Promise<boolean> =>
   dataOf(await table.read()).length < table.sent.length;
 
 /** A topic that needs cleaning as soon as its segment is closed. */
-async function smallTable(context: CaseContext, suffix: string): Promise<Table> {
-  const table = await Table.create(context, context.topicName(suffix));
+async function smallTable(context: CaseContext, suffix: string): Promise<CompactedTopic> {
+  const table = await CompactedTopic.create(context, context.topicName(suffix));
   await table.send(keyedRows(2, 1, suffix));
   return table;
 }
 
 /** How long an idle cleaner takes for a small topic. */
-async function cleaningTimeMs({ client, untestable }: CaseContext, table: Table): Promise<number> {
-  await table.close();
+async function cleaningTimeMs({ client, untestable }: CaseContext, table: CompactedTopic): Promise<number> {
+  await table.closeSegment();
   const before = await client.now();
   await table.readUntil((found) => found.length < table.sent.length);
   if (!(await isCleaned(table))) untestable('the cleaner did not clean a small topic');
@@ -45,16 +45,16 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
-    const table = await Table.create(context, topic, {}, 65_536);
+    const table = await CompactedTopic.create(context, topic, {}, 65_536);
     await table.send(keyedRows(1_000, 4, 'deleted'));
     const [earlier, later] = [await smallTable(context, 'earlier'), await smallTable(context, 'later')];
     const usualMs = await cleaningTimeMs(context, earlier);
     // Apache Kafka does not throttle a cleaning that directly follows another one.
     await client.sleep(idleMs);
-    await table.close();
+    await table.closeSegment();
     await client.sleep(idleMs);
     // No request shows a cleaning in progress, but the only cleaner thread then leaves other topics waiting.
-    await later.close();
+    await later.closeSegment();
     if (await client.within(Math.ceil(idleMs + 2 * usualMs), () => isCleaned(later), Boolean))
       untestable('the cleaner was not busy with the topic');
     if (await isCleaned(table)) untestable('the cleaning ended before the deletion');
@@ -70,7 +70,7 @@ export default defineCase({
     const bytes = batch(records(1, await wallClock(client), 'new'));
     await client.waitFor(
       promised('CMP-034', 'an empty log of the new topic'),
-      async () => await client.listOffset(topic, 0, special.latest),
+      async () => await client.listOffset(topic, 0, offsetSpec.latest),
       ({ errorCode, offset }) => errorCode === NONE && offset === 0n,
     );
     await client.store(topic, 0, bytes);

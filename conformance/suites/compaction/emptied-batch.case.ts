@@ -24,7 +24,7 @@ export default defineCase({
       baseOffset: base,
       produce,
     } = await replacedProducer(context);
-    const found = await table.cleaned('CMP-007');
+    const found = await table.expectCleaned('CMP-007');
 
     const node = cluster.nodes[0]!;
     const onDisk = (await segmentsOf(cluster.disk(node), table.topic)).flatMap(

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Table } from '../../testkit/records/compacted-topic.ts';
+import type { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 
 /**
  * Expects a lookup by time to find the first remaining record of a cleaned table that has this timestamp or a
@@ -8,7 +8,7 @@ import type { Table } from '../../testkit/records/compacted-topic.ts';
  */
 export async function expectFoundByTime(
   { client, expect }: CaseContext,
-  table: Table,
+  table: CompactedTopic,
   timestamp: bigint,
   what: string,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Codec } from '../../testkit/records/batches.ts';
 import { codecs } from '../../testkit/records/batches.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, axis, evidence, topicName } = context;
     const stamp = String(axis.stamp);
-    const table = await Table.create(context, topicName(), { 'message.timestamp.type': stamp });
+    const table = await CompactedTopic.create(context, topicName(), { 'message.timestamp.type': stamp });
     const codec = axis.codec as Codec;
     const { producerId, producerEpoch } = await client.initProducerId();
     for (let at = 0; at < 3; at++) {
@@ -30,7 +30,7 @@ export default defineCase({
     }
     const before = await table.read();
     await table.send(keyedRows(18, 9, 'last'));
-    await table.close();
+    await table.closeSegment();
     const wanted = table.survivingOffsets;
     const after = await table.readUntil((found) => found.length <= wanted.length);
     await context.eachExample(before.entries(), async ([at, old]) => {

@@ -3,7 +3,7 @@ import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -15,7 +15,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
-    const table = await Table.create(context, topicName(), { 'cleanup.policy': 'delete' });
+    const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'delete' });
     const timestamp = await wallClock(client);
     const { producerId, producerEpoch } = await client.initProducerId();
     const producer = { producerId, producerEpoch, baseSequence: 0 };

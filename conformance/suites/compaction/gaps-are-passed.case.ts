@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { continuesAt, offsetsOf } from '../../testkit/records/fetches.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
@@ -16,18 +16,18 @@ export default defineCase({
   async run(context) {
     const { client, expect, axis, evidence, topicName } = context;
     const version = Number(axis.version);
-    const table = await Table.create(context, topicName());
+    const table = await CompactedTopic.create(context, topicName());
     for (let at = 0; at < 8; at++) await table.send(keyedRows(12, at % 2 === 0 ? 12 - at : 2, at));
     // Two segments too large to be merged, whose last batches will be replaced.
     for (const at of [0, 1]) {
       await table.send(keyedRows(40, 40, at, `only${at}-`));
       await table.send(keyedRows(8, 4, at, `replaced${at}-`));
     }
-    await table.close();
-    await table.cleaned('CMP-009', 'remaining offsets after the first round');
+    await table.closeSegment();
+    await table.expectCleaned('CMP-009', 'remaining offsets after the first round');
     for (const at of [0, 1]) await table.send(keyedRows(4, 4, 'again', `replaced${at}-`));
-    await table.close();
-    const remaining = offsetsOf({ batches: await table.cleaned('CMP-009') });
+    await table.closeSegment();
+    const remaining = offsetsOf({ batches: await table.expectCleaned('CMP-009') });
     const connection = await client.connect(await client.leaderOf(table.topic));
     const start = await offsetAt(client, table.topic, 0, 'earliest');
     const end = BigInt(table.sent.length);

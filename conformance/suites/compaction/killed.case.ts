@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { keyedRows, type Row, Table } from '../../testkit/records/compacted-topic.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { CompactedTopic, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 
 const kills = 3;
@@ -22,7 +22,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, random, topicName } = context;
     const configs = { 'flush.messages': '1', 'file.delete.delay.ms': '500' };
-    const table = await Table.create(context, topicName(), configs, segmentBytes);
+    const table = await CompactedTopic.create(context, topicName(), configs, segmentBytes);
     const expectKept = (batches: readonly ParsedBatch[], when: string): bigint[] => {
       table.expectWhole(batches, when);
       const offsets = batches.flatMap(({ records }) => records.map(({ offset }) => offset));
@@ -39,7 +39,7 @@ export default defineCase({
         const lasting = keyedRows(30, 29, kill, `${kill}.${at}-`);
         await table.send([...lasting, ...keyedRows(30, 3 + at, `${kill}.${at}`)].map(grown));
       }
-      await table.close();
+      await table.closeSegment();
       // The cleaner first reads the keys, and writes only then. A longer log takes it longer.
       await client.sleep(how === 'kill' ? 1_000 * kill + 500 + random(1_000) : 1_000);
       await cluster.restart(await client.leaderOf(table.topic), how);
@@ -47,7 +47,7 @@ export default defineCase({
       expectKept(await table.read(), how === 'kill' ? `after kill ${kill}` : 'after a clean stop');
       if (how === 'kill') evidence('kills');
     }
-    const end = (await client.listOffset(table.topic, 0, special.latest)).offset;
+    const end = (await client.listOffset(table.topic, 0, offsetSpec.latest)).offset;
     expect('CMP-010', end, 'log end offset').equals(BigInt(table.sent.length));
     const { length } = table.survivors;
     const remaining = expectKept(await table.readUntil((found) => found.length <= length), 'in the end');

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Codec } from '../../testkit/records/batches.ts';
 import { codecs } from '../../testkit/records/batches.ts';
-import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, type Row } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/larger-than-the-buffer',
@@ -14,7 +14,7 @@ export default defineCase({
 
   async run(context) {
     const { axis, evidence, random, topicName } = context;
-    const table = await Table.create(context, topicName(), {}, 65_536);
+    const table = await CompactedTopic.create(context, topicName(), {}, 65_536);
     for (let at = 0; at < 6; at++) {
       // Digits that no codec compresses below the size of the buffer.
       const digits = () => Array.from({ length: 2_000 }, () => random(36).toString(36)).join('');
@@ -22,7 +22,7 @@ export default defineCase({
       await table.send(rows, { codec: axis.codec as Codec });
       evidence('batches');
     }
-    await table.close();
-    table.expectWhole(await table.cleaned('CMP-014'), 'after cleaning large batches');
+    await table.closeSegment();
+    table.expectWhole(await table.expectCleaned('CMP-014'), 'after cleaning large batches');
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import type { Codec } from '../../testkit/records/batches.ts';
-import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, type Row } from '../../testkit/records/compacted-topic.ts';
 
 /** Smaller than every batch of the case. */
 const lowered = '1000';
@@ -18,18 +18,18 @@ export default defineCase({
 
   async run(context) {
     const { axis, evidence, random, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'cleanup.policy': 'delete' }, 65_536);
+    const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'delete' }, 65_536);
     for (let at = 0; at < 6; at++) {
       const digits = () => Array.from({ length: 1_000 }, () => random(36).toString(36)).join('');
       const rows = Array.from({ length: 12 }, (_, index): Row => [`k${(index * (at + 1)) % 7}`, digits()]);
       await table.send(rows, { codec: axis.codec as Codec });
       evidence('batches');
     }
-    await table.close();
+    await table.closeSegment();
     await setTopicConfigs(context, table.topic, {
       'max.message.bytes': lowered,
       'cleanup.policy': 'compact',
     });
-    table.expectWhole(await table.cleaned('CMP-014'), 'after cleaning batches above the limit');
+    table.expectWhole(await table.expectCleaned('CMP-014'), 'after cleaning batches above the limit');
   },
 });

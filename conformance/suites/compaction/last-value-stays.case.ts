@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'compaction/last-value-stays',
@@ -11,7 +11,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName());
+    const table = await CompactedTopic.create(context, topicName());
     for (let round = 1; round <= 3; round++) {
       for (let at = 0; at < 8; at++) await table.send(keyedRows(10, 7 + at, `${round}.${at}`));
       await table.send([
@@ -19,15 +19,15 @@ export default defineCase({
         [`k${round}`, null],
       ]);
       await table.send([[`gone${round}`, null]]);
-      await table.close();
+      await table.closeSegment();
       const end = BigInt(table.sent.length);
-      await table.cleaned('CMP-019', `remaining offsets after round ${round}`, `after round ${round}`);
+      await table.expectCleaned('CMP-019', `remaining offsets after round ${round}`, `after round ${round}`);
       const after = await client.fetch(table.topic, 0, end, { maxWaitMs: 0 });
       for (const field of ['highWatermark', 'lastStableOffset'] as const)
         expect('CMP-002', after[field], `${field} after round ${round}`).equals(end);
       const ends = [
-        await client.listOffset(table.topic, 0, special.earliest),
-        await client.listOffset(table.topic, 0, special.latest),
+        await client.listOffset(table.topic, 0, offsetSpec.earliest),
+        await client.listOffset(table.topic, 0, offsetSpec.latest),
       ];
       expect(
         'CMP-002',

@@ -2,7 +2,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
 import { filesOf } from '../../testkit/files/partition-directory.ts';
 import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { expectProducers } from '../../testkit/records/derived-state.ts';
 import { type Log, replayed, writeScript } from '../../testkit/records/log-scripts.ts';
 import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.ts';
@@ -64,14 +64,14 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, axis, topicName } = context;
-    const table = await Table.create(context, topicName(), {
+    const table = await CompactedTopic.create(context, topicName(), {
       'delete.retention.ms': String(axis.deleteRetentionMs),
     });
     const { topic } = table;
     const log = await writeScript(context, topic, script);
     for (let round = 0; round < rounds; round++) {
       await table.send(keyedRows(7, 7, round));
-      await table.close();
+      await table.closeSegment();
       await untilDirtyOffset(context, topic, 0, (offset) => offset === table.closedBelow);
     }
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { type BinaryRow, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { type BinaryRow, CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
@@ -19,7 +19,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const table = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
     const [lost, kept] = [
       await Writer.open(context, table, 'lost'),
       await Writer.open(context, table, 'kept'),
@@ -40,7 +40,7 @@ export default defineCase({
       // It begins after the other aborted transaction, and ends before it. In one segment, every cleaning
       // meets both.
       if (at === 0) await brief.send([['shared', 'brief']]);
-      await table.close();
+      await table.closeSegment();
     }
     await brief.end(false);
     await kept.end(true);
@@ -56,8 +56,8 @@ export default defineCase({
         ['replaced', when],
         ...(round === 2 ? likeMarkers('after') : []),
       ]);
-      await table.close();
-      const batches = await table.cleaned('CMP-006', `remaining offsets ${when}`);
+      await table.closeSegment();
+      const batches = await table.expectCleaned('CMP-006', `remaining offsets ${when}`);
       table.expectWhole(batches, when);
       for (const [name, { id }] of Object.entries({ kept, lost })) {
         const last = batches.findLast(({ producerId }) => producerId === id);

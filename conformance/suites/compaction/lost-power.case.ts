@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { powerLosses } from '../../driver/subject/operations.ts';
-import { dataOf, keyedRows, type Row, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows, type Row } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** A power loss takes whole blocks of 4 KiB, so the remaining records fill several. */
@@ -17,7 +17,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'flush.messages': '1' }, segmentBytes);
+    const table = await CompactedTopic.create(context, topicName(), { 'flush.messages': '1' }, segmentBytes);
     for (const how of powerLosses) {
       await table.cleanRound('CMP-019', keyedRows(30, 20, how, `${how}-`).map(grown), 'remaining offsets');
       const leader = await client.leaderOf(table.topic);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -15,10 +15,10 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const now = await wallClock(client);
     const configs = { 'min.cleanable.dirty.ratio': '1', 'max.compaction.lag.ms': String(hourMs) };
-    const young = await Table.create(context, topicName('young'), configs);
+    const young = await CompactedTopic.create(context, topicName('young'), configs);
     await young.send(keyedRows(20, 2, 'young'));
-    await young.close();
-    const old = await Table.create(context, topicName('old'), configs);
+    await young.closeSegment();
+    const old = await CompactedTopic.create(context, topicName('old'), configs);
     const at = (age: bigint) =>
       ['a', 'b', 'a', 'b'].map((key, n) => ({ key, value: `v${age}-${n}`, timestamp: now - age }));
     await old.sendRecords(at(3n * hourMs));
@@ -27,18 +27,18 @@ export default defineCase({
     // Only the time between the records makes the segment roll; without that the old records are never
     // cleaned.
     await old.sendRecords(at(0n));
-    await old.cleaned('CMP-012', 'remaining offsets of records that are older than the lag');
+    await old.expectCleaned('CMP-012', 'remaining offsets of records that are older than the lag');
     const cleanedOnce = old.survivingOffsets;
-    await old.close();
+    await old.closeSegment();
 
     // The old records are not in the first segment of this log. Its cleaning also shows that the cleaner has
     // run again.
-    const behind = await Table.create(context, topicName('behind'), configs);
+    const behind = await CompactedTopic.create(context, topicName('behind'), configs);
     await behind.sendRecords(at(0n));
-    await behind.close();
+    await behind.closeSegment();
     await behind.sendRecords(at(3n * hourMs));
-    await behind.close();
-    await behind.cleaned('CMP-012', 'remaining offsets if old records follow young ones');
+    await behind.closeSegment();
+    await behind.expectCleaned('CMP-012', 'remaining offsets if old records follow young ones');
     const found = recordOffsets(await old.read());
     expect('CMP-011', found, 'remaining offsets if only the clean part has old records').equals([
       ...cleanedOnce,

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { notYetCompacted, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, notYetCompacted, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 
 /**
  * The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it.
@@ -22,7 +22,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName(), notYetCompacted, 524_288);
+    const table = await CompactedTopic.create(context, topicName(), notYetCompacted, 524_288);
     const timestamp = await wallClock(client);
     for (const [value, step] of [
       ['first', 1],
@@ -34,7 +34,7 @@ export default defineCase({
         await table.sendRecords(records);
       }
     }
-    await table.close();
+    await table.closeSegment();
     await setTopicConfigs(context, table.topic, { 'cleanup.policy': 'compact' });
     const wanted = table.survivingOffsets;
     const batches = await table.readUntil((found) => found.length <= wanted.length);

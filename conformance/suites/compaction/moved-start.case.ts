@@ -4,7 +4,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 import { Writer } from './writer.ts';
 
@@ -18,7 +18,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName, untestable } = context;
-    const table = await Table.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
+    const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
     const writer = await Writer.open(context, table, 'lost');
     await table.cleanRound('CMP-019', keyedRows(20, 4, 'first'), 'remaining offsets before DeleteRecords');
 
@@ -35,14 +35,14 @@ export default defineCase({
     const { errorCode } = await deleteRecords(client, table.topic, start);
     if (errorCode !== NONE) untestable(`DeleteRecords returned ${errorText(errorCode)}`);
     // The cleaner sees the log while its start is in the active segment.
-    const other = await Table.create(context, topicName('other'));
+    const other = await CompactedTopic.create(context, topicName('other'));
     await other.cleanRound('CMP-019', keyedRows(20, 4, 'other'), 'remaining offsets of another topic');
 
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);
     for (const round of [1, 2]) {
       if (round === 2) await table.send([['k5', 'fourth']]);
-      await table.close();
+      await table.closeSegment();
       const wanted = fromStart(table.survivors);
       const found = fromStart(dataOf(await table.readUntil((all) => fromStart(all).length <= wanted.length)));
       const aborted = found.filter(({ offset }) => table.aborted.has(offset));

@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { keyedRows, recordOffsets, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import {
+  CompactedTopic,
+  keyedRows,
+  recordOffsets,
+  segmentBytes,
+} from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/old-last-goes',
@@ -15,8 +20,8 @@ export default defineCase({
 
   async run(context) {
     const { axis, client, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName());
-    const control = await Table.create(context, topicName('control'));
+    const table = await CompactedTopic.create(context, topicName());
+    const control = await CompactedTopic.create(context, topicName('control'));
     const timestamp = await wallClock(client);
     const specs = [
       { key: 'x', value: 'old', timestamp },
@@ -26,7 +31,7 @@ export default defineCase({
     const piece = plain(axis.magic === 0 ? 0 : 1, specs, 0n);
     table.sent.push(...seenIn([piece]));
     await plant(context, 'clean', new Map([[table.topic, bytesOf([piece])]]));
-    await table.close();
+    await table.closeSegment();
     // The table is dirtier than the control topic, so it is cleaned before the control topic's second round.
     for (let round = 0; round < 2; round++) {
       await control.cleanRound('CMP-030', keyedRows(20, 2, round), 'remaining offsets in the control topic');

@@ -2,7 +2,7 @@
  * Compacted topics whose first segment has messages of format 0 or 1, in every codec and timestamp type,
  * followed by records of format 2.
  *
- * Shape   `plantOldTables` creates one topic for each combination; its `Table` knows the old records too.
+ * Shape   `plantOldTables` creates one topic for each combination; its `CompactedTopic` knows the old records too.
  * Units   offsets and timestamps are bigint.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -10,7 +10,7 @@ import type { CaseContext } from '../../case.ts';
 import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import {
   type Format,
   type Message,
@@ -81,7 +81,7 @@ function pieceOf({ magic, codec, stamped }: Form, specs: readonly Message[], bas
 /** A topic with old messages of one format. */
 export interface OldTable {
   readonly form: Form;
-  readonly table: Table;
+  readonly table: CompactedTopic;
   /** In the order of the log, from offset 0. */
   readonly pieces: readonly Piece[];
 }
@@ -92,7 +92,7 @@ export async function plantOldTables(context: CaseContext): Promise<OldTable[]> 
   const planted: OldTable[] = [];
   for (const form of forms) {
     const suffix = `${form.magic}-${form.codec}${form.stamped === true ? '-stamped' : ''}`;
-    const table = await Table.create(context, context.topicName(suffix));
+    const table = await CompactedTopic.create(context, context.topicName(suffix));
     const pieces = setsAt(now).map((specs, at) => pieceOf(form, specs, BigInt(3 * at)));
     table.sent.push(...seenIn(pieces));
     planted.push({ form, table, pieces });
@@ -117,8 +117,8 @@ export const latestOf = (records: readonly Content[]): bigint =>
 /** Replaces the keys `x…`, closes the segment and expects that the old segment is cleaned. */
 export async function cleanedOld({ table }: OldTable, id: RequirementId): Promise<ParsedBatch[]> {
   await table.send(['x0', 'x1', 'x2'].map((key) => [key, 'new']));
-  await table.close();
-  const batches = await table.cleaned(id, `offsets that are left of ${table.topic}`);
+  await table.closeSegment();
+  const batches = await table.expectCleaned(id, `offsets that are left of ${table.topic}`);
   table.expectWhole(batches, `of ${table.topic}`);
   return batches;
 }

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, keyedRows, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows, segmentBytes } from '../../testkit/records/compacted-topic.ts';
 import type { Message } from '../../testkit/records/legacy-messages.ts';
 
 const retentionMs = 2_000;
@@ -36,7 +36,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const configs = { 'delete.retention.ms': String(retentionMs) };
-    const table = await Table.create(context, topicName(), configs);
+    const table = await CompactedTopic.create(context, topicName(), configs);
     const pieces = piecesAt(await wallClock(client));
     table.sent.push(...seenIn(pieces));
     const tombstones = table.sent.filter(({ value }) => value === null);
@@ -45,14 +45,14 @@ export default defineCase({
 
     // Nothing was cleaned before, so no segment shows that the tombstones were in the clean part for long.
     await table.send([['x', 'new'], ...keyedRows(20, 20, 'own', 'own')]);
-    await table.close();
+    await table.closeSegment();
     table.expectWhole(
-      await table.cleaned('CMP-026', 'offsets after the first cleaning'),
+      await table.expectCleaned('CMP-026', 'offsets after the first cleaning'),
       'of the old segment',
     );
 
     await table.send(keyedRows(20, 2, 'more'));
-    await table.close();
+    await table.closeSegment();
     const left = table.survivors.length - tombstones.length;
     const batches = await table.readUntil((found) => found.length <= left);
     const still = dataOf(batches).filter(({ value }) => value === null);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -25,12 +25,12 @@ export default defineCase({
     await requireWork(context, 'compaction');
     // min.compaction.lag.ms prevents that a log is cleaned before it is damaged.
     const late = { 'min.compaction.lag.ms': '5000' };
-    const bad = await Table.create(context, topicName('bad'), late);
-    const good = await Table.create(context, topicName('good'), late);
+    const bad = await CompactedTopic.create(context, topicName('bad'), late);
+    const good = await CompactedTopic.create(context, topicName('good'), late);
     for (let at = 0; at < 4; at++) await bad.send(keyedRows(20, 4, at));
     for (let at = 0; at < 4; at++) await good.send(keyedRows(20, 4, at));
-    await bad.close();
-    await good.close();
+    await bad.closeSegment();
+    await good.closeSegment();
     const first = `${bad.topic}-0/${'0'.repeat(20)}.log`;
     await cluster.restart(node, 'clean', async (disk) => {
       const bytes = (await disk.read(first)).slice();
@@ -41,7 +41,7 @@ export default defineCase({
     await untilServed(client, good.topic);
     const disk = cluster.disk(node);
     const before = await segmentsOf(disk, bad.topic);
-    await good.cleaned('CMP-022', 'remaining offsets of the valid log');
+    await good.expectCleaned('CMP-022', 'remaining offsets of the valid log');
     await good.cleanRound(
       'CMP-022',
       keyedRows(40, 2, 'more'),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { Writer } from './writer.ts';
 
 export default defineCase({
@@ -13,15 +13,15 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const table = await Table.create(context, topicName());
+    const table = await CompactedTopic.create(context, topicName());
     const writer = await Writer.open(context, table, 'open');
     await table.send([['a', 'committed'], ...keyedRows(9, 1, 'replaced')]);
     // This batch closes the first segment, so the first cleaning already meets the transaction.
     await writer.send([['a', table.filler(await wallClock(client)).value as string]]);
-    await table.close();
+    await table.closeSegment();
 
     // Another topic that was created later shows that the cleaner has run.
-    const control = await Table.create(context, topicName('control'));
+    const control = await CompactedTopic.create(context, topicName('control'));
     for (const round of [1, 2])
       await control.cleanRound('CMP-019', keyedRows(9, 1, round), 'remaining offsets in another topic');
     const isKept = dataOf(await table.read()).some(({ value }) => value === 'committed');

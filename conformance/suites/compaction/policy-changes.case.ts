@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/policy-changes',
@@ -13,7 +13,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'cleanup.policy': 'delete' });
+    const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'delete' });
     const change = async (policy: string): Promise<void> => {
       await setTopicConfigs(context, table.topic, { 'cleanup.policy': policy });
       evidence('changes');
@@ -24,9 +24,9 @@ export default defineCase({
       await table.send(keyedRows(15, 4, at));
       if (hasKeyless) await table.sendRecords([{ key: null, value: `nameless ${at}`, timestamp }]);
     }
-    await table.close();
+    await table.closeSegment();
     await change('compact');
-    let batches = await table.cleaned(
+    let batches = await table.expectCleaned(
       hasKeyless ? 'CMP-021' : 'CMP-015',
       'remaining offsets after the change to compact',
     );
@@ -34,12 +34,12 @@ export default defineCase({
 
     await change('delete');
     const before = table.survivors;
-    const control = await Table.create(context, topicName('control'));
+    const control = await CompactedTopic.create(context, topicName('control'));
     // When the cleaner has run on the other topic again, it has also seen the change.
     await control.cleanRound('CMP-015', keyedRows(20, 2, 'change'), 'remaining offsets in the control topic');
     const from = table.sent.length;
     for (let at = 0; at < 4; at++) await table.send(keyedRows(15, 2, `again${at}`));
-    await table.close();
+    await table.closeSegment();
     for (let round = 0; round < 2; round++) {
       await control.cleanRound('CMP-015', keyedRows(20, 2, round), 'remaining offsets in the control topic');
     }
@@ -48,7 +48,7 @@ export default defineCase({
     expect('CMP-015.2', offsets, 'offsets after the change back to delete', 'cleaned-log').equals(expected);
 
     await change('compact');
-    batches = await table.cleaned('CMP-015', 'remaining offsets after the second change to compact');
+    batches = await table.expectCleaned('CMP-015', 'remaining offsets after the second change to compact');
     table.expectWhole(batches, 'after the second change to compact');
   },
 });

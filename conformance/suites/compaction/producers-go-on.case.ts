@@ -20,7 +20,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, axis, evidence } = context;
     const { table, baseOffset: base, produce } = await replacedProducer(context);
-    await table.cleaned('CMP-007');
+    await table.expectCleaned('CMP-007');
 
     if (axis.how !== 'none') {
       const leader = await client.leaderOf(table.topic);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { keyedRows, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, segmentBytes } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/put-together',
@@ -12,11 +12,11 @@ export default defineCase({
 
   async run(context) {
     const { cluster, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName());
+    const table = await CompactedTopic.create(context, topicName());
     for (let round = 1; round <= 4; round++) {
       for (let at = 0; at < 8; at++) await table.send(keyedRows(40, 3, `${round}.${at}`, `r${at % 2}-`));
-      await table.close();
-      const batches = await table.cleaned('CMP-023', `remaining offsets after round ${round}`);
+      await table.closeSegment();
+      const batches = await table.expectCleaned('CMP-023', `remaining offsets after round ${round}`);
       table.expectWhole(batches, `after round ${round}`);
       evidence('rounds');
     }

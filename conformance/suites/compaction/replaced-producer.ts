@@ -2,14 +2,14 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows } from '../../testkit/records/compacted-topic.ts';
 
 /**
  * An idempotent producer whose two batches of three records were replaced by newer records in a closed
  * segment.
  */
 interface ReplacedProducer {
-  readonly table: Table;
+  readonly table: CompactedTopic;
   readonly producerId: bigint;
   readonly producerEpoch: number;
   readonly timestamp: bigint;
@@ -21,7 +21,7 @@ interface ReplacedProducer {
 
 export async function replacedProducer(context: CaseContext): Promise<ReplacedProducer> {
   const { client, topicName } = context;
-  const table = await Table.create(context, topicName());
+  const table = await CompactedTopic.create(context, topicName());
   const { producerId, producerEpoch } = await client.initProducerId();
   const timestamp = await wallClock(client);
   const header = (baseSequence: number) => ({ producerId, producerEpoch, baseSequence });
@@ -29,7 +29,7 @@ export async function replacedProducer(context: CaseContext): Promise<ReplacedPr
   await table.sendRecords(records, header(0));
   const baseOffset = await table.sendRecords(records, header(3));
   await table.send(keyedRows(30, 3, 'other'));
-  await table.close();
+  await table.closeSegment();
   const produce = (baseSequence: number) =>
     client.produce(table.topic, 0, batch(records, header(baseSequence)));
   return { table, producerId, producerEpoch, timestamp, baseOffset, produce };

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, segmentBytes } from '../../testkit/records/compacted-topic.ts';
 import { expectFoundByTime } from './found-by-time.ts';
 
 /**
@@ -37,7 +37,7 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await Table.create(context, context.topicName(), {}, segmentBytes, {
+    const table = await CompactedTopic.create(context, context.topicName(), {}, segmentBytes, {
       optionalConfigs: { 'index.interval.bytes': '1' },
     });
     const first = (await wallClock(context.client)) + aheadMs;
@@ -51,14 +51,14 @@ export default defineCase({
           timestamp: timeOf(step),
         })),
       );
-      if (at === 3) await table.close(first);
+      if (at === 3) await table.closeSegment(first);
     }
     for (const [round, replaced] of replacedInRounds.entries()) {
       const [last, when] = [21 + round, `after round ${round + 1}`];
       const timestamp = timeOf(last);
       await table.sendRecords(replaced.map((step) => ({ key: `k${step}`, value: 'second', timestamp })));
-      await table.close(timestamp);
-      await table.cleaned('CMP-019', `remaining offsets ${when}`);
+      await table.closeSegment(timestamp);
+      await table.expectCleaned('CMP-019', `remaining offsets ${when}`);
       await context.eachExample(sequence(0, last + 1), async (step) => {
         await expectFoundByTime(
           context,

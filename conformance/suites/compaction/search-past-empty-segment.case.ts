@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import { expectFoundByTime } from './found-by-time.ts';
 
 export default defineCase({
@@ -10,15 +10,15 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await Table.create(context, context.topicName());
+    const table = await CompactedTopic.create(context, context.topicName());
     const first = (await wallClock(context.client)) - 60_000n;
     // The records that close a segment have one key, and fill a segment each: the second replaces the first.
     await table.sendRecords([{ key: 'a', value: 'before', timestamp: first }]);
-    await table.close(first);
+    await table.closeSegment(first);
     await table.sendRecords([{ key: 'b', value: 'after', timestamp: first + 10n }]);
-    await table.close(first + 10n);
-    await table.close(first + 10n);
-    await table.cleaned('CMP-019');
+    await table.closeSegment(first + 10n);
+    await table.closeSegment(first + 10n);
+    await table.expectCleaned('CMP-019');
     await expectFoundByTime(context, table, first + 5n, 'a time after the removed segment');
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
-import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
@@ -13,7 +13,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const table = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
     const [one, other] = [
       await Writer.open(context, table, 'one'),
       await Writer.open(context, table, 'other'),

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 
 /** Around the ends of the blocks of common hash functions. */
 const lengths = [1, 2, 3, 4, 5, 55, 56, 63, 64, 65, 128, 135];
@@ -25,7 +25,7 @@ export default defineCase({
 
   async run(context) {
     const timestamp = await wallClock(context.client);
-    const table = await Table.create(context, context.topicName(), {}, 65_536);
+    const table = await CompactedTopic.create(context, context.topicName(), {}, 65_536);
     const send = async (some: readonly string[], value: string) =>
       await table.sendRecords(
         some.map((key) => ({ key: Buffer.from(key, 'latin1'), value, timestamp })),
@@ -37,7 +37,7 @@ export default defineCase({
       await send(keys, 'first');
       await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');
     }
-    await table.close();
-    await table.cleaned('CMP-019', 'remaining offsets', 'after cleaning');
+    await table.closeSegment();
+    await table.expectCleaned('CMP-019', 'remaining offsets', 'after cleaning');
   },
 });

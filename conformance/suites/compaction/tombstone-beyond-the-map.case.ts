@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, keyedRows, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
 
 /** The offset map holds about 450 of them. */
 const keys = 3_000;
@@ -12,7 +12,12 @@ export default defineCase({
   config: { 'log.cleaner.dedupe.buffer.size': '1100000', 'log.cleaner.io.buffer.load.factor': '0.01' },
 
   async run(context) {
-    const table = await Table.create(context, context.topicName(), { 'delete.retention.ms': '0' }, 524_288);
+    const table = await CompactedTopic.create(
+      context,
+      context.topicName(),
+      { 'delete.retention.ms': '0' },
+      524_288,
+    );
     await table.send([['deleted', 'value']]);
     await table.send(keyedRows(keys, keys, 'first'));
     await table.send([['deleted', null]]);
@@ -21,7 +26,7 @@ export default defineCase({
       ['last', 'replaced'],
       ['last', 'current'],
     ]);
-    await table.close();
+    await table.closeSegment();
 
     const batches = await table.readUntil((found) => found.every(({ value }) => value !== 'replaced'));
     const values = dataOf(batches)

@@ -2,12 +2,12 @@ import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
+  CompactedTopic,
   dataOf,
   earlyTombstones,
   keyedRows,
   type Row,
   recordOffsets,
-  Table,
 } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { deleteHorizonMs } from '../../wire/batch.ts';
@@ -34,7 +34,9 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     // Long enough for a second cleaning while the tombstones have to stay.
     const retentionMs = Math.max(leastRetentionMs, 3 * (cluster.waits.compactionMs ?? 0));
-    const table = await Table.create(context, topicName(), { 'delete.retention.ms': String(retentionMs) });
+    const table = await CompactedTopic.create(context, topicName(), {
+      'delete.retention.ms': String(retentionMs),
+    });
     const deleted = Array.from({ length: 6 }, (_, at): Row => [`gone${at}`, null]);
     await table.send(deleted.map(([key]) => [key, 'here']));
     await table.send([...deleted.slice(0, 3), ['kept', 'yes'], ['empty', ''], ['replaced', 'first']]);
@@ -42,8 +44,8 @@ export default defineCase({
     const timestamp = (await wallClock(client)) - BigInt(2 * retentionMs);
     await table.sendRecords(deleted.slice(3).map(([key, value]) => ({ key, value, timestamp })));
     const began = await wallClock(client);
-    await table.close();
-    let batches = await table.cleaned('CMP-004', 'remaining offsets, including tombstones');
+    await table.closeSegment();
+    let batches = await table.expectCleaned('CMP-004', 'remaining offsets, including tombstones');
     const first = horizons(batches);
     expect('CMP-004', first.size, 'tombstones after the first cleaning', { consequence: 'records' })
       .atLeast(6)
@@ -67,7 +69,7 @@ export default defineCase({
     for (let round = 0; round < 2; round++) {
       // A batch that has a delete horizon loses a record.
       await table.send([...keyedRows(20, 2, round), ['replaced', 'again']]);
-      await table.close();
+      await table.closeSegment();
       const expected = table.survivingOffsets;
       batches = await table.readUntil((found) => found.length <= expected.length);
       const now = BigInt(Math.ceil((await client.now()).wallMs));
@@ -94,7 +96,7 @@ export default defineCase({
       { timeoutMs: 2 * retentionMs + 60_000, intervalMs: 200 },
     );
     await table.send(keyedRows(20, 2, 'after'));
-    await table.close();
+    await table.closeSegment();
     batches = await table.readUntil((found) => found.every(({ value }) => value !== null));
     const tombstones = dataOf(batches).filter(({ value }) => value === null);
     expect('CMP-033', tombstones, 'tombstones after delete.retention.ms').equals([]);

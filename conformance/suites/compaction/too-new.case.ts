@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -13,7 +13,9 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const aged = await Table.create(context, topicName('aged'), { 'min.compaction.lag.ms': String(hourMs) });
+    const aged = await CompactedTopic.create(context, topicName('aged'), {
+      'min.compaction.lag.ms': String(hourMs),
+    });
     const now = await wallClock(client);
     const old = (key: string, at: number) => ({
       key,
@@ -21,7 +23,7 @@ export default defineCase({
       timestamp: now - 3n * hourMs + BigInt(at),
     });
     for (let at = 0; at < 8; at++) await aged.sendRecords([old('a', at), old('b', at)]);
-    await aged.close(now - 2n * hourMs);
+    await aged.closeSegment(now - 2n * hourMs);
     const young = BigInt(aged.sent.length);
     // A young record ends the part that may be cleaned; closed segments after it are not cleaned.
     for (let at = 0; at < 4; at++)
@@ -29,10 +31,10 @@ export default defineCase({
         ['a', 'young'.padEnd(1_500, 'y')],
         ['b', `young-${at}`],
       ]);
-    await aged.close();
+    await aged.closeSegment();
 
     // Another topic that was created later shows that the cleaner has run.
-    const control = await Table.create(context, topicName('control'));
+    const control = await CompactedTopic.create(context, topicName('control'));
     for (let round = 0; round < 2; round++) {
       await control.cleanRound(
         'CMP-003',
@@ -60,7 +62,7 @@ export default defineCase({
         'lost-records',
       ).atLeast(1);
     }
-    const active = await Table.create(context, topicName('active'));
+    const active = await CompactedTopic.create(context, topicName('active'));
     await active.send(keyedRows(20, 2, 'active'));
     await control.cleanRound('CMP-003', keyedRows(30, 3, 'again'), 'remaining offsets in the control topic');
     const all = recordOffsets(await active.read());

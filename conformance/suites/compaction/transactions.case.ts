@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { Writer } from './writer.ts';
@@ -18,7 +18,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const table = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
     const [kept, lost, open] = [
       await Writer.open(context, table, 'kept'),
       await Writer.open(context, table, 'lost'),
@@ -57,7 +57,7 @@ export default defineCase({
     const undecided = await open.put('a3', 'open');
     for (let at = 0; at < 3; at++) await open.put(`a${at}`, `open${at}`);
     await table.send(keyedRows(40, 4, 'behind', 'a'));
-    await table.close();
+    await table.closeSegment();
 
     // Only records below the open transaction are cleaned.
     const end = table.closedBelow;

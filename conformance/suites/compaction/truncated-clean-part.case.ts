@@ -2,7 +2,13 @@ import { defineCase } from '../../case.ts';
 import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content } from '../../testkit/records/batches.ts';
-import { dataOf, keyedRows, type Row, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import {
+  CompactedTopic,
+  dataOf,
+  keyedRows,
+  type Row,
+  segmentBytes,
+} from '../../testkit/records/compacted-topic.ts';
 
 const rows = 10;
 
@@ -21,7 +27,9 @@ export default defineCase({
     const [, cleaned, stale] = cluster.nodes as [number, number, number];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
-    const table = await Table.create(context, topic, configs, segmentBytes, { replicas: [cleaned, stale] });
+    const table = await CompactedTopic.create(context, topic, configs, segmentBytes, {
+      replicas: [cleaned, stale],
+    });
     const write = async (...batches: readonly (readonly Row[])[]): Promise<void> => {
       const timestamp = await wallClock(client);
       for (const each of batches)

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import {
   anyTime,
   lookUpEachRow,
@@ -30,15 +30,15 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await Table.create(context, context.topicName(), {}, roomForAnyRow, {
+    const table = await CompactedTopic.create(context, context.topicName(), {}, roomForAnyRow, {
       optionalConfigs: anyTime,
     });
     const rows = await storeUnusual(context, table.topic, toBeRewritten);
     table.sent.push(...rows.flat());
     await table.send([['replaced', 'last']]);
-    await table.close();
+    await table.closeSegment();
 
-    await table.cleaned('CMP-019', 'remaining offsets', 'after cleaning');
+    await table.expectCleaned('CMP-019', 'remaining offsets', 'after cleaning');
     await lookUpEachRow(
       context,
       table.topic,

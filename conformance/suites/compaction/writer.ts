@@ -1,22 +1,22 @@
 import type { CaseContext } from '../../case.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import type { Row, Table } from '../../testkit/records/compacted-topic.ts';
+import type { CompactedTopic, Row } from '../../testkit/records/compacted-topic.ts';
 
 /** A transactional producer that writes rows of a table. */
 export class Writer {
   readonly #context: CaseContext;
-  readonly #table: Table;
+  readonly #table: CompactedTopic;
   readonly #txn: TxnWriter;
   readonly #offsets: bigint[] = [];
 
-  private constructor(context: CaseContext, table: Table, txn: TxnWriter) {
+  private constructor(context: CaseContext, table: CompactedTopic, txn: TxnWriter) {
     this.#context = context;
     this.#table = table;
     this.#txn = txn;
   }
 
-  static async open(context: CaseContext, table: Table, name: string): Promise<Writer> {
+  static async open(context: CaseContext, table: CompactedTopic, name: string): Promise<Writer> {
     return new Writer(context, table, await TxnWriter.open(context, table.topic, name));
   }
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { keyedRows, recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, keyedRows, recordOffsets } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -12,19 +12,21 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const table = await Table.create(context, topicName(), { 'min.compaction.lag.ms': String(hourMs) });
+    const table = await CompactedTopic.create(context, topicName(), {
+      'min.compaction.lag.ms': String(hourMs),
+    });
     const now = await wallClock(client);
     const old = now - 3n * hourMs;
     const segment = async (timestamps: readonly bigint[]): Promise<bigint> => {
       const first = table.sent.length;
       for (const timestamp of timestamps)
         await table.sendRecords([{ key: 'k', value: `${table.sent.length}`, timestamp }]);
-      await table.close(old);
+      await table.closeSegment(old);
       return table.sent[first]!.offset;
     };
     for (const round of [1, 2]) {
       await segment([old, old]);
-      await table.cleaned('CMP-019', `remaining offsets of old records after round ${round}`);
+      await table.expectCleaned('CMP-019', `remaining offsets of old records after round ${round}`);
     }
     await segment([old, old]);
     // This record has its own key, because a broker may begin another segment after it.
@@ -34,7 +36,7 @@ export default defineCase({
     table.closedBelow = young;
 
     // Another topic shows that the cleaner has run.
-    const control = await Table.create(context, topicName('control'));
+    const control = await CompactedTopic.create(context, topicName('control'));
     for (const round of [1, 2]) {
       await control.cleanRound(
         'CMP-019',

@@ -6,7 +6,7 @@ import type { Cluster } from '../../driver/subject/cluster.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
@@ -78,12 +78,12 @@ export default defineCase({
     await producer.end(true);
 
     // With retention, the other background tasks have begun too.
-    const old = await Table.create(context, topicName('old'), {
+    const old = await CompactedTopic.create(context, topicName('old'), {
       'cleanup.policy': 'delete',
       'retention.ms': '1',
     });
-    await old.close();
-    await old.close();
+    await old.closeSegment();
+    await old.closeSegment();
     const logStart = await client.eventually(
       async () => await earliest(context, old.topic),
       (offset) => offset > 0n,

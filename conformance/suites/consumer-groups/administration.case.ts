@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import {
   consumerApis,
   consumersSince,

@@ -1,5 +1,5 @@
 /** Subscriptions and assignments of one topic, as consumers with the classic protocol write them. */
-import { bytes } from '../../testkit/groups/classic-member.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 
 const int16 = (value: number): number[] => [(value >> 8) & 0xff, value & 0xff];
 const int32 = (value: number): number[] => [...int16(value >> 16), ...int16(value)];

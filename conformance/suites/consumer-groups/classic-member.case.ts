@@ -1,13 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import {
-  findGroup,
-  type Group,
-  groupApis,
-  type Member,
-  type MemberOptions,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { commit } from '../../testkit/groups/committed-offsets.ts';
 import {
   beatUntil,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { Consumer, consumerApis, consumersSince, memberId } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({

@@ -1,6 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { findGroup, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,

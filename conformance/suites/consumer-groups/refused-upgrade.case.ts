@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { bytes, subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,

@@ -1,12 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import {
-  findGroup,
-  groupApis,
-  type Member,
-  type MemberOptions,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,

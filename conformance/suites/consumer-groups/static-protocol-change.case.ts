@@ -1,6 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { findGroup, groupApis, type Member, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { findGroup, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   consumerApis,
   consumersSince,

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { versionOf } from '../../testkit/cluster/internal-topics.ts';
-import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import {
   type Consumer,
   consumerApis,

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
+import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { openSession, sessionBody } from '../../testkit/records/fetch-session.ts';
@@ -43,7 +43,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const join = async (): Promise<PlayedBroker> => await joinCluster(context, { rack: rackId });
+    const join = async (): Promise<JoinedBroker> => await joinCluster(context, { rack: rackId });
     const followers = [await join(), await join()];
     await createOn(context, topic, [node, ...followers.map(({ id }) => id)]);
     // The log of a follower ends between two batches.

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 
 const rebalanceTimeoutMs = 4_000;
 

@@ -1,13 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import {
-  findGroup,
-  groupApis,
-  type Member,
-  subscription,
-  text,
-  watchCoordinator,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, watchCoordinator } from '../../testkit/groups/classic-group.ts';
+import { type Member, text } from '../../testkit/groups/classic-member.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 

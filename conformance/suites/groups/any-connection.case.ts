@@ -3,12 +3,8 @@ import { defineCase } from '../../case.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import {
-  findGroup,
-  groupApis,
-  type Member,
-  rejoinIfGroupDeleted,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
 
 /** A proxy that chooses among three nodes by chance sends so many connections to more than one. */
 const connections = 8;

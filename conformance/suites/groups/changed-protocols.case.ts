@@ -1,13 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import {
-  findGroup,
-  groupApis,
-  type Member,
-  type MemberOptions,
-  rejoinIfGroupDeleted,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
 
 /** Each protocol has other metadata: a topic of its name. */
 const supporting = (...names: readonly string[]): MemberOptions => ({

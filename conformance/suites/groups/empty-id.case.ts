@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({

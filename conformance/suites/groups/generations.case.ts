@@ -2,7 +2,9 @@ import { REBALANCE_IN_PROGRESS } from '../../../spec/protocol/generated/error-co
 import { defineCase } from '../../case.ts';
 import { sideIssue } from '../../driver/checks/meaning.ts';
 import { timeToArriveMs } from '../../testkit/cluster/waiting-requests.ts';
-import { bytes, findGroup, groupApis, subscription, text } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { text } from '../../testkit/groups/classic-member.ts';
+import { bytes, subscription } from '../../testkit/groups/classic-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({

@@ -1,14 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
-import {
-  findGroup,
-  type Group,
-  groupApis,
-  type Member,
-  type MemberOptions,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
 import { shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };

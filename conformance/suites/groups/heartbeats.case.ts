@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest, unexpected } from '../../driver/endings.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 
 export default defineCase({
   id: 'groups/heartbeats',

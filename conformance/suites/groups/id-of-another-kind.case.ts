@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { invalidRequest } from '../../driver/endings.ts';
-import { admittedAtOnce, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { admittedAtOnce } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/id-of-another-kind',

@@ -5,7 +5,7 @@ import { endAfterTimeout, preparation } from '../../driver/waits.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { elsewhere } from '../../testkit/cluster/coordinator.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
 import {

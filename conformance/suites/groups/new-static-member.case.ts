@@ -1,7 +1,8 @@
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { findGroup, groupApis, responseTimeoutMs } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { responseTimeoutMs } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/new-static-member',

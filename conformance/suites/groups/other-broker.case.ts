@@ -7,13 +7,9 @@ import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import {
-  findGroup,
-  groupApis,
-  type Member,
-  subscription,
-  watchCoordinator,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, watchCoordinator } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 

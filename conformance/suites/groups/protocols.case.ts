@@ -1,10 +1,6 @@
 import { defineCase } from '../../case.ts';
-import {
-  findGroup,
-  groupApis,
-  type MemberOptions,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
 
 const metadata = subscription('ktck');
 const supporting = (...names: readonly string[]): MemberOptions => ({

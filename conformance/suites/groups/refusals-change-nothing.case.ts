@@ -1,13 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import {
-  bytes,
-  findGroup,
-  type Group,
-  groupApis,
-  type MemberOptions,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
+import { bytes, type MemberOptions } from '../../testkit/groups/classic-requests.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 const nobody = 'ktck-nobody';

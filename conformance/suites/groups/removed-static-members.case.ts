@@ -2,7 +2,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 /** Prepares a stable group of two static members, and the LeaveGroup requests that it must refuse. */

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 
 /** Long enough for a request to arrive before one on another connection. */
 const arrivalMs = 500;

@@ -1,7 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
-import { bytes, findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { type Member, text } from '../../testkit/groups/classic-member.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 
 /** A broker may never answer the request that it has read first. */
 const pollMs = 500;

@@ -3,7 +3,9 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { bytes, findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { type Member, text } from '../../testkit/groups/classic-member.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import type { Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { partitionState, untilAllInSync } from '../../testkit/cluster/replicas.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 
 const topic = '__consumer_offsets';
 

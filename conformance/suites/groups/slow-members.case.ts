@@ -2,7 +2,8 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
-import { findGroup, type Group, groupApis, type Member } from '../../testkit/groups/classic-member.ts';
+import { findGroup, type Group, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
 
 const times = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 4_000 };
 

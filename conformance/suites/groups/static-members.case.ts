@@ -1,12 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { expectRefusals, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import {
-  findGroup,
-  groupApis,
-  type Member,
-  type MemberOptions,
-  text,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { type Member, text } from '../../testkit/groups/classic-member.ts';
+import type { MemberOptions } from '../../testkit/groups/classic-requests.ts';
 
 const rebalanceTimeoutMs = 10_000;
 const instance = (index: number): MemberOptions => ({ instanceId: `i${index}`, rebalanceTimeoutMs });

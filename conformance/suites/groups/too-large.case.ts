@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import { commit, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { limitedRecords, tooManyBytes } from '../../testkit/groups/record-limit.ts';
 

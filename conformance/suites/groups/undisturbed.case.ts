@@ -1,5 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { findGroup, groupApis, type Member } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
 import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 const short = { sessionTimeoutMs: shortSessionMs, rebalanceTimeoutMs: shortSessionMs };

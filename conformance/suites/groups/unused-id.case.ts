@@ -1,5 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { admittedAtOnce, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { admittedAtOnce } from '../../testkit/groups/classic-member.ts';
+import { subscription } from '../../testkit/groups/classic-requests.ts';
 
 export default defineCase({
   id: 'groups/unused-id',

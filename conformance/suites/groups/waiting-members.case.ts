@@ -1,5 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { text } from '../../testkit/groups/classic-member.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 export default defineCase({

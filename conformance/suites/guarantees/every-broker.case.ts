@@ -2,9 +2,9 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { isInSync, isListed, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
-import { TopicChanges } from './topic-changes.ts';
 
 async function expectGone(
   { expect, eachRequiredExample }: CaseContext,

@@ -6,7 +6,7 @@ import { aTopic } from '../../testkit/admin/topics.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
-import { TopicChanges } from './topic-changes.ts';
+import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 
 /** Longer than a controller needs to notice that it has lost the others. */
 const timeoutMs = 5_000;

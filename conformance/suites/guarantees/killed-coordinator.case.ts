@@ -5,7 +5,8 @@ import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
-import { findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { type Member, text } from '../../testkit/groups/classic-member.ts';
 import { Commits, commitApis, commitRequest, offsetsOf } from '../../testkit/groups/commits.ts';
 
 const partitions = 3;

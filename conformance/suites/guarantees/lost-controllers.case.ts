@@ -5,8 +5,8 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { topicApis } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
+import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 import { loseAll } from './minority.ts';
-import { TopicChanges } from './topic-changes.ts';
 
 /** By this time the stale controller is ahead of the next one in asking for votes. */
 const headStartMs = 1_000;

@@ -5,7 +5,8 @@ import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
-import { findGroup, groupApis, Member } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { Member } from '../../testkit/groups/classic-member.ts';
 import { Commits, commitApis } from '../../testkit/groups/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
 

@@ -3,8 +3,8 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { TopicChanges } from '../../testkit/cluster/topic-changes.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
-import { TopicChanges } from './topic-changes.ts';
 
 export default defineCase({
   id: 'guarantees/paused-controller',

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { lookUp, type Stored, storeTimes } from './stored.ts';
 
 /**
@@ -38,7 +38,7 @@ export default defineCase({
       );
       await client.waitFor(
         promised('DRC-001', `the log start offset ${start}`),
-        () => client.listOffset(place.topic, 0, special.earliest),
+        () => client.listOffset(place.topic, 0, offsetSpec.earliest),
         ({ offset }) => offset === start,
       );
       await eachExample(times, async (time) => {

@@ -4,7 +4,7 @@ import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { expectFound, lookUp, type Place, type Stored, storeTimes } from './stored.ts';
 
@@ -57,7 +57,7 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
   const newest = stored.find(({ timestamp }) => stored.every((other) => other.timestamp <= timestamp));
   await independently(context, async () => {
     if (!context.canCheck({ ListOffsets: 7 }, 'LOF-005')) return;
-    const { errorCode, offset, timestamp } = await lookUp(client, one, special.largest);
+    const { errorCode, offset, timestamp } = await lookUp(client, one, offsetSpec.largest);
     expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
       'error',
       'offset',

@@ -6,7 +6,7 @@ import type { Client } from '../../driver/client/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 
 /** The results of Fetch by offset and of ListOffsets by time. */
@@ -55,7 +55,7 @@ export async function answersOf(
     time + 1n,
   ]);
   const range = client.versions('ListOffsets');
-  if (range && range.max >= 7) times.push(special.largest);
+  if (range && range.max >= 7) times.push(offsetSpec.largest);
   const byTime: [bigint, bigint][] = [];
   for (const time of times) {
     const { offset, timestamp } = await client.listOffset(topic, partition, time);

@@ -4,7 +4,7 @@ import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
-import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
+import { firstAtOrAfter, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { fillUnevenly } from './answers.ts';
 
@@ -55,7 +55,7 @@ async function expectLookups(
   const largest = timestamps.reduce((max, one) => (one > max ? one : max), -1n);
   const first = firstAtOrAfter(timestamps, largest);
   const what = 'offset and timestamp for the largest timestamp';
-  expect('LOF-005.1', await found(special.largest), what, ['offset', 'time']).equals([
+  expect('LOF-005.1', await found(offsetSpec.largest), what, ['offset', 'time']).equals([
     first.offset,
     first.timestamp,
   ]);

@@ -10,7 +10,7 @@ import { partitionState, readUpTo, untilInSync, valuesOf } from '../../testkit/c
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'isr/below-minimum',
@@ -67,7 +67,7 @@ export default defineCase({
     ).isError('NONE');
     expect('ISR-021.1', accepted.baseOffset, 'base offset after the refused record').equals(endOffset);
     expect('ISR-005', await highWatermark(), 'high watermark below min.insync.replicas').equals(2n);
-    const latest = await client.listOffset(topic, 0, special.latest);
+    const latest = await client.listOffset(topic, 0, offsetSpec.latest);
     const isSameEpoch = leaderEpoch >= 0 && (await partitionState(client, topic)).leaderEpoch === leaderEpoch;
     expect('LOF-016', latest.errorCode, 'error code of ListOffsets after the ISR has shrunk').isOneOfErrors(
       isSameEpoch ? ['NONE'] : ['NONE', 'OFFSET_NOT_AVAILABLE', 'LEADER_NOT_AVAILABLE'],

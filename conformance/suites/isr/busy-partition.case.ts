@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

@@ -11,7 +11,7 @@ import { followerFetchMs, type Roles, rolesOf, whilePaused } from '../../testkit
 import { servesAsFollower } from '../../testkit/cluster/replica-reads.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { logStartOf } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { responseIfAny } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
@@ -109,7 +109,7 @@ async function errorsOfLatest(
   topic: string,
 ): Promise<Record<'v5' | 'v4', Seen<{ code: number }>>> {
   const errorOf = async (version: number) => ({
-    code: (await client.listOffset(topic, 0, special.latest, { version })).errorCode,
+    code: (await client.listOffset(topic, 0, offsetSpec.latest, { version })).errorCode,
     after: recentExchanges(),
   });
   return {
@@ -168,7 +168,7 @@ export default defineCase({
     expectRefused(context, seen.first, 'after an election', ['FENCED_LEADER_EPOCH']);
     expectRefused(context, seen.second, 'after a reassignment', gone);
     const known = await client.eventually(
-      async () => await client.listOffset(elected, 0, special.latest),
+      async () => await client.listOffset(elected, 0, offsetSpec.latest),
       ({ errorCode }) => errorCode === NONE,
     );
     if (!showsRecord && known.offset === 1n) untestable('the next leader had not copied the second record');

@@ -9,7 +9,7 @@ import { partitionState, untilLeader, untilLogStart } from '../../testkit/cluste
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 
 const axes = { event: ['elected', 'reassigned'] };

@@ -3,7 +3,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 /** Sends both topics in one request, in both orders, and returns the error codes in the order of `names`. */

@@ -16,7 +16,7 @@ import { deleteAtLeader, untilInSync, valuesOf } from '../../testkit/cluster/rep
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import {
   aBatch,
@@ -88,7 +88,7 @@ async function readsOf({ client }: CaseContext, topic: string, newest: bigint) {
     above: await fetch(highWatermark + 1n),
     atEnd: await fetch(logEndOffset),
     behind: await fetch(logEndOffset + 1n),
-    latest: [await listed(special.latest, 0), await listed(special.latest, 1)],
+    latest: [await listed(offsetSpec.latest, 0), await listed(offsetSpec.latest, 1)],
     byTime: await listed(newest, 0),
   };
 }
@@ -186,7 +186,7 @@ export default defineCase({
             )
           : undefined,
         all: canDelete ? await deleteAtLeader(client, topic, -1n, timeoutMs) : undefined,
-        start: (await client.listOffset(topic, 0, special.earliest)).offset,
+        start: (await client.listOffset(topic, 0, offsetSpec.earliest)).offset,
         afterRefusal: await afterRefusedFetch(context, topic, replicas),
       };
     });

@@ -8,7 +8,7 @@ import { deleteAtLeader, untilLogStart } from '../../testkit/cluster/replicas.ts
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
+import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -29,7 +29,7 @@ export default defineCase({
     const slow = await joinCluster(context);
     await createOn(context, topic, [node, quick.id, slow.id]);
     await storeAtLeader(client, topic, 5);
-    const reportStart = async (follower: PlayedBroker, logStartOffset: bigint) =>
+    const reportStart = async (follower: JoinedBroker, logStartOffset: bigint) =>
       await fetchAsFollower(context, follower, { node, topic, offset: 5n, logStartOffset });
     for (const follower of [quick, slow]) await reportStart(follower, 0n);
 

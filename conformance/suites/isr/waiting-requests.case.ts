@@ -8,7 +8,7 @@ import { holdBack, lagTimeOf, rolesOf } from '../../testkit/cluster/held-followe
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
+import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -17,7 +17,7 @@ import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 const waitMs = 60_000;
 const shortWaitMs = 3_000;
 
-type Event = (context: CaseContext, topic: string, follower: PlayedBroker) => Promise<unknown>;
+type Event = (context: CaseContext, topic: string, follower: JoinedBroker) => Promise<unknown>;
 
 /** What happens while the request waits for the follower, and the errors that may follow. */
 const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {

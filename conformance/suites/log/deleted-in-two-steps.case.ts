@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { filesOf } from '../../testkit/files/partition-directory.ts';
-import { afterRetention, createSegmented, dayMs, produceAged } from '../../testkit/records/retention.ts';
+import { afterRetention, createForRetention, dayMs, produceAged } from '../../testkit/records/retention.ts';
 
 const [soonMs, lateMs] = ['1000', '3600000'];
 
@@ -22,7 +22,7 @@ export default defineCase({
       ['soon', soonMs],
     ] as const) {
       const configs = { 'retention.ms': String(dayMs), 'file.delete.delay.ms': delayMs };
-      await createSegmented(context, topicName(name), configs);
+      await createForRetention(context, topicName(name), configs);
       await produceAged(context, topicName(name), [2n * dayMs, 2n * dayMs, 0n]);
     }
     await afterRetention(context);

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 /**
@@ -43,7 +43,7 @@ export default defineCase({
     for (const name of names) await client.deleteTopic(name);
     await context.eachRequiredExample(names, async (name) => {
       const { errorCode } = await client.eventually(
-        () => client.listOffset(name, 0, special.latest),
+        () => client.listOffset(name, 0, offsetSpec.latest),
         (result) => result.errorCode !== NONE,
         { timeoutMs: 30_000 },
       );

@@ -9,7 +9,7 @@ import {
   recoveryPoints,
 } from '../../testkit/files/partition-directory.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const text = (content: string): Uint8Array => new TextEncoder().encode(content);
@@ -64,7 +64,7 @@ export default defineCase({
     await independently(context, () => expectUnchanged(context, 'RCV-005', littered, before[0]));
     await expectUnchanged(context, 'CKP-002', plain, before[1]);
     context
-      .expect('CKP-002', (await client.listOffset(plain, 0, special.earliest)).offset, 'log start offset')
+      .expect('CKP-002', (await client.listOffset(plain, 0, offsetSpec.earliest)).offset, 'log start offset')
       .equals(0n);
   },
 });

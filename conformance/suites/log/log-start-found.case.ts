@@ -8,7 +8,7 @@ import {
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectEnd } from '../../testkit/records/log-contents.ts';
 
 const ends = 12n;
@@ -51,7 +51,7 @@ export default defineCase({
     });
     await context.eachExample(rows.entries(), async ([partition, [what, , start, end]]) => {
       await untilServed(client, topic, partition);
-      const found = (await client.listOffset(topic, partition, special.earliest)).offset;
+      const found = (await client.listOffset(topic, partition, offsetSpec.earliest)).offset;
       expect('RCV-023', found, `earliest offset with the start ${what}`).equals(start);
       await expectEnd(context, 'RCV-023', topic, end, partition);
       const left = contents(await client.fetchAll(topic, partition, start)).filter(

@@ -4,7 +4,7 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { baseOffsetsOf, namesIn } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { special, timed, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, timed, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const hourMs = 3_600_000n;
@@ -60,7 +60,7 @@ export default defineCase({
     const before = await served(context, topic);
     await cluster.restart(node, 'kill');
     await untilServed(client, topic);
-    const { offset } = await client.listOffset(topic, 0, special.earliest);
+    const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest);
     expect('CKP-021', offset, 'log start offset of the new topic after a kill').equals(0n).orStop();
     await expectUnchanged(context, 'CKP-021', topic, before);
   },

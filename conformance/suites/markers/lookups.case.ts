@@ -3,7 +3,7 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special, timed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'markers/lookups',
@@ -41,14 +41,14 @@ export default defineCase({
     await ask(now + 11n, 0, first, 'a time of the open transaction, level 0');
     await ask(now + 11n, 1, -1n, 'a time of the open transaction, level 1');
     if (hasLargest)
-      await ask(special.largest, 1, -1n, 'the largest time, which lies in the transaction, level 1');
-    if (hasLargest) await ask(special.largest, 0, first + 1n, 'the largest time, level 0');
-    await ask(special.latest, 1, first, 'latest, level 1');
-    await ask(special.latest, 0, first + 2n, 'latest, level 0');
+      await ask(offsetSpec.largest, 1, -1n, 'the largest time, which lies in the transaction, level 1');
+    if (hasLargest) await ask(offsetSpec.largest, 0, first + 1n, 'the largest time, level 0');
+    await ask(offsetSpec.latest, 1, first, 'latest, level 1');
+    await ask(offsetSpec.latest, 0, first + 2n, 'latest, level 0');
     const end = (await txn.end(true)).baseOffset + 1n;
     await endsOnceStable(context, topic, end);
     await ask(now + 11n, 1, first, 'a time of the transaction once it is committed, level 1');
-    await ask(special.latest, 1, end, 'latest once it is committed, level 1');
+    await ask(offsetSpec.latest, 1, end, 'latest once it is committed, level 1');
     await ask(now + 86_400_000n, 1, -1n, 'a time that no record has, level 1');
   },
 });

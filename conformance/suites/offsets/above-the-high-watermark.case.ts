@@ -5,9 +5,9 @@ import { preparation } from '../../driver/waits.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special, timed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
 
 const consumer = -1;
 const notAvailable = [OFFSET_NOT_AVAILABLE, -1n];
@@ -45,14 +45,15 @@ export default defineCase({
         `the last committed record ${when}`,
         'error',
       ).equals([0, 1n]);
-      expect('LOF-018', await listed(consumer, special.earliest), `the earliest offset ${when}`).equals([
+      expect('LOF-018', await listed(consumer, offsetSpec.earliest), `the earliest offset ${when}`).equals([
         0,
         0n,
       ]);
-      expect('LOF-018', await listed(follower.id, special.latest), `the end for a follower ${when}`).equals([
-        0,
-        3n,
-      ]);
+      expect(
+        'LOF-018',
+        await listed(follower.id, offsetSpec.latest),
+        `the end for a follower ${when}`,
+      ).equals([0, 3n]);
       expect(
         'LOF-018',
         await listed(follower.id, now),
@@ -70,11 +71,11 @@ export default defineCase({
     const epoch = await nextLeaderEpoch(context, topic, await absentBroker(context));
     await client.waitFor(
       preparation('the leader to learn of its new epoch'),
-      async () => await listed(consumer, special.earliest, epoch),
+      async () => await listed(consumer, offsetSpec.earliest, epoch),
       ([code]) => code === NONE,
     );
     await expectOfAll('in a new epoch');
-    await context.eachExample([special.latest, now, now + 1n], async (timestamp) => {
+    await context.eachExample([offsetSpec.latest, now, now + 1n], async (timestamp) => {
       expect(
         'LOF-016',
         await listed(consumer, timestamp),

@@ -7,7 +7,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import {
   endOfEpoch,
   knownLeaderEpochOf,
-  special,
+  offsetSpec,
   timed,
   untilServed,
 } from '../../testkit/records/list-offsets.ts';
@@ -44,7 +44,7 @@ export default defineCase({
       await cluster.restart(node, round === 1 ? 'clean' : 'kill');
       await untilServed(client, topic);
       const epoch = await knownLeaderEpochOf(client, topic);
-      const latest = await client.listOffset(topic, 0, special.latest);
+      const latest = await client.listOffset(topic, 0, offsetSpec.latest);
       expect('LOF-009', latest.leaderEpoch, `leader epoch of latest after restart ${round}`, 'detail').equals(
         epoch,
       );
@@ -56,7 +56,7 @@ export default defineCase({
         ).equals({ errorCode: NONE, epoch, endOffset: 3n });
       });
       if (!context.canCheck({ ListOffsets: 7 }, 'LOF-005')) continue;
-      const largest = await client.listOffset(topic, 0, special.largest);
+      const largest = await client.listOffset(topic, 0, offsetSpec.largest);
       expect(
         'LOF-005.1',
         [largest.offset, largest.timestamp],
@@ -94,7 +94,7 @@ export default defineCase({
 /** After a restart there is an epoch below that of the leader. */
 async function expectFenced({ client, expect, evidence }: CaseContext, topic: string, current: number) {
   const before = { currentLeaderEpoch: current - 1 };
-  const listed = await client.listOffset(topic, 0, special.latest, before);
+  const listed = await client.listOffset(topic, 0, offsetSpec.latest, before);
   expect('LOF-011', listed.errorCode, 'ListOffsets with the previous epoch').isError('FENCED_LEADER_EPOCH');
   const version = client.version('OffsetForLeaderEpoch', 4);
   const asked = await endOfEpoch(client, version, { topic, leaderEpoch: current, ...before });

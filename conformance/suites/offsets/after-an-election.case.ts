@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -41,7 +41,7 @@ export default defineCase({
     const versions = [5, Math.min(4, max)].filter((version) => min <= version && version <= max);
     await eachExample(min > 5 ? [min] : versions, async (version) => {
       const listed = await client.eventually(
-        async () => await client.listOffset(topic, 0, special.latest, { version }),
+        async () => await client.listOffset(topic, 0, offsetSpec.latest, { version }),
         (result) => result.errorCode !== NOT_LEADER_OR_FOLLOWER,
       );
       expect('LOF-016', listed.errorCode, `error code of ListOffsets v${version}`).isError(
@@ -52,7 +52,7 @@ export default defineCase({
     await cluster.start(old);
     await untilInSync(client, topic, replicas);
     const known = await client.eventually(
-      async () => await client.listOffset(topic, 0, special.latest),
+      async () => await client.listOffset(topic, 0, offsetSpec.latest),
       ({ offset }) => offset > epochStartOffset,
     );
     expect('LOF-016', known.offset, 'latest offset after the followers have the records').equals(

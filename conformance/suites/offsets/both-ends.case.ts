@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/both-ends',
@@ -18,7 +18,7 @@ export default defineCase({
       await eachExample(version >= 2 ? [0, 1] : [0], async (isolationLevel) => {
         const fetched = await client.fetch(topic, 0, 0n, { isolationLevel, maxWaitMs: 0 });
         const bound = isolationLevel === 0 ? fetched.highWatermark : fetched.lastStableOffset;
-        const latest = await client.listOffset(topic, 0, special.latest, { version, isolationLevel });
+        const latest = await client.listOffset(topic, 0, offsetSpec.latest, { version, isolationLevel });
         const where = `with ${records} records, isolation level ${isolationLevel}`;
         expect('LOF-001.1', latest.errorCode, `error code of −1 ${where}`).isError('NONE');
         expect(
@@ -35,7 +35,7 @@ export default defineCase({
         ).equals(-1n);
         evidence('compared');
       });
-      const earliest = await client.listOffset(topic, 0, special.earliest, { version });
+      const earliest = await client.listOffset(topic, 0, offsetSpec.earliest, { version });
       const fetched = await client.fetch(topic, 0, earliest.offset, { maxWaitMs: 0 });
       expect('LOF-002.1', earliest.errorCode, 'error code for the earliest offset').isError('NONE');
       expect(

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { endOfEpoch, special } from '../../testkit/records/list-offsets.ts';
+import { endOfEpoch, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/epoch-of-the-same-leader',
@@ -42,7 +42,7 @@ export default defineCase({
       epoch: current,
       endOffset: 2n,
     });
-    const latest = await client.listOffset(topic, 0, special.latest);
+    const latest = await client.listOffset(topic, 0, offsetSpec.latest);
     expect('LOF-009', latest.leaderEpoch, 'leader epoch of the latest offset', 'detail').equals(current);
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     const { leaderEpoch: epoch } = before;

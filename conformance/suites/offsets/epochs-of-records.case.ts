@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special, timed, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, timed, untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/epochs-of-records',
@@ -36,14 +36,17 @@ export default defineCase({
         `offset and leader epoch for the time of record ${offset}`,
       ).equals([BigInt(offset), epochs[offset]]);
     });
-    expect('LOF-017', await lookUp(special.earliest), 'earliest offset and its leader epoch').equals([
+    expect('LOF-017', await lookUp(offsetSpec.earliest), 'earliest offset and its leader epoch').equals([
       0n,
       epochs[0],
     ]);
 
     // The log then begins inside a batch of the second epoch.
     await deleteAtLeader(client, topic, 3n);
-    expect('LOF-017', await lookUp(special.earliest), 'the same after DeleteRecords').equals([3n, epochs[3]]);
+    expect('LOF-017', await lookUp(offsetSpec.earliest), 'the same after DeleteRecords').equals([
+      3n,
+      epochs[3],
+    ]);
     expect(
       'LOF-003',
       (await client.listOffset(topic, 0, first)).offset,

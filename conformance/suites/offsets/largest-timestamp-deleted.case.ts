@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special, timed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/largest-timestamp-deleted',
@@ -24,7 +24,7 @@ export default defineCase({
       [4n, 4],
     ] as const) {
       await deleteRecords(client, topic, start);
-      const { errorCode, offset, timestamp } = await client.listOffset(topic, 0, special.largest, {
+      const { errorCode, offset, timestamp } = await client.listOffset(topic, 0, offsetSpec.largest, {
         version,
       });
       expect(

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { type Codec, codecs } from '../../testkit/records/batches.ts';
-import { special, timed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, timed } from '../../testkit/records/list-offsets.ts';
 
 /**
  * Batches of seconds before now, and the offset of the first record that carries the largest timestamp so
@@ -31,7 +31,7 @@ export default defineCase({
     const version = versionAt(client, 'ListOffsets', axis.version, 7);
     const now = await wallClock(client);
     const ask = async (offset: bigint, timestamp: bigint, what: string): Promise<void> => {
-      const found = await client.listOffset(topic, 0, special.largest, { version });
+      const found = await client.listOffset(topic, 0, offsetSpec.largest, { version });
       expect(
         'LOF-005.1',
         [found.errorCode, found.offset, found.timestamp],

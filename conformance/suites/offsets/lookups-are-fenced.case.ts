@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { knownLeaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { knownLeaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/lookups-are-fenced',
@@ -19,7 +19,7 @@ export default defineCase({
     for (const records of [0, 2]) {
       if (records > 0) await fill(client, topic, { batches: 1, recordsEach: records });
       await eachExample([-1, epoch], async (accepted) => {
-        const latest = await ask(special.latest, accepted);
+        const latest = await ask(offsetSpec.latest, accepted);
         expect(
           'LOF-011.2',
           latest.errorCode,
@@ -39,7 +39,7 @@ export default defineCase({
     ];
     if (epoch > 0) refused.push([epoch - 1, 'FENCED_LEADER_EPOCH']);
     for (const [wrong, error] of refused) {
-      await eachExample([special.latest, special.earliest, 0n], async (timestamp) => {
+      await eachExample([offsetSpec.latest, offsetSpec.earliest, 0n], async (timestamp) => {
         const answer = await ask(timestamp, wrong);
         expect(
           'LOF-011.1',

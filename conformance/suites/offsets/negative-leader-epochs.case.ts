@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { endOfEpoch, leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { endOfEpoch, leaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/negative-leader-epochs',
@@ -16,7 +16,7 @@ export default defineCase({
     await fill(client, topic, { batches: 1, recordsEach: 2 });
     const currentLeaderEpoch = Number(axis.epoch);
     const under = `under current_leader_epoch ${currentLeaderEpoch}`;
-    await eachExample([special.latest, special.earliest, 0n], async (timestamp) => {
+    await eachExample([offsetSpec.latest, offsetSpec.earliest, 0n], async (timestamp) => {
       const { errorCode } = await client.listOffset(topic, 0, timestamp, { currentLeaderEpoch });
       expect('LOF-014', errorCode, `ListOffsets of ${timestamp} ${under}`).isError('FENCED_LEADER_EPOCH');
     });

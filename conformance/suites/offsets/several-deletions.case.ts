@@ -1,6 +1,6 @@
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import {
   entriesOf,
   filledTopics,
@@ -34,7 +34,7 @@ export default defineCase({
         const codes = resultsFor(place, layout, answer.topics).map(({ errorCode }) => errorCode);
         expect('DRC-009', codes, `error codes of ${place.label}`, 'error').equals([code]);
         const { offset } = await client.eventually(
-          async () => await client.listOffset(place.topic, place.partition, special.earliest),
+          async () => await client.listOffset(place.topic, place.partition, offsetSpec.earliest),
           ({ errorCode }) => errorCode === NONE,
         );
         expect('DRC-009.1', offset, `earliest offset of ${place.label}`, 'log-start').equals(start);

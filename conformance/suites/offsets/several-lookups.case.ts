@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import {
   entriesOf,
   filledTopics,
@@ -23,10 +23,10 @@ export default defineCase({
   async run(context) {
     const { client, expect, axis } = context;
     const version = versionAt(client, 'ListOffsets', axis.version);
-    const body = listOffsetsBody(version, { topic: '', partition: 0, timestamp: special.latest });
+    const body = listOffsetsBody(version, { topic: '', partition: 0, timestamp: offsetSpec.latest });
     await context.eachExample(await filledTopics(context), async (places) => {
       const topics = entriesOf(places, layout, (place) => ({
-        timestamp: asksForStart(place) ? special.earliest : special.latest,
+        timestamp: asksForStart(place) ? offsetSpec.earliest : offsetSpec.latest,
       }));
       const answer = await client.eventually(
         async () => await client.call('ListOffsets', version, { ...body, topics }),

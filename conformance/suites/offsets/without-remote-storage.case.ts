@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/without-remote-storage',
@@ -16,13 +16,13 @@ export default defineCase({
     await client.createTopic(topic);
     const version = Number(axis.version);
     const compare = async (when: string): Promise<void> => {
-      const earliest = await client.listOffset(topic, 0, special.earliest, { version });
-      const local = await client.listOffset(topic, 0, special.earliestLocal, { version });
+      const earliest = await client.listOffset(topic, 0, offsetSpec.earliest, { version });
+      const local = await client.listOffset(topic, 0, offsetSpec.earliestLocal, { version });
       expect('LOF-012', local.partition, `the response to −4, ${when}, compared with −2`).equals(
         earliest.partition,
       );
       if (version < 9) return;
-      const tiered = await client.listOffset(topic, 0, special.latestTiered, { version });
+      const tiered = await client.listOffset(topic, 0, offsetSpec.latestTiered, { version });
       expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5', ['error']).equals([
         NONE,
         -1n,

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import { beyondAscii, compareIds } from './unusual-ids.ts';
 
 export default defineCase({

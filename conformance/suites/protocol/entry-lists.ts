@@ -10,7 +10,7 @@ import { groupIdFor } from '../../driver/client/ids.ts';
 import { promised } from '../../driver/waits.ts';
 import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
-import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import { consumerApis, openConsumers, untilAssigned } from '../../testkit/groups/consumer-member.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';

@@ -1,7 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { runnerClientId } from '../../driver/client/ids.ts';
-import { bytes, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import { bytes, subscription } from '../../testkit/groups/classic-requests.ts';
 import { expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
 
 const instanceId = 'instance-1';

@@ -1,7 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { requireApis } from '../../testkit/cluster/versions.ts';
-import { bytes, Group, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-member.ts';
+import { Group, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
+import { bytes } from '../../testkit/groups/classic-requests.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { commitOrJoin, fetchStableOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { Consumer, consumerApis, memberId } from '../../testkit/groups/consumer-member.ts';

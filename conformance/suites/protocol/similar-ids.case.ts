@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, type Member } from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
+import type { Member } from '../../testkit/groups/classic-member.ts';
 import type { MemberOptions } from '../../testkit/groups/classic-requests.ts';
 import { commitOrJoin, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { consumerApis, openOnTopic, untilAssigned } from '../../testkit/groups/consumer-member.ts';

@@ -7,7 +7,7 @@ import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs, requireWaitingFetch } from '../../testkit/records/waiting-fetch.ts';
 

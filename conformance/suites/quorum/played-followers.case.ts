@@ -6,14 +6,8 @@ import {
   restartLeader,
   voteWithoutLeader,
   winElection,
-} from './candidate-of-played.ts';
-import {
-  addVoters,
-  countReplicas,
-  decideBeforeCommit,
-  holdFetches,
-  loseMajority,
-} from './leader-of-played.ts';
+} from './real-candidate.ts';
+import { addVoters, countReplicas, decideBeforeCommit, holdFetches, loseMajority } from './real-leader.ts';
 import { expectStored } from './stored-election.ts';
 
 export default defineCase({

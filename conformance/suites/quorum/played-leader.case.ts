@@ -19,8 +19,8 @@ import {
   removedKey,
   untilApplied,
   value,
-} from './follower-of-played.ts';
-import { expectOwnSnapshots, loadSnapshot, removedBroker } from './snapshots-of-played.ts';
+} from './real-follower.ts';
+import { expectOwnSnapshots, loadSnapshot, removedBroker } from './real-snapshots.ts';
 import { expectStored } from './stored-election.ts';
 
 const laterKey = 'flush.ms';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, keyedRows, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { CompactedTopic, dataOf, keyedRows, segmentBytes } from '../../testkit/records/compacted-topic.ts';
 import { movePartition } from './move-partition.ts';
 
 export default defineCase({
@@ -12,7 +12,7 @@ export default defineCase({
 
   async run(context) {
     const { cluster, expect, topicName } = context;
-    const table = await Table.create(context, topicName(), {}, segmentBytes, {
+    const table = await CompactedTopic.create(context, topicName(), {}, segmentBytes, {
       replicas: [cluster.nodes[0]!],
     });
     await table.send(keyedRows(3, 3, 'replaced'));

@@ -6,7 +6,7 @@ import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { movePartition } from './move-partition.ts';
 
@@ -18,8 +18,8 @@ async function answersOf({ client }: CaseContext, topic: string, time: bigint) {
     (await client.listOffset(topic, 0, timestamp, { isolationLevel })).offset;
   const committed = await committedIn(client, topic, 0, { from: logStartOffset });
   return {
-    earliest: await listed(special.earliest),
-    lastStable: await listed(special.latest, 1),
+    earliest: await listed(offsetSpec.earliest),
+    lastStable: await listed(offsetSpec.latest, 1),
     byTime: await listed(time),
     committed: committed.filter(({ offset }) => offset >= logStartOffset),
   };

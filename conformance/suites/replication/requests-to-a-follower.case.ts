@@ -12,7 +12,7 @@ import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replic
 import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import {
   longWaitMs,
@@ -68,8 +68,8 @@ export default defineCase({
     const fetch = fetchBody(12, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: 0 });
     const replicaId = (await partitionState(client, topic)).leader;
     const codes = {
-      'ListOffsets for the end': (await listed(consumerId, special.latest)).errorCode,
-      'ListOffsets for the start': (await listed(consumerId, special.earliest)).errorCode,
+      'ListOffsets for the end': (await listed(consumerId, offsetSpec.latest)).errorCode,
+      'ListOffsets for the start': (await listed(consumerId, offsetSpec.earliest)).errorCode,
       OffsetForLeaderEpoch: epochEnd.topics[0]?.partitions[0]?.errorCode,
       DeleteRecords: deleted.topics[0]?.partitions[0]?.errorCode,
       'the Fetch of a replica': readFetch(await connection.call('Fetch', 12, { ...fetch, replicaId }))
@@ -82,8 +82,8 @@ export default defineCase({
 
     await context.eachExample(
       [
-        [special.latest, 3n],
-        [special.earliest, 0n],
+        [offsetSpec.latest, 3n],
+        [offsetSpec.earliest, 0n],
       ] as const,
       async ([timestamp, wanted]) => {
         const { errorCode, offset } = await listed(debuggerId, timestamp);

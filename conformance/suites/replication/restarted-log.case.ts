@@ -6,7 +6,7 @@ import { deleteAtLeader, untilInSync, untilLeader } from '../../testkit/cluster/
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -67,7 +67,7 @@ export default defineCase({
       await cluster.stop(leader, 'kill');
       await untilLeader(context, topic, [away], 'ELE-001');
       const { baseOffset } = await client.store(topic, 0, await aBatch(client));
-      const { offset } = await client.listOffset(topic, 0, special.earliest);
+      const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest);
       expect(
         'REP-002',
         [offset, baseOffset],

@@ -15,9 +15,9 @@ import type {
 import type { CaseContext } from '../../case.ts';
 import type { Listener } from '../../driver/client/client.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import type { Incoming } from '../../testkit/peers/own-requests.ts';
 import { isApi, takeOwn } from '../../testkit/peers/own-requests.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { Draft } from '../../wire/messages.ts';
 

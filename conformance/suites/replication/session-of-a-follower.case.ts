@@ -6,9 +6,9 @@ import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generat
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { joinCluster } from '../../testkit/peers/join-cluster.ts';
 import type { Incoming } from '../../testkit/peers/own-requests.ts';
 import { isApi, takeOwn, whileServing } from '../../testkit/peers/own-requests.ts';
-import { joinCluster } from '../../testkit/peers/played-broker.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { Draft } from '../../wire/messages.ts';
 

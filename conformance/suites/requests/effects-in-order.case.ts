@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody, readListOffset } from '../../driver/client/data-requests.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { expectFrame, expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 import { decodeResponse } from '../../wire/request.ts';
@@ -26,7 +26,7 @@ export default defineCase({
       await connection.send(
         'ListOffsets',
         list,
-        listOffsetsBody(list, { topic, partition: 0, timestamp: special.latest }),
+        listOffsetsBody(list, { topic, partition: 0, timestamp: offsetSpec.latest }),
       );
       if (acks !== 0) expectResponse(expect, 'PIPE-001', await connection.receive(), 'response to Produce');
       const frame = expectFrame(

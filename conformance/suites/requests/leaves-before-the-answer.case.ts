@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { contents } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -16,7 +16,7 @@ export default defineCase({
 
     const records = await aBatch(client);
 
-    const logEnd = async (): Promise<bigint> => (await client.listOffset(topic, 0, special.latest)).offset;
+    const logEnd = async (): Promise<bigint> => (await client.listOffset(topic, 0, offsetSpec.latest)).offset;
     for (let left = 1n; left <= 5n; left++) {
       const leaving = await client.connect();
       await sendProduce(client, leaving, { topic, records, acks: Number(axis.acks) });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { afterRetention, createSegmented, produceAged } from '../../testkit/records/retention.ts';
+import { afterRetention, createForRetention, produceAged } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/below-log-start',
@@ -16,7 +16,7 @@ export default defineCase({
     const topic = topicName();
     const disk = cluster.disk(cluster.nodes[0]!);
     const bases = async (): Promise<bigint[]> => (await segmentsOf(disk, topic)).map(({ base }) => base);
-    await createSegmented(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
+    await createForRetention(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
     await produceAged(context, topic, [0n, 0n, 0n, 0n, 0n]);
     await afterRetention(context);
     expect('RET-010', await bases(), 'base offsets while nothing is below the start').equals([

@@ -5,8 +5,8 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -17,7 +17,7 @@ async function withOldFirstBatch(context: CaseContext): Promise<string | undefin
   const { client, topicName } = context;
   if (!context.canCheck({ IncrementalAlterConfigs: 0 })) return undefined;
   const topic = topicName('two-batches');
-  await createSegmented(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
+  await createForRetention(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
   const now = await wallClock(client);
   for (const age of [2n * dayMs, 0n]) await client.store(topic, 0, batch(records(1, now - age)));
   const [errorCode] = await errorsOf(client, [[TOPIC, topic, [['retention.ms', SET, String(dayMs)]]]]);
@@ -34,11 +34,11 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
-    await createSegmented(context, topic, { 'retention.ms': String(dayMs), 'retention.bytes': '-1' });
+    await createForRetention(context, topic, { 'retention.ms': String(dayMs), 'retention.bytes': '-1' });
     await produceAged(context, topic, [3n * dayMs, 2n * dayMs]);
     // A young record keeps the old one in the same segment.
     const now = await wallClock(client);
-    const value = 'x'.repeat(((await batchBytesOf(context)) * 3) / 8);
+    const value = 'x'.repeat(((await agedBatchBytes(context)) * 3) / 8);
     const mixed = [3n * dayMs, 0n].map((age) => ({ key: 'k', value, timestamp: now - age }));
     await client.store(topic, 0, batch(mixed));
     await produceAged(context, topic, [dayMs / 2n, 0n]);

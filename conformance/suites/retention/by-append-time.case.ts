@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import {
   afterRetention,
-  createSegmented,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -15,7 +15,7 @@ export default defineCase({
 
   async run(context) {
     const topic = context.topicName();
-    await createSegmented(context, topic, {
+    await createForRetention(context, topic, {
       'retention.ms': String(dayMs),
       'retention.bytes': '-1',
       'message.timestamp.type': 'LogAppendTime',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   earliest,
   produceAged,
 } from '../../testkit/records/retention.ts';
@@ -23,11 +23,11 @@ export default defineCase({
 
   async run(context) {
     const { expect, topicName } = context;
-    const batchBytes = await batchBytesOf(context);
+    const batchBytes = await agedBatchBytes(context);
     const limits = limitsOf(batchBytes);
     for (const [more] of limits) {
       const bytes = 3 * batchBytes + more;
-      await createSegmented(context, topicName(`${bytes}`), {
+      await createForRetention(context, topicName(`${bytes}`), {
         'retention.ms': '-1',
         'retention.bytes': `${bytes}`,
       });

@@ -6,7 +6,7 @@ import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { logStartOf, offsetsOf } from '../../testkit/records/fetches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
 const maxInt64 = 2n ** 63n - 1n;
@@ -31,7 +31,7 @@ export default defineCase({
       expect('DRC-001.1', errorCode, `error code of a deletion up to ${target}`).isError('NONE');
       expect('DRC-001.2', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
       expect('DRC-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(target);
-      const { offset } = await client.listOffset(topic, 0, special.earliest);
+      const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest);
       if (lowWatermark >= target) expect('LOF-002.1', offset, 'offset of −2', 'offset').equals(target);
       const below = await client.fetch(topic, 0, target - 1n);
       expect('DRC-001.3', below.errorCode, `error code of a fetch at ${target - 1n}`).isError(

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import {
   afterRetention,
-  createSegmented,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -22,7 +22,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, axis, evidence, topicName } = context;
     const topic = topicName();
-    await createSegmented(context, topic, { 'retention.ms': String(dayMs) });
+    await createForRetention(context, topic, { 'retention.ms': String(dayMs) });
     await produceAged(context, topic, [2n * dayMs, 2n * dayMs, 0n]);
     await afterRetention(context, 'age');
     const before = await earliest(context, topic);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import {
   afterRetention,
-  createSegmented,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -16,7 +16,7 @@ export default defineCase({
   async run(context) {
     const { expect, topicName } = context;
     const topic = topicName();
-    await createSegmented(context, topic, { 'retention.ms': String(dayMs) });
+    await createForRetention(context, topic, { 'retention.ms': String(dayMs) });
     const future = -1_800_000n;
     await produceAged(context, topic, [2n * dayMs, future, 2n * dayMs, 2n * dayMs]);
     await afterRetention(context);

@@ -2,10 +2,10 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import {
   afterRetention,
-  createSegmented,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -21,7 +21,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const counts = [1, 3];
     for (const count of counts) {
-      await createSegmented(context, topicName(`${count}`), { 'retention.ms': String(dayMs) });
+      await createForRetention(context, topicName(`${count}`), { 'retention.ms': String(dayMs) });
       await produceAged(
         context,
         topicName(`${count}`),
@@ -31,7 +31,7 @@ export default defineCase({
     await afterRetention(context);
     await context.eachExample(counts, async (count) => {
       const topic = topicName(`${count}`);
-      const end = (await client.listOffset(topic, 0, special.latest)).offset;
+      const end = (await client.listOffset(topic, 0, offsetSpec.latest)).offset;
       expect(
         'RET-006',
         [await earliest(context, topic), end],

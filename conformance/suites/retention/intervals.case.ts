@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { namesIn } from '../../testkit/files/partition-directory.ts';
-import { createSegmented, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
+import { createForRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
 
 const [intervalMs, delayMs] = [4_000, 3_000];
 
@@ -38,11 +38,11 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [first, second] = [topicName('first'), topicName('second')];
     const configs = { 'retention.ms': String(dayMs), 'file.delete.delay.ms': String(delayMs) };
-    await createSegmented(context, first, configs);
+    await createForRetention(context, first, configs);
     const { beforeMs } = await expire(context, first);
     // The check that has deleted from the first topic may still run, and would also find a topic that existed
     // when it began.
-    await createSegmented(context, second, configs);
+    await createForRetention(context, second, configs);
     const { afterMs } = await expire(context, second);
     // A check that was late is followed sooner by the next one.
     expect('RET-013', afterMs - beforeMs, 'milliseconds between two checks', 'duration').atLeast(

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -27,9 +27,9 @@ export default defineCase({
 
   async run(context) {
     const { expect, topicName } = context;
-    const topics = topicsOf(await batchBytesOf(context));
+    const topics = topicsOf(await agedBatchBytes(context));
     for (const [name, ms, bytes] of topics) {
-      await createSegmented(context, topicName(name), { 'retention.ms': ms, 'retention.bytes': bytes });
+      await createForRetention(context, topicName(name), { 'retention.ms': ms, 'retention.bytes': bytes });
       await produceAged(context, topicName(name), [2n * dayMs, 2n * dayMs, 2n * dayMs, 0n, 0n]);
     }
     await afterRetention(context, 'size');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { batchBytesOf, createSegmented, produceAged } from '../../testkit/records/retention.ts';
+import { agedBatchBytes, createForRetention, produceAged } from '../../testkit/records/retention.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -11,8 +11,8 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
-    const batchBytes = await batchBytesOf(context);
-    await createSegmented(context, topic, { 'retention.ms': '-1' });
+    const batchBytes = await agedBatchBytes(context);
+    await createForRetention(context, topic, { 'retention.ms': '-1' });
     await produceAged(context, topic, [0n, 0n, 0n]);
     await context.eachExample([0n, 1n], async (offset) => {
       const { monotonicMs } = await client.now();

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { afterRetention, createSegmented, earliest } from '../../testkit/records/retention.ts';
+import { afterRetention, createForRetention, earliest } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/producers-stay',
@@ -15,7 +15,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
-    await createSegmented(context, topic, { 'retention.ms': '-1' });
+    await createForRetention(context, topic, { 'retention.ms': '-1' });
     const { producerId, producerEpoch } = await client.initProducerId();
     const now = await wallClock(client);
     const send = async (baseSequence: number): Promise<[number, bigint]> => {

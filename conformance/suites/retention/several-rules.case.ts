@@ -6,8 +6,8 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   dayMs,
   earliest,
   produceAged,
@@ -73,12 +73,12 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName, untestable } = context;
-    const batchBytes = await batchBytesOf(context);
+    const batchBytes = await agedBatchBytes(context);
     for (const [name, { agesMs, segments, firstSize, deletedBelow }] of Object.entries(scenarios)) {
       const topic = topicName(name);
       // Half a segment less, so that the result does not depend on how a broker counts bytes.
       const bytes = (segments - 0.5) * batchBytes;
-      await createSegmented(context, topic, {
+      await createForRetention(context, topic, {
         'retention.ms': String(dayMs),
         'retention.bytes': String(bytes),
       });

@@ -8,8 +8,8 @@ import { sizedBatch } from '../../testkit/records/batches.ts';
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   dayMs,
   earliest,
 } from '../../testkit/records/retention.ts';
@@ -33,11 +33,11 @@ export default defineCase({
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = topicName();
     const limits = { 'retention.ms': String(dayMs), 'retention.bytes': '0' };
-    await createSegmented(context, topic, limits, { replicas: [leader] });
+    await createForRetention(context, topic, limits, { replicas: [leader] });
     await errorOfReassignment(client, topic, [leader, follower]);
     await untilInSync(client, topic, [leader, follower], 'ISR-003');
     await cluster.cut(leader, follower);
-    const expired = sizedBatch(await batchBytesOf(context), (await wallClock(client)) - 2n * dayMs);
+    const expired = sizedBatch(await agedBatchBytes(context), (await wallClock(client)) - 2n * dayMs);
     for (let written = 0; written < 3; written++) await client.store(topic, 0, expired, { acks: 1 });
     if ((await offsetAt(client, topic, 0, 'latest')) !== 0n)
       untestable('the records are committed without the follower');

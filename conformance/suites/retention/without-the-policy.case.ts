@@ -3,8 +3,8 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   dayMs,
   earliest,
 } from '../../testkit/records/retention.ts';
@@ -19,8 +19,8 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
-    const batchBytes = await batchBytesOf(context);
-    await createSegmented(context, topic, {
+    const batchBytes = await agedBatchBytes(context);
+    await createForRetention(context, topic, {
       'cleanup.policy': 'compact',
       'retention.ms': String(dayMs),
       'retention.bytes': String(batchBytes),

@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
-  batchBytesOf,
-  createSegmented,
+  agedBatchBytes,
+  createForRetention,
   dayMs,
   earliest,
 } from '../../testkit/records/retention.ts';
@@ -19,9 +19,9 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const [long, short] = [topicName('long'), topicName('short')];
-    await createSegmented(context, long, { 'retention.ms': String(dayMs) });
-    await createSegmented(context, short, { 'retention.ms': String(shortMs) });
-    const bytes = sizedBatch(await batchBytesOf(context), -1n);
+    await createForRetention(context, long, { 'retention.ms': String(dayMs) });
+    await createForRetention(context, short, { 'retention.ms': String(shortMs) });
+    const bytes = sizedBatch(await agedBatchBytes(context), -1n);
     for (const topic of [long, long, short, short]) await client.store(topic, 0, bytes);
 
     await client.sleep(2 * shortMs);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { leaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -15,21 +15,24 @@ export default defineCase({
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
     const expectBoundaries = async (state: string, offsets: readonly bigint[]): Promise<void> => {
-      const found = [await topic.offset(special.earliestLocal), await topic.offset(special.latestTiered)];
+      const found = [
+        await topic.offset(offsetSpec.earliestLocal),
+        await topic.offset(offsetSpec.latestTiered),
+      ];
       expect('TIR-029', found, `offsets for −4 and −5 ${state}`).equals(offsets).orStop();
     };
     await expectBoundaries('of an empty partition', [0n, -1n]);
     await topic.write(3);
     await expectBoundaries('before the first copy', [0n, -1n]);
     await topic.write(20);
-    await topic.untilOffset(special.latestTiered, 19n);
+    await topic.untilOffset(offsetSpec.latestTiered, 19n);
     await expectBoundaries('while the copied segments are local too', [0n, 19n]);
 
     await topic.evict();
-    await topic.untilOffset(special.earliestLocal, 20n);
+    await topic.untilOffset(offsetSpec.earliestLocal, 20n);
     await expectBoundaries('when they have left the disk', [20n, 19n]);
     const epoch = await leaderEpochOf(client, topic.name);
-    await context.eachExample([special.earliestLocal, special.latestTiered], async (timestamp) => {
+    await context.eachExample([offsetSpec.earliestLocal, offsetSpec.latestTiered], async (timestamp) => {
       const answer = await topic.listOffset(timestamp);
       expect('TIR-029', answer?.leaderEpoch, `leader epoch for ${timestamp}`).equals(epoch);
     });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { checkpointRows, leaderEpochs, logStarts, textOf } from '../../testkit/files/partition-directory.ts';
-import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { leaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -49,7 +49,7 @@ export default defineCase({
       if (stop === 'second') break;
       await afterTiering(context);
       // No checkpoint has this offset.
-      const copied = await emptied.untilOffset(special.latestTiered, 19n);
+      const copied = await emptied.untilOffset(offsetSpec.latestTiered, 19n);
       expect('TIR-029', copied, 'offset for −5 after a restart, when all copies are deleted').equals(19n);
     }
   },

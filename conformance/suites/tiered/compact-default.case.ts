@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { BROKER, DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { outageMs } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -30,7 +30,7 @@ export default defineCase({
       await client.sleep(outageMs);
       await afterTiering(context);
       const after = `after a default of ${whose}`;
-      expect('TIR-058', await topic.offset(special.earliest), `log start offset ${after}`)
+      expect('TIR-058', await topic.offset(offsetSpec.earliest), `log start offset ${after}`)
         .equals(0n)
         .orStop();
       await topic.expectRead('TIR-058', `the records ${after}`);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { localBytes } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -19,20 +19,24 @@ export default defineCase({
     await afterTiering(context); // The leader has the change.
     await topic.write(10);
     await afterTiering(context);
-    expect('TIR-017', await topic.offset(special.latestTiered), 'highest copied offset').equals(19n);
+    expect('TIR-017', await topic.offset(offsetSpec.latestTiered), 'highest copied offset').equals(19n);
     await topic.expectRead('TIR-017', 'the records');
 
     await topic.change({ 'retention.bytes': String(28 * topic.batchBytes) });
     expect(
       'TIR-017',
-      await topic.untilOffset(special.earliest, 5n),
+      await topic.untilOffset(offsetSpec.earliest, 5n),
       'log start offset with a retention of 28 batches',
     ).equals(5n);
 
     // Under a total limit, Apache Kafka 4.3.1 has deleted one segment more while it copied. That is not the
     // subject of this case.
     await topic.change({ 'remote.log.copy.disable': 'false', [localBytes]: '1', 'retention.bytes': '-1' });
-    expect('TIR-017', await topic.untilOffset(special.latestTiered, 29n), 'highest copied offset afterwards')
+    expect(
+      'TIR-017',
+      await topic.untilOffset(offsetSpec.latestTiered, 29n),
+      'highest copied offset afterwards',
+    )
       .equals(29n)
       .orStop();
     await topic.untilRemote(30n);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -15,19 +15,19 @@ export default defineCase({
     const topic = await TieredTopic.create(context, { tiering: 'off' });
     await topic.write(25);
     await topic.evict();
-    const copied = await topic.untilOffset(special.latestTiered, 19n);
+    const copied = await topic.untilOffset(offsetSpec.latestTiered, 19n);
     expect('TIR-006', copied, 'highest copied offset of a topic that became tiered').equals(19n).orStop();
     await afterTiering(context);
     expect(
       'TIR-006',
-      await topic.offset(special.latestTiered),
+      await topic.offset(offsetSpec.latestTiered),
       'the same while the full segment 20 is active',
     ).equals(19n);
 
     await topic.write(1);
     expect(
       'TIR-006',
-      await topic.untilOffset(special.latestTiered, 24n),
+      await topic.untilOffset(offsetSpec.latestTiered, 24n),
       'the same once segment 20 is closed',
     ).equals(24n);
     await topic.expectRead('TIR-006', 'the records');

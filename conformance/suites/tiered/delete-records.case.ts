@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -23,7 +23,7 @@ export default defineCase({
       if (start === 9n) await afterTiering(context);
       expect(
         'TIR-014.1',
-        await topic.offset(special.earliest),
+        await topic.offset(offsetSpec.earliest),
         `log start offset after DeleteRecords to ${start}`,
       ).equals(start);
       expect(
@@ -38,7 +38,7 @@ export default defineCase({
     await topic.untilRemote(30n);
     expect(
       'TIR-014.1',
-      await topic.offset(special.earliest),
+      await topic.offset(offsetSpec.earliest),
       'log start offset after the next copies',
     ).equals(21n);
     expect(

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { localBytes } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { moveToNewReplica, movingApis } from './leaders.ts';
@@ -28,7 +28,7 @@ export default defineCase({
     expect('TIR-045', await moveToNewReplica(context, topic, added), 'the new replica has joined and leads')
       .equals(true)
       .orStop();
-    expect('TIR-045', await topic.offset(special.earliestLocal), 'its local log start offset').equals(20n);
+    expect('TIR-045', await topic.offset(offsetSpec.earliestLocal), 'its local log start offset').equals(20n);
     await topic.expectRead('TIR-045', 'its records');
   },
 });

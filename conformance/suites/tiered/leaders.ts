@@ -8,7 +8,7 @@ import { promised } from '../../driver/waits.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
-import { endOfEpoch, special } from '../../testkit/records/list-offsets.ts';
+import { endOfEpoch, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** The APIs for these steps. */
@@ -61,6 +61,6 @@ export async function epochsOf(
       await endOfEpoch(client, version, { topic: topic.name, leaderEpoch });
     ends.push(await client.eventually(ask, ({ errorCode }) => !isRetriable(errorCode)));
   }
-  const ofEarliest = (await topic.listOffset(special.earliest))?.leaderEpoch;
+  const ofEarliest = (await topic.listOffset(offsetSpec.earliest))?.leaderEpoch;
   return { ofBatches, ofLookups, ofEarliest, ends };
 }

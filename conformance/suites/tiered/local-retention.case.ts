@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { localBytes } from '../../testkit/tiered/tier.ts';
 import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -42,17 +42,19 @@ export default defineCase({
       topics.push(topic);
     }
     for (const [at, topic] of topics.entries())
-      await topic.untilOffset(special.earliestLocal, limits[at]!.localStart);
+      await topic.untilOffset(offsetSpec.earliestLocal, limits[at]!.localStart);
     await afterTiering(context);
 
     await context.eachExample(topics.entries(), async ([at, topic]) => {
       const { configs, old, localStart } = limits[at]!;
       const id = old === undefined ? 'TIR-010' : 'TIR-011';
       const under = `under ${JSON.stringify(configs(topic.batchBytes))}${old ? ` with ${old} old records` : ''}`;
-      expect(id, await topic.offset(special.earliestLocal), `local log start offset ${under}`).equals(
+      expect(id, await topic.offset(offsetSpec.earliestLocal), `local log start offset ${under}`).equals(
         localStart,
       );
-      expect(id, await topic.offset(special.earliest), `log start offset ${under}`, 'log-start').equals(0n);
+      expect(id, await topic.offset(offsetSpec.earliest), `log start offset ${under}`, 'log-start').equals(
+        0n,
+      );
 
       const directories = await describe(await atLeaderOf(client, topic.name), [
         { topic: topic.name, partitions: [0] },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
-import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -20,7 +20,7 @@ export default defineCase({
     });
     await untilServed(client, topic.name);
     await afterTiering(context);
-    expect('TIR-062', await topic.offset(special.earliest), 'log start offset', {
+    expect('TIR-062', await topic.offset(offsetSpec.earliest), 'log start offset', {
       compares: 'log-start',
       key: 'log-start',
     })

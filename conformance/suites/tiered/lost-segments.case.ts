@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { untilTiered } from '../../testkit/tiered/tier.ts';
 import { afterTiering } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects, segmentObjects } from './objects.ts';
@@ -20,7 +20,7 @@ export default defineCase({
     const { cluster, expect, untestable } = context;
     const topic = await afterUncleanElection(context);
     const running = { replicas: cluster.nodes.slice(1, 2) };
-    if ((await topic.offset(special.latest)) !== 7n) untestable('the election has lost no records');
+    if ((await topic.offset(offsetSpec.latest)) !== 7n) untestable('the election has lost no records');
     const lost = (await namedObjects(context, topic)).filter(({ baseOffset }) => baseOffset >= 7n);
     const lostKeys = new Set(lost.map(({ key }) => key));
     topic.forgetFrom(7n);
@@ -31,7 +31,7 @@ export default defineCase({
     await topic.change({ 'retention.bytes': String(18 * topic.batchBytes) });
     await topic.untilLogStart(6n);
     await afterTiering(context, running);
-    const start = await topic.offset(special.earliest);
+    const start = await topic.offset(offsetSpec.earliest);
     const what = 'log start offset of 28 batches under a limit of 18';
     expect('TIR-012.1', start, what, 'log-start').atLeast(6n).orStop();
     expect('TIR-012.2', start, what, 'log-start').atMost(10n).orStop();

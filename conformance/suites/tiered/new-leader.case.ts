@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { movingApis } from './leaders.ts';
 import { segmentObjects } from './objects.ts';
@@ -25,11 +25,11 @@ export default defineCase({
     await moveLeader(context, topic.name, second);
     expect(
       'TIR-046',
-      await topic.untilOffset(special.latestTiered, 9n),
+      await topic.untilOffset(offsetSpec.latestTiered, 9n),
       'highest copied offset at the new leader',
     ).equals(9n);
     await topic.write(11);
-    expect('TIR-046', await topic.untilOffset(special.latestTiered, 19n), 'the same after more records')
+    expect('TIR-046', await topic.untilOffset(offsetSpec.latestTiered, 19n), 'the same after more records')
       .equals(19n)
       .orStop();
     await topic.evict();

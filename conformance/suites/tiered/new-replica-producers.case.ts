@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
 import type { Row } from '../../testkit/tiered/rows.ts';
 import { isRetriableError, tieringLimits } from '../../testkit/tiered/tier.ts';
@@ -59,7 +59,7 @@ export default defineCase({
       'records',
     ).equals(topic.written());
 
-    const end = await topic.offset(special.latest);
+    const end = await topic.offset(offsetSpec.latest);
     const repeat = async (): Promise<number> => (await client.produce(topic.name, 0, numbered)).errorCode;
     await client.waitFor(
       preparation('the new leader to accept Produce'),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { boundaryOf, hasLocalRetention, localBytes } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { epochsOf, moveToNewReplica, movingApis } from './leaders.ts';
@@ -36,8 +36,8 @@ export default defineCase({
     const isLeader = await moveToNewReplica(context, topic, added);
     expect('TIR-042', isLeader, 'the new replica has joined and leads').equals(true);
     if (!isLeader) untestable('the reassignment has not ended');
-    expect('TIR-042', await topic.offset(special.earliestLocal), 'its local log start offset').equals(10n);
-    expect('TIR-043', await topic.offset(special.earliest), 'its log start offset').equals(2n);
+    expect('TIR-042', await topic.offset(offsetSpec.earliestLocal), 'its local log start offset').equals(10n);
+    expect('TIR-043', await topic.offset(offsetSpec.earliest), 'its log start offset').equals(2n);
     (await topic.expectRead('TIR-043', 'its records', 2n)).orStop();
     expect('TIR-043', await epochsOf(context, topic, 2n), 'its leader epochs').equals(epochs);
   },

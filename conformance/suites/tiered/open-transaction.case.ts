@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
 import { boundaryOf } from '../../testkit/tiered/tier.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -26,8 +26,8 @@ export default defineCase({
     await afterTiering(context);
 
     const stable = firstOffset === 9 ? 4n : 9n;
-    if (boundaryOf(context) === 'visible') await topic.untilOffset(special.latestTiered, stable);
-    expect('TIR-007', await topic.offset(special.latestTiered), 'highest copied offset').equals(stable);
+    if (boundaryOf(context) === 'visible') await topic.untilOffset(offsetSpec.latestTiered, stable);
+    expect('TIR-007', await topic.offset(offsetSpec.latestTiered), 'highest copied offset').equals(stable);
     const others = (await topic.read()).filter(({ offset }) => offset !== open);
     expectRows(
       context,
@@ -43,7 +43,7 @@ export default defineCase({
     if (boundaryOf(context) === 'visible')
       expect(
         'TIR-007',
-        await topic.untilOffset(special.latestTiered, 19n),
+        await topic.untilOffset(offsetSpec.latestTiered, 19n),
         'highest copied offset afterwards',
       ).equals(19n);
   },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { leaderEpochOf, offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -14,7 +14,7 @@ export default defineCase({
   async run(context) {
     const { client, expect } = context;
     const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
-    const pending = special.earliestPendingUpload;
+    const pending = offsetSpec.earliestPendingUpload;
     await topic.write(3);
     expect('TIR-030', await topic.untilOffset(pending, 0n), 'offset before the first copy')
       .equals(0n)

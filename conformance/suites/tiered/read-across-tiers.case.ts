@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { sequence } from '../../testkit/cluster/sequence.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
 import { boundaryOf, hasLocalRetention } from '../../testkit/tiered/tier.ts';
 import { minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -63,8 +63,8 @@ export default defineCase({
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     const ends = async (): Promise<unknown> => [
-      await topic.offset(special.earliest),
-      await topic.offset(special.latest),
+      await topic.offset(offsetSpec.earliest),
+      await topic.offset(offsetSpec.latest),
     ];
     await topic.write(7, { recordsEach: 3 });
     await topic.write(2, { recordsEach: 2, spec: { codec: 'gzip' } });

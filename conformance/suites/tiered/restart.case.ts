@@ -3,7 +3,7 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { recordRows } from '../../testkit/tiered/rows.ts';
 import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
@@ -72,7 +72,9 @@ export default defineCase({
         ] as const,
         async ([topic, start]) => {
           const after = how === 'kill' ? 'after a kill' : 'after a clean restart';
-          expect('TIR-039', await topic.offset(special.earliest), `log start offset ${after}`).equals(start);
+          expect('TIR-039', await topic.offset(offsetSpec.earliest), `log start offset ${after}`).equals(
+            start,
+          );
           await topic.expectRead('TIR-039', `the records ${after}`, start);
         },
       );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import type { Configs } from '../../testkit/tiered/tier.ts';
 import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -54,7 +54,7 @@ export default defineCase({
     await afterTiering(context);
     await context.eachExample(topics.entries(), async ([at, topic]) => {
       const { id, configs, least, most } = limits[at]!;
-      const start = await topic.offset(special.earliest);
+      const start = await topic.offset(offsetSpec.earliest);
       const under = `under ${JSON.stringify(configs(topic.batchBytes))}`;
       expect(id, start, `log start offset ${under}`, 'log-start').atLeast(least);
       expect(id, start, `log start offset ${under}`, 'log-start').atMost(most);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
@@ -40,7 +40,7 @@ export default defineCase({
 
     await context.eachExample(topics.entries(), async ([at, topic]) => {
       const { more, least, most } = limits[at]!;
-      const start = await topic.offset(special.earliest);
+      const start = await topic.offset(offsetSpec.earliest);
       const what = `log start offset of 23 batches of ${topic.batchBytes} bytes under retention.bytes=${13 * topic.batchBytes + more}`;
       expect('TIR-012.1', start, what, 'log-start').atLeast(least);
       expect('TIR-012.2', start, what, 'log-start').atMost(most);

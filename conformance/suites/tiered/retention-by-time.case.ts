@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -21,7 +21,7 @@ export default defineCase({
     await topic.change({ 'retention.ms': String(120n * minuteMs) });
     await topic.untilLogStart(10n);
     await afterTiering(context);
-    const start = await topic.offset(special.earliest);
+    const start = await topic.offset(offsetSpec.earliest);
     expect(
       'TIR-013.1',
       start,
@@ -41,7 +41,7 @@ export default defineCase({
       'log start offset when all have expired',
       'log-start',
     ).equals(23n);
-    expect('TIR-013.2', await topic.offset(special.latest), 'log end offset').equals(23n);
+    expect('TIR-013.2', await topic.offset(offsetSpec.latest), 'log end offset').equals(23n);
     await topic.write(1);
     expect('TIR-013.2', topic.written().at(-1)?.offset, 'offset of the next record').equals(23n);
     await topic.expectRead('TIR-013', 'the records afterwards', 23n);

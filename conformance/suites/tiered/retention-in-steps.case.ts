@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
@@ -20,7 +20,7 @@ async function expectKept(
     await topic.untilLogStart(BigInt(length - limit - 4));
   }
   await afterTiering(context);
-  const start = await topic.offset(special.earliest);
+  const start = await topic.offset(offsetSpec.earliest);
   const what = `log start offset of ${length} batches under a limit of ${batches}`;
   expect('TIR-012.1', start, what, 'log-start')
     .atLeast(most - 4n)

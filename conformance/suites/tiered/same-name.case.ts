@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
     await client.deleteTopic(first.name);
 
     const second = await TieredTopic.create(context);
-    const ends = [await second.offset(special.earliest), await second.offset(special.latest)];
+    const ends = [await second.offset(offsetSpec.earliest), await second.offset(offsetSpec.latest)];
     expect('TIR-016', ends, 'log start and end offset of the new topic').equals([0n, 0n]).orStop();
     await second.write(13, { recordsEach: 2 });
     await second.untilRemote(20n);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { hasLocalRetention, tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { untilRemovedBelow } from './objects.ts';
@@ -23,13 +23,13 @@ export default defineCase({
     await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
     await context.client.waitFor(
       promised('TIR-018', 'the deletion of the remote records'),
-      () => topic.offset(special.latestTiered),
+      () => topic.offset(offsetSpec.latestTiered),
       (offset) => offset === -1n,
       tieringLimits(context),
     );
     if (offers('objects')) await untilRemovedBelow(context, topic, 20n);
     await afterTiering(context);
-    const start = await topic.offset(special.earliest);
+    const start = await topic.offset(offsetSpec.earliest);
     if (start !== 0n)
       untestable(`with tiering turned off the log begins at ${start}, although all records were local`);
 
@@ -37,7 +37,7 @@ export default defineCase({
     await topic.untilRemote(20n);
     expect(
       'TIR-019',
-      await topic.offset(special.earliest),
+      await topic.offset(offsetSpec.earliest),
       'log start offset when the topic is tiered again',
     ).equals(0n);
     expect('TIR-019', await topic.read(), 'records when the topic is tiered again', {

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 import { segmentObjects, untilRemovedBelow } from './objects.ts';
 
@@ -16,10 +16,10 @@ export default defineCase({
     const topic = await mostlyRemote(context);
     await topic.untilLocalStart(20n);
     await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
-    expect('TIR-018', await topic.untilOffset(special.earliest, 20n), 'log start offset')
+    expect('TIR-018', await topic.untilOffset(offsetSpec.earliest, 20n), 'log start offset')
       .equals(20n)
       .orStop();
-    expect('TIR-018', await topic.offset(special.latestTiered), 'highest copied offset').equals(-1n);
+    expect('TIR-018', await topic.offset(offsetSpec.latestTiered), 'highest copied offset').equals(-1n);
     expect('TIR-018', (await topic.fetch(19n)).errorCode, 'error code at a remote offset').isError(
       'OFFSET_OUT_OF_RANGE',
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { eventualIsr, eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
 export default defineCase({
@@ -19,7 +19,7 @@ export default defineCase({
     const [, behind, last] = cluster.nodes as [number, number, number];
     const topic = await afterUncleanElection(context);
     // A broker whose replicas share their storage may have lost nothing.
-    const end = await topic.offset(special.latest);
+    const end = await topic.offset(offsetSpec.latest);
     expect('TIR-047.1', end, 'log end offset of the new leader').atLeast(0n).orStop();
     topic.forgetFrom(end as bigint);
     await topic.expectRead('TIR-047', 'the records after the election');
@@ -48,7 +48,7 @@ export default defineCase({
     await cluster.stop(behind, 'clean');
     if ((await eventualPartition(client, topic.name, ({ leader }) => leader === last)).leader !== last)
       return;
-    await topic.untilOffset(special.latest, topic.written().at(-1)!.offset + 1n);
+    await topic.untilOffset(offsetSpec.latest, topic.written().at(-1)!.offset + 1n);
     await context.eachExample([0n, 7n, 19n], async (offset) => {
       await topic.expectRead(
         'TIR-047',

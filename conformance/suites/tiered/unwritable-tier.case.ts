@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import { boundaryOf, outageMs, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -44,7 +44,7 @@ export default defineCase({
     if (boundaryOf(context) !== 'visible' || local.length < 13) return;
     expect(
       'TIR-009',
-      await topic.untilOffset(special.earliestLocal, 15n),
+      await topic.untilOffset(offsetSpec.earliestLocal, 15n),
       'local log start offset afterwards',
     ).atLeast(15n);
     await topic.expectRead('TIR-009', 'the records once they are remote');

@@ -5,7 +5,7 @@ import { promised } from '../../driver/waits.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { groupOffsetApis, stableOffset } from '../../testkit/producers/transactional-offsets.ts';
 import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {

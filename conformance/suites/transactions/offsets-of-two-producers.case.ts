@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
 import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';

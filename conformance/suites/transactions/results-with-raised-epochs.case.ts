@@ -5,7 +5,7 @@ import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-group.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
 import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';

@@ -5,7 +5,7 @@ import { expectRefusals, type Refusal } from '../../testkit/cluster/no-effect.ts
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { joinCluster, type PlayedBroker } from '../../testkit/peers/played-broker.ts';
+import { type JoinedBroker, joinCluster } from '../../testkit/peers/join-cluster.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
@@ -31,7 +31,7 @@ interface WaitingCommit {
   ends(): Promise<unknown>;
 }
 
-async function commitWithoutFollower(context: CaseContext, follower: PlayedBroker): Promise<WaitingCommit> {
+async function commitWithoutFollower(context: CaseContext, follower: JoinedBroker): Promise<WaitingCommit> {
   const { client, cluster, expect, topicName } = context;
   const [node] = cluster.nodes as [number];
   const producer = await openProducer(context, { timeoutMs: 600_000 });

@@ -22,7 +22,7 @@ import {
 } from '../files/partition-directory.ts';
 import { expectAppended, expectRefused } from '../records/appends.ts';
 import { type Content, contents } from '../records/batches.ts';
-import { special, untilServed } from '../records/list-offsets.ts';
+import { offsetSpec, untilServed } from '../records/list-offsets.ts';
 import { BaseLog } from './base.ts';
 import { base, type Image } from './image.ts';
 import { PartitionFiles } from './partition-files.ts';
@@ -205,8 +205,8 @@ async function expectState(context: CaseContext, { image, log }: DamagedLog): Pr
   await independently(
     context,
     () => expectRecords(context, image, topic, kept),
-    () => expectOffset(special.earliest, 'earliest offset', start),
-    () => expectOffset(special.latest, 'log end offset', end),
+    () => expectOffset(offsetSpec.earliest, 'earliest offset', start),
+    () => expectOffset(offsetSpec.latest, 'log end offset', end),
     () => expectTimes(context, image, topic, timed),
     () => expectSoundFiles(context, image, topic),
     () => expectIdentity(context, image),
@@ -268,7 +268,7 @@ async function expectRecords(
   const batches = await client.fetchAll(
     topic,
     0,
-    (await client.listOffset(topic, 0, special.earliest)).offset,
+    (await client.listOffset(topic, 0, offsetSpec.earliest)).offset,
   );
   const damagedOffsets = (expected.corrupt ?? []).map((number) => BigInt(number * base.recordsEach));
   const bad = batches.filter((batch) => !batch.crcValid).map((batch) => batch.baseOffset);

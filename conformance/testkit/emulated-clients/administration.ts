@@ -1,11 +1,11 @@
 /**
  * The application of an admin client.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Broken, errorsIn, type Player } from './player.ts';
+import { Broken, type Emulator, errorsIn } from './emulator.ts';
 import { findController, findTopic, requireEntry } from './topics.ts';
 
 const topicResource = 2;
@@ -17,63 +17,63 @@ const newTopicOf = (name: string): string => `${name}-new`;
 export const refusalsOf = (configs: readonly Tree[]): string[] =>
   configs.length > 0 ? ['INVALID_CONFIG', 'POLICY_VIOLATION'] : [];
 
-function requireKnownSources(player: Player, api: string, { configs }: Tree = {}): void {
+function requireKnownSources(emulator: Emulator, api: string, { configs }: Tree = {}): void {
   const isUnknown = asList(configs).some(({ configSource }) => Number(configSource) < 0);
-  if (isUnknown && player.failsOn('an unknown config source'))
+  if (isUnknown && emulator.failsOn('an unknown config source'))
     throw new Broken(`${api} gives a setting a negative source, which the client does not know`, undefined, {
       field: 'configSource',
     });
 }
 
-async function create(player: Player, name: string, configs: readonly Tree[] = []): Promise<Tree> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: player.client.replicationFactor, configs }];
-  const body = { topics, timeoutMs: player.sends.createTimeoutMs };
-  const response = await player.ask('CreateTopics', body, { handles: refusalsOf(configs) });
-  return errorsIn(response).length > 0 ? await create(player, name) : response;
+async function create(emulator: Emulator, name: string, configs: readonly Tree[] = []): Promise<Tree> {
+  const topics = [{ name, numPartitions: 1, replicationFactor: emulator.client.replicationFactor, configs }];
+  const body = { topics, timeoutMs: emulator.sends.createTimeoutMs };
+  const response = await emulator.ask('CreateTopics', body, { handles: refusalsOf(configs) });
+  return errorsIn(response).length > 0 ? await create(emulator, name) : response;
 }
 
-async function createAndDelete(player: Player, name: string): Promise<void> {
-  const creation = await create(player, name, player.sends.topicConfigs);
-  requireEntry(player, 'CreateTopics', creation.topics, { name });
+async function createAndDelete(emulator: Emulator, name: string): Promise<void> {
+  const creation = await create(emulator, name, emulator.sends.topicConfigs);
+  requireEntry(emulator, 'CreateTopics', creation.topics, { name });
   const [created] = asList(creation.topics);
   const isDescribed = Number(created?.numPartitions) >= 0 && !created?.topicConfigErrorCode;
-  if (isDescribed && created?.configs === null && player.failsOn('null configs'))
+  if (isDescribed && created?.configs === null && emulator.failsOn('null configs'))
     throw new Broken('CreateTopics without an error has null configs', 'TOP-020', { field: 'configs' });
-  requireKnownSources(player, 'CreateTopics', created);
-  await findTopic(player, 'list', name);
-  const deletion = await player.ask('DeleteTopics', {
+  requireKnownSources(emulator, 'CreateTopics', created);
+  await findTopic(emulator, 'list', name);
+  const deletion = await emulator.ask('DeleteTopics', {
     topicNames: [name],
     topics: [{ name }],
-    timeoutMs: player.sends.deleteTimeoutMs,
+    timeoutMs: emulator.sends.deleteTimeoutMs,
   });
-  requireEntry(player, 'DeleteTopics', deletion.responses, { name });
+  requireEntry(emulator, 'DeleteTopics', deletion.responses, { name });
 }
 
-async function describeSettings(player: Player, resourceName: string): Promise<void> {
-  const { results } = await player.ask('DescribeConfigs', {
+async function describeSettings(emulator: Emulator, resourceName: string): Promise<void> {
+  const { results } = await emulator.ask('DescribeConfigs', {
     resources: [{ resourceType: topicResource, resourceName, configurationKeys: null }],
-    includeSynonyms: player.sends.includeSynonyms ?? false,
+    includeSynonyms: emulator.sends.includeSynonyms ?? false,
   });
   const result = asList(results).find((each) => each.resourceName === resourceName);
   if (!result) throw new Broken('DescribeConfigs has no result for the requested topic', 'RSP-001');
-  requireKnownSources(player, 'DescribeConfigs', result);
+  requireKnownSources(emulator, 'DescribeConfigs', result);
 }
 
 /** The topic exists, and a group of the same name has an offset in it. */
-export async function administer(player: Player, name: string): Promise<void> {
-  const { sends } = player;
-  await findController(player);
-  await createAndDelete(player, newTopicOf(name));
-  player.hasPassedBasicUse = true;
+export async function administer(emulator: Emulator, name: string): Promise<void> {
+  const { sends } = emulator;
+  await findController(emulator);
+  await createAndDelete(emulator, newTopicOf(name));
+  emulator.hasPassedBasicUse = true;
 
-  player.require(['DescribeConfigs', 'CreatePartitions', 'ListGroups', 'DescribeGroups']);
-  await describeSettings(player, name);
-  await player.ask('CreatePartitions', {
+  emulator.require(['DescribeConfigs', 'CreatePartitions', 'ListGroups', 'DescribeGroups']);
+  await describeSettings(emulator, name);
+  await emulator.ask('CreatePartitions', {
     topics: [{ name, count: 2, assignments: null }],
     timeoutMs: sends.deleteTimeoutMs,
   });
-  await player.ask('ListGroups', {});
-  await player.ask('DescribeGroups', {
+  await emulator.ask('ListGroups', {});
+  await emulator.ask('DescribeGroups', {
     groups: [name],
     includeAuthorizedOperations: sends.asksOperations ?? false,
   });

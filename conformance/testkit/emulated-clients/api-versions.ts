@@ -2,7 +2,7 @@
  * How an emulated client begins a connection: ApiVersions in its newest version, and after
  * UNSUPPORTED_VERSION in an older one.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -14,7 +14,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { utf8Bytes, Writer } from '../../wire/writer.ts';
 import { versionsOfClient } from './clients.ts';
-import { Broken, type Player, patienceMs, unserved } from './player.ts';
+import { Broken, type Emulator, patienceMs, unserved } from './emulator.ts';
 import { metadata } from './topics.ts';
 
 const api = 'ApiVersions';
@@ -44,12 +44,12 @@ function requestOf(version: number, clusterId: string | null = null, nodeId = -1
  * The connection to a broker that Metadata has named. It begins with version 5 even if the first one was
  * refused.
  */
-export async function connectAgain(player: Player): Promise<void> {
-  if (!versionsOf(versionsOfClient(player.facts, api)).includes(newestKnown + 1)) return;
-  const { clusterId, brokers } = await metadata(player, 'brokers');
+export async function connectAgain(emulator: Emulator): Promise<void> {
+  if (!versionsOf(versionsOfClient(emulator.facts, api)).includes(newestKnown + 1)) return;
+  const { clusterId, brokers } = await metadata(emulator, 'brokers');
   const nodeId = Number(asList(brokers)[0]?.nodeId);
   if (typeof clusterId !== 'string') return;
-  const connection = await player.client.connect(nodeId).catch(() => undefined);
+  const connection = await emulator.client.connect(nodeId).catch(() => undefined);
   await connection?.sendFrame(requestOf(newestKnown + 1, clusterId, nodeId));
   const reply = await connection?.receiveFrame(patienceMs);
   const request = `${api} v5 with a cluster id`;
@@ -59,10 +59,10 @@ export async function connectAgain(player: Player): Promise<void> {
 }
 
 /** Returns the response with the versions and features of the broker. */
-export async function connect(player: Player): Promise<Tree> {
-  const { facts, client } = player;
+export async function connect(emulator: Emulator): Promise<Tree> {
+  const { facts, client } = emulator;
   const newest = versionsOf(versionsOfClient(facts, api)).at(-1)!;
-  const isTooNew = newest > (player.advertised(api)?.max ?? 0);
+  const isTooNew = newest > (emulator.advertised(api)?.max ?? 0);
   const connection = await client.connect();
   await connection.sendFrame(requestOf(newest));
   const reply = await connection.receiveFrame(patienceMs);
@@ -79,9 +79,9 @@ export async function connect(player: Player): Promise<Tree> {
     );
   if (response?.errorCode !== 0) {
     const isOffered = response?.errorCode === errorCodes.UNSUPPORTED_VERSION;
-    return await player.send(
+    return await emulator.send(
       api,
-      (isOffered && Math.min(player.version(api) ?? 0, newestKnown)) || 0,
+      (isOffered && Math.min(emulator.version(api) ?? 0, newestKnown)) || 0,
       software,
     );
   }

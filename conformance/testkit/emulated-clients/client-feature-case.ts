@@ -15,9 +15,9 @@ import {
   theApplication,
   unprepared,
 } from './client-features.ts';
-import { playedClients } from './clients.ts';
-import { play } from './features.ts';
-import { Broken, Player } from './player.ts';
+import { knownClients } from './clients.ts';
+import { Broken, Emulator } from './emulator.ts';
+import { runFeature } from './features.ts';
 import { Unprepared } from './preparation.ts';
 
 export function clientFeatureCase(feature: ClientFeature): CaseDefinition {
@@ -26,16 +26,16 @@ export function clientFeatureCase(feature: ClientFeature): CaseDefinition {
     id: caseId,
     why: 'An ordinary application must work with each widely used client library.',
     checks: [requirement],
-    axes: { client: playedClients.flatMap(({ key, without }) => (without?.includes(feature) ? [] : key)) },
+    axes: { client: knownClients.flatMap(({ key, without }) => (without?.includes(feature) ? [] : key)) },
 
     async run(context) {
-      const facts = playedClients.find(({ key }) => key === context.axis.client)!;
+      const facts = knownClients.find(({ key }) => key === context.axis.client)!;
       // The runner deletes the topics whose names it has given, also if the application breaks.
       if (feature === 'admin') context.topicName('new');
-      const player = new Player(facts, context.client);
+      const emulator = new Emulator(facts, context.client);
       await reporting(context, requirement, () =>
-        play(player, feature, context.topicName()).catch((error: unknown) => {
-          if (player.hasPassedBasicUse) context.evidence(afterBasicUse);
+        runFeature(emulator, feature, context.topicName()).catch((error: unknown) => {
+          if (emulator.hasPassedBasicUse) context.evidence(afterBasicUse);
           throw error;
         }),
       );

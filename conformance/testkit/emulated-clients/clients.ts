@@ -10,10 +10,10 @@ import type { Codec } from '../../wire/compression.ts';
 import { versionsOf } from '../../wire/schema.ts';
 import type { ClientFeature } from './client-features.ts';
 
-export type PlayedApi = keyof typeof versionTable;
+export type ClientApi = keyof typeof versionTable;
 
 /** For each API, versions of which the broker has to advertise one. */
-export type Detection = Readonly<Partial<Record<PlayedApi, string>>>;
+export type Detection = Readonly<Partial<Record<ClientApi, string>>>;
 
 export type ClientKey =
   | 'java'
@@ -26,7 +26,7 @@ export type ClientKey =
   | 'kafkajs'
   | 'kafka-go';
 
-export interface PlayedClient {
+export interface KnownClient {
   readonly key: ClientKey;
   readonly name: string;
   /** It sends its highest version even if the range of the broker begins above it. */
@@ -64,7 +64,7 @@ export interface PlayedClient {
   readonly isTool?: boolean;
 }
 
-/** The versions that each client can send, in the order of `playedClients`. */
+/** The versions that each client can send, in the order of `knownClients`. */
 const versionTable = {
   ApiVersions: ['0-4', '0-3', '0-3', '0-5', '0-3', '0-4', '0', '0-2', '0'],
   Metadata: ['1-13', '0-13', '0-4', '0-13', '0-11', '0-13', '0-5', '0-6', '1-8'],
@@ -93,7 +93,7 @@ const versionTable = {
 
 const codecs: readonly Codec[] = ['gzip', 'snappy', 'lz4', 'zstd'];
 
-export const playedClients: readonly PlayedClient[] = [
+export const knownClients: readonly KnownClient[] = [
   {
     // The versions that Apache Kafka 4.3.1 defines; the classic consumer names topics in its commits.
     key: 'java',
@@ -208,11 +208,11 @@ export const highestCommon = (versions: string, offered: VersionRange | undefine
   versionsOf(versions).findLast((version) => offered && offered.min <= version && version <= offered.max);
 
 /** The versions that the client can send, for example `0-2,5`. */
-export const versionsOfClient = (client: PlayedClient, api: PlayedApi): string =>
-  versionTable[api][playedClients.indexOf(client)]!;
+export const versionsOfClient = (client: KnownClient, api: ClientApi): string =>
+  versionTable[api][knownClients.indexOf(client)]!;
 
 /** The version that the client sends to a broker with this range, if it sends the request at all. */
-export function negotiated(client: PlayedClient, api: PlayedApi, offered?: VersionRange): number | undefined {
+export function negotiated(client: KnownClient, api: ClientApi, offered?: VersionRange): number | undefined {
   const range = offered && client.ignoresMinVersion ? { ...offered, min: 0 } : offered;
   return highestCommon(versionsOfClient(client, api), range);
 }

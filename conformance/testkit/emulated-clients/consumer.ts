@@ -1,7 +1,7 @@
 /**
  * An emulated client as the consumer of partition 0 of a topic.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { readFetch, readListOffset } from '../../driver/client/data-requests.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -9,7 +9,7 @@ import { controlTypeOf, type ParsedBatch } from '../../wire/batch.ts';
 import { sameValue, type Tree } from '../../wire/tree.ts';
 import { contents } from '../records/batches.ts';
 import { isCommitted } from '../records/read-committed.ts';
-import { Broken, type Player } from './player.ts';
+import { Broken, type Emulator } from './emulator.ts';
 import { headers, key } from './records.ts';
 import { requireEntry, type Topic, versionLimit } from './topics.ts';
 
@@ -28,31 +28,31 @@ export class Consumer {
   /** Of the last batch. */
   leaderEpoch = -1;
   #isIncomplete = false;
-  readonly #player: Player;
+  readonly #emulator: Emulator;
   readonly #topic: Topic;
   readonly #isolationLevel: number;
   #session: { readonly id: number; readonly epoch: number; readonly position: bigint } | undefined;
 
-  constructor(player: Player, topic: Topic, readsCommitted = player.facts.readsCommitted) {
-    this.#player = player;
+  constructor(emulator: Emulator, topic: Topic, readsCommitted = emulator.facts.readsCommitted) {
+    this.#emulator = emulator;
     this.#topic = topic;
     this.#isolationLevel = readsCommitted ? 1 : 0;
   }
 
   /** The offset for the timestamp −2 or −1. */
   async listOffset(timestamp: bigint): Promise<bigint> {
-    const player = this.#player;
-    if (this.#isolationLevel === 1 && player.failsOn('read_committed without ListOffsets v2'))
-      player.requireVersion('ListOffsets', 2);
+    const emulator = this.#emulator;
+    if (this.#isolationLevel === 1 && emulator.failsOn('read_committed without ListOffsets v2'))
+      emulator.requireVersion('ListOffsets', 2);
     const partitions = [{ partitionIndex: 0, currentLeaderEpoch: this.#epochIn('ListOffsets'), timestamp }];
-    const response = await player.ask('ListOffsets', {
+    const response = await emulator.ask('ListOffsets', {
       replicaId: -1,
       isolationLevel: this.#isolationLevel,
       topics: [{ name: this.#topic.name, partitions }],
-      ...player.sends.listOffsets,
+      ...emulator.sends.listOffsets,
     });
-    requireEntry(player, 'ListOffsets', response.topics, this.#topic);
-    return readListOffset(response, player.version('ListOffsets')!).offset;
+    requireEntry(emulator, 'ListOffsets', response.topics, this.#topic);
+    return readListOffset(response, emulator.version('ListOffsets')!).offset;
   }
 
   async seekToBeginning(): Promise<void> {
@@ -66,45 +66,45 @@ export class Consumer {
 
   /** Fetches until it has this number of records; `missing` is the reason if they do not come. */
   async read(count: number, missing: Broken): Promise<void> {
-    await this.#player.until(async () => {
-      await this.fetch(this.#player.sends.fetch.maxWaitMs);
+    await this.#emulator.until(async () => {
+      await this.fetch(this.#emulator.sends.fetch.maxWaitMs);
       return this.values.length >= count || missing;
     });
   }
 
   async fetch(maxWaitMs = idleWaitMs): Promise<void> {
-    const player = this.#player;
+    const emulator = this.#emulator;
     // A client that has detected neither format falls back to Fetch v0.
-    const undetected = player.undetected('format 1') && player.undetected('format 2');
-    if (undetected && player.advertised('Fetch')!.min > 0) throw undetected;
+    const undetected = emulator.undetected('format 1') && emulator.undetected('format 2');
+    if (undetected && emulator.advertised('Fetch')!.min > 0) throw undetected;
     const asking = {
       atMost: versionLimit(this.#topic, 'records'),
       handles: this.#session ? sessionErrors : [],
     };
-    const response = await player.ask('Fetch', { ...this.#request(), maxWaitMs }, asking);
-    const id = player.facts.opensFetchSessions && !response.errorCode ? Number(response.sessionId ?? 0) : 0;
+    const response = await emulator.ask('Fetch', { ...this.#request(), maxWaitMs }, asking);
+    const id = emulator.facts.opensFetchSessions && !response.errorCode ? Number(response.sessionId ?? 0) : 0;
     this.#session =
       id === 0 ? undefined : { id, epoch: (this.#session?.epoch ?? 0) + 1, position: this.position };
     if (asList(asList(response.responses)[0]?.partitions).length === 0) return;
-    requireEntry(player, 'Fetch', response.responses, this.#topic);
+    requireEntry(emulator, 'Fetch', response.responses, this.#topic);
     const { batches, partition } = readFetch(response);
     const field =
       this.#isolationLevel === 1 && 'lastStableOffset' in partition ? 'lastStableOffset' : 'highWatermark';
     this.#end = { field, offset: partition[field] as bigint };
-    if (partition.records === null && player.failsOn('null records'))
+    if (partition.records === null && emulator.failsOn('null records'))
       throw new Broken('Fetch without an error has null records, not empty ones', 'FET-042', {
         field: 'records',
       });
     if (
       batches.length > 0 &&
       partition.highWatermark === this.position &&
-      player.failsOn('records at the high watermark')
+      emulator.failsOn('records at the high watermark')
     )
       throw new Broken('Fetch has records at its high watermark, so the client drops them', undefined, {
         field: 'highWatermark',
       });
     const isRedirected = Number(partition.preferredReadReplica) >= 0;
-    if (isRedirected && batches.length > 0 && player.failsOn('records with a read replica'))
+    if (isRedirected && batches.length > 0 && emulator.failsOn('records with a read replica'))
       throw new Broken(
         'Fetch names a preferred read replica instead of −1, so the client drops its records',
         undefined,
@@ -119,7 +119,7 @@ export class Consumer {
   /** After a Fetch at the end of the log. `kcat -e` exits when this end is its position. */
   requireEnd(): void {
     const { field, offset = this.position } = this.#end ?? {};
-    if (offset < 0n && this.#player.failsOn('no end in an empty Fetch response'))
+    if (offset < 0n && this.#emulator.failsOn('no end in an empty Fetch response'))
       throw new Broken('the client never reaches the end of the partition', 'FET-009.1', { field: field! });
   }
 
@@ -131,12 +131,12 @@ export class Consumer {
   }
 
   #epochIn(api: 'Fetch' | 'ListOffsets'): number {
-    return this.#player.sends.leaderEpochIn.includes(api) ? this.#topic.leaderEpoch : -1;
+    return this.#emulator.sends.leaderEpochIn.includes(api) ? this.#topic.leaderEpoch : -1;
   }
 
   /** In a session it names the partition only if the position has changed. */
   #request(): Tree {
-    const { sends, facts } = this.#player;
+    const { sends, facts } = this.#emulator;
     const { name: topic, topicId } = this.#topic;
     const partition = {
       partition: 0,
@@ -158,7 +158,7 @@ export class Consumer {
   #take(batch: ParsedBatch, isVisible: boolean): void {
     if (batch.error !== undefined)
       throw new Broken(`a fetched batch cannot be read: ${batch.error}`, 'FET-015');
-    if (!batch.crcValid && this.#player.failsOn('a wrong checksum'))
+    if (!batch.crcValid && this.#emulator.failsOn('a wrong checksum'))
       throw new Broken('a fetched batch has a wrong checksum', 'FET-015');
     if (batch.control) this.#readMarker(batch);
     this.leaderEpoch = batch.partitionLeaderEpoch;
@@ -173,11 +173,11 @@ export class Consumer {
 
   #readMarker({ records: [marker], transactional }: ParsedBatch): void {
     if (!marker) return;
-    if (!transactional && this.#player.failsOn('a marker that is not transactional'))
+    if (!transactional && this.#emulator.failsOn('a marker that is not transactional'))
       throw new Broken('a transaction marker lacks the transactional bit', 'MARK-001.1');
     if (controlTypeOf(marker) === undefined)
       throw new Broken('the key of a transaction marker has no known type', 'MARK-002.1');
-    if ((marker.value?.length ?? 0) < markerValueBytes && this.#player.failsOn('a marker without a value'))
+    if ((marker.value?.length ?? 0) < markerValueBytes && this.#emulator.failsOn('a marker without a value'))
       throw new Broken('the value of a transaction marker has no coordinator epoch', 'MARK-002.2');
   }
 }

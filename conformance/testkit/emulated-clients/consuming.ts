@@ -1,11 +1,11 @@
 /**
  * The applications that read records: alone, and as two members of a group.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { Consumer } from './consumer.ts';
+import { Broken, type Emulator } from './emulator.ts';
 import { joinGroup, Member } from './member.ts';
-import { Broken, type Player } from './player.ts';
 import { preparedValues as values } from './preparation.ts';
 import { store } from './records.ts';
 import { findTopic, type Topic } from './topics.ts';
@@ -27,17 +27,17 @@ async function readUpTo(consumer: Consumer, wanted: string): Promise<void> {
   consumer.requireEnd();
 }
 
-async function readAll(player: Player, topic: Topic): Promise<Consumer> {
-  const consumer = new Consumer(player, topic);
+async function readAll(emulator: Emulator, topic: Topic): Promise<Consumer> {
+  const consumer = new Consumer(emulator, topic);
   await consumer.seekToBeginning();
   await readUpTo(consumer, values);
   return consumer;
 }
 
-export async function consume(player: Player, name: string): Promise<void> {
-  const topic = await findTopic(player, 'consume', name);
-  if (player.facts.readsOnlyInGroups) await joinGroup(player, topic);
-  const consumer = await readAll(player, topic);
+export async function consume(emulator: Emulator, name: string): Promise<void> {
+  const topic = await findTopic(emulator, 'consume', name);
+  if (emulator.facts.readsOnlyInGroups) await joinGroup(emulator, topic);
+  const consumer = await readAll(emulator, topic);
   const { position } = consumer;
   const end = await consumer.listOffset(-1n);
   if (end !== position)
@@ -48,15 +48,15 @@ export async function consume(player: Player, name: string): Promise<void> {
         consequence: 'offset',
       },
     );
-  await store(player.client, name, 'd');
+  await store(emulator.client, name, 'd');
   await readUpTo(consumer, `${values}d`);
   consumer.requireKeysAndHeaders();
 }
 
-export async function consumeInGroup(player: Player, name: string): Promise<void> {
-  const topic = await findTopic(player, 'consume', name);
-  const member = await joinGroup(player, topic);
-  const consumer = await readAll(player, topic);
+export async function consumeInGroup(emulator: Emulator, name: string): Promise<void> {
+  const topic = await findTopic(emulator, 'consume', name);
+  const member = await joinGroup(emulator, topic);
+  const consumer = await readAll(emulator, topic);
   const { position } = consumer;
   await member.heartbeat();
   await member.commit(consumer);
@@ -66,22 +66,22 @@ export async function consumeInGroup(player: Player, name: string): Promise<void
       field: 'committedOffset',
       consequence: 'offset',
     });
-  player.hasPassedBasicUse = true;
+  emulator.hasPassedBasicUse = true;
 
-  await addSecondMember(player, topic, member, 'leader');
-  const ofOtherGroup = new Member(player, topic, `${name}-2`);
+  await addSecondMember(emulator, topic, member, 'leader');
+  const ofOtherGroup = new Member(emulator, topic, `${name}-2`);
   await ofOtherGroup.join();
-  await addSecondMember(player, topic, ofOtherGroup, 'follower');
+  await addSecondMember(emulator, topic, ofOtherGroup, 'follower');
 }
 
 /** Both members leave afterwards. Between real ones, a race decides whose SyncGroup is first. */
 async function addSecondMember(
-  player: Player,
+  emulator: Emulator,
   topic: Topic,
   member: Member,
   first: 'leader' | 'follower',
 ): Promise<void> {
-  const second = new Member(player, topic, member.identity.groupId);
+  const second = new Member(emulator, topic, member.identity.groupId);
   await member.rebalanceWith(second, first);
   await member.leave();
   await second.leave();

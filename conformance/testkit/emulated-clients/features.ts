@@ -9,9 +9,9 @@ import type { Tree } from '../../wire/tree.ts';
 import { administer } from './administration.ts';
 import { connect, connectAgain } from './api-versions.ts';
 import { type ClientFeature, featureCases } from './client-features.ts';
-import { highestCommon, type PlayedApi, type PlayedClient, versionsOfClient } from './clients.ts';
+import { type ClientApi, highestCommon, type KnownClient, versionsOfClient } from './clients.ts';
 import { consume, consumeInGroup } from './consuming.ts';
-import { Broken, isRefusal, lackOf, type Player } from './player.ts';
+import { Broken, type Emulator, isRefusal, lackOf } from './emulator.ts';
 import { prepareTopic } from './preparation.ts';
 import { produce, produceCompressed, produceIdempotently } from './producing.ts';
 import { failsOn } from './strictness.ts';
@@ -19,19 +19,19 @@ import { metadata } from './topics.ts';
 import { transact } from './transactions.ts';
 
 type Advertised = (api: string) => VersionRange | undefined;
-type LowestVersions = Partial<Record<PlayedApi, number>>;
-type Detected = keyof NonNullable<PlayedClient['detects']>;
+type LowestVersions = Partial<Record<ClientApi, number>>;
+type Detected = keyof NonNullable<KnownClient['detects']>;
 
 interface Feature {
   /** A broker without this API does not offer the feature. */
-  readonly offeredBy: PlayedApi;
+  readonly offeredBy: ClientApi;
   /** Without these the application does not begin. It may need others later. */
-  apis(client: PlayedClient): readonly PlayedApi[];
+  apis(client: KnownClient): readonly ClientApi[];
   /** The lowest versions that its later steps need. */
-  later?(client: PlayedClient, advertised: Advertised): LowestVersions;
+  later?(client: KnownClient, advertised: Advertised): LowestVersions;
   /** What a client that detects features must have detected. */
   detected?(advertised: Advertised): readonly Detected[];
-  play(player: Player, topic: string, apiVersions: Tree): Promise<unknown>;
+  run(emulator: Emulator, topic: string, apiVersions: Tree): Promise<unknown>;
 }
 
 const groupApis = [
@@ -42,16 +42,16 @@ const groupApis = [
   'OffsetCommit',
   'OffsetFetch',
 ] as const;
-const readingApis = ({ readsOnlyInGroups }: PlayedClient): PlayedApi[] => [
+const readingApis = ({ readsOnlyInGroups }: KnownClient): ClientApi[] => [
   'ListOffsets',
   'Fetch',
   ...(readsOnlyInGroups ? groupApis : []),
 ];
-const writingApis = ({ producerId }: PlayedClient): PlayedApi[] =>
+const writingApis = ({ producerId }: KnownClient): ClientApi[] =>
   producerId === 'required' ? ['Produce', 'InitProducerId'] : ['Produce'];
 
 /** From v13 on, Produce names a topic by the id that Metadata has from v10 on. */
-const topicIds = (client: PlayedClient, advertised: Advertised): LowestVersions =>
+const topicIds = (client: KnownClient, advertised: Advertised): LowestVersions =>
   failsOn(client, 'Produce v13 without topic ids') && (advertised('Produce')?.max ?? 0) >= 13
     ? { Metadata: 10 }
     : {};
@@ -61,8 +61,8 @@ const readableFormat = (advertised: Advertised): Detected[] =>
   (advertised('Fetch')?.min ?? 0) > 2 ? ['format 2'] : [];
 
 export const features: Readonly<Record<ClientFeature, Feature>> = {
-  connect: { offeredBy: 'Metadata', apis: () => [], play: listTopics },
-  produce: { offeredBy: 'Produce', apis: writingApis, later: topicIds, play: produce },
+  connect: { offeredBy: 'Metadata', apis: () => [], run: listTopics },
+  produce: { offeredBy: 'Produce', apis: writingApis, later: topicIds, run: produce },
   compression: {
     offeredBy: 'Produce',
     apis: writingApis,
@@ -71,21 +71,21 @@ export const features: Readonly<Record<ClientFeature, Feature>> = {
       Produce: client.codecs.includes('zstd') ? zstdApis.Produce : 3,
     }),
     detected: () => ['format 2', 'compression'],
-    play: produceCompressed,
+    run: produceCompressed,
   },
-  consume: { offeredBy: 'Fetch', apis: readingApis, detected: readableFormat, play: consume },
+  consume: { offeredBy: 'Fetch', apis: readingApis, detected: readableFormat, run: consume },
   groups: {
     offeredBy: 'JoinGroup',
     apis: () => ['ListOffsets', 'Fetch', ...groupApis],
     detected: (advertised) => ['coordinators', ...readableFormat(advertised)],
-    play: consumeInGroup,
+    run: consumeInGroup,
   },
   idempotence: {
     offeredBy: 'InitProducerId',
     apis: () => ['Produce', 'InitProducerId'],
     later: topicIds,
     detected: () => ['format 2'],
-    play: produceIdempotently,
+    run: produceIdempotently,
   },
   transactions: {
     offeredBy: 'EndTxn',
@@ -107,34 +107,34 @@ export const features: Readonly<Record<ClientFeature, Feature>> = {
       ...(failsOn(client, 'a member in TxnOffsetCommit below v3') && { TxnOffsetCommit: 3 }),
     }),
     detected: () => ['format 2', 'coordinators'],
-    play: transact,
+    run: transact,
   },
   admin: {
     offeredBy: 'CreateTopics',
     apis: () => ['CreateTopics', 'DeleteTopics'],
     later: () => ({ DescribeConfigs: 0, CreatePartitions: 0, ListGroups: 0, DescribeGroups: 0 }),
-    play: administer,
+    run: administer,
   },
 };
 
 /** Returns the APIs without which the application does not begin. */
-function firstApis(client: PlayedClient, feature: ClientFeature, hasEndTxn: boolean): PlayedApi[] {
-  const apis = new Set<PlayedApi>(['Metadata', ...features[feature].apis(client)]);
+function firstApis(client: KnownClient, feature: ClientFeature, hasEndTxn: boolean): ClientApi[] {
+  const apis = new Set<ClientApi>(['Metadata', ...features[feature].apis(client)]);
   if (client.hasTransactionsV2 && hasEndTxn) apis.delete('AddPartitionsToTxn');
   return [...apis];
 }
 
 /**
  * Lists the APIs and versions that the client needs for a feature and the broker does not advertise, without
- * a request. A play can find more, such as a record format that the broker refuses.
+ * a request. Running the feature can find more, such as a record format that the broker refuses.
  */
-export function missingFor(client: PlayedClient, feature: ClientFeature, advertised: Advertised): string[] {
+export function missingFor(client: KnownClient, feature: ClientFeature, advertised: Advertised): string[] {
   if (client.without?.includes(feature)) return [];
   const { later, detected } = features[feature];
   const first = firstApis(client, feature, advertised('EndTxn') !== undefined);
   const lowest = { ...Object.fromEntries(first.map((api) => [api, 0])), ...later?.(client, advertised) };
 
-  const ofRequests = (Object.entries(lowest) as [PlayedApi, number][]).flatMap(([api, least]) => {
+  const ofRequests = (Object.entries(lowest) as [ClientApi, number][]).flatMap(([api, least]) => {
     const versions = versionsOfClient(client, api);
     const sent = highestCommon(versions, advertised(api));
     if (sent === undefined) return lackOf(api, versions, advertised(api));
@@ -147,31 +147,31 @@ export function missingFor(client: PlayedClient, feature: ClientFeature, adverti
   return [...new Set([...ofRequests, ...ofDetection])];
 }
 
-/** Plays one feature from the first connection on. */
-export async function play(player: Player, feature: ClientFeature, topic: string): Promise<void> {
+/** Runs one feature from the first connection on. */
+export async function runFeature(emulator: Emulator, feature: ClientFeature, topic: string): Promise<void> {
   const { offeredBy, later } = features[feature];
-  await playUntilBroken(player, feature, topic).catch((error: unknown) => {
+  await runUntilBroken(emulator, feature, topic).catch((error: unknown) => {
     const lacksPart = error instanceof Broken && error.facts.lacks?.includes(offeredBy) === false;
     throw lacksPart && later
-      ? player.alsoLacking(
+      ? emulator.alsoLacking(
           error,
-          later(player.facts, (api) => player.advertised(api)),
+          later(emulator.facts, (api) => emulator.advertised(api)),
         )
       : error;
   });
 }
 
-async function playUntilBroken(player: Player, feature: ClientFeature, topic: string): Promise<void> {
-  const apis = firstApis(player.facts, feature, player.version('EndTxn') !== undefined);
-  player.require(apis);
+async function runUntilBroken(emulator: Emulator, feature: ClientFeature, topic: string): Promise<void> {
+  const apis = firstApis(emulator.facts, feature, emulator.version('EndTxn') !== undefined);
+  emulator.require(apis);
   try {
-    const apiVersions = await connect(player).catch(asFailedConnection);
-    if (feature !== 'connect') await connectAgain(player);
-    await prepareTopic(player.client, feature, topic);
-    await features[feature].play(player, topic, apiVersions);
+    const apiVersions = await connect(emulator).catch(asFailedConnection);
+    if (feature !== 'connect') await connectAgain(emulator);
+    await prepareTopic(emulator.client, feature, topic);
+    await features[feature].run(emulator, topic, apiVersions);
   } catch (error) {
     const wasServed = error instanceof Broken && !error.facts.diagnosis && !isRefusal(error);
-    throw (wasServed ? undefined : player.unadvertised(apis)) ?? error;
+    throw (wasServed ? undefined : emulator.unadvertised(apis)) ?? error;
   }
 }
 
@@ -181,7 +181,7 @@ function asFailedConnection(error: unknown): never {
   throw new Broken(error.message, featureCases.connect.requirement, error.facts);
 }
 
-async function listTopics(player: Player): Promise<void> {
-  await metadata(player, 'brokers');
-  await metadata(player, 'list');
+async function listTopics(emulator: Emulator): Promise<void> {
+  await metadata(emulator, 'brokers');
+  await metadata(emulator, 'list');
 }

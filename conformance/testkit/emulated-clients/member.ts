@@ -1,7 +1,7 @@
 /**
  * An emulated client as a member of a classic group, whose id is by default the name of its topic.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -11,7 +11,7 @@ import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { timeToArriveMs } from '../cluster/waiting-requests.ts';
 import type { Consumer } from './consumer.ts';
-import { Broken, type Player, refused } from './player.ts';
+import { Broken, type Emulator, refused } from './emulator.ts';
 import { findTopic, metadata, requireEntry, type Topic, versionLimit } from './topics.ts';
 
 const protocolType = 'consumer';
@@ -41,28 +41,31 @@ const addressOf = ({ host, port }: Tree): string =>
   `${['localhost', '0.0.0.0'].includes(String(host)) ? '127.0.0.1' : host}:${port}`;
 
 /** Asks for the coordinator of a group (0) or of a transactional id (1), and returns its id. */
-export async function findCoordinator(player: Player, keyType: 0 | 1, key: string): Promise<number> {
-  const undetected = player.undetected('coordinators');
+export async function findCoordinator(emulator: Emulator, keyType: 0 | 1, key: string): Promise<number> {
+  const undetected = emulator.undetected('coordinators');
   if (undetected) throw undetected;
-  if (keyType === 1 && player.failsOn('transactions without FindCoordinator v1'))
-    player.requireVersion('FindCoordinator', 1);
-  const brokers = asList((await metadata(player, 'brokers')).brokers);
+  if (keyType === 1 && emulator.failsOn('transactions without FindCoordinator v1'))
+    emulator.requireVersion('FindCoordinator', 1);
+  const brokers = asList((await metadata(emulator, 'brokers')).brokers);
   const field = ['host', 'port'].find((name) =>
     brokers.some((each) => each[name] === '' || Number(each[name]) <= 0),
   );
   if (field) throw new Broken(`Metadata lists a broker without a ${field}`, 'META-017', { field });
-  const response = await player.ask('FindCoordinator', { key, keyType, coordinatorKeys: [key] });
+  const response = await emulator.ask('FindCoordinator', { key, keyType, coordinatorKeys: [key] });
   const found = asList(response.coordinators)[0] ?? response;
-  if (player.failsOn('an unknown coordinator address') && !brokers.map(addressOf).includes(addressOf(found)))
+  if (
+    emulator.failsOn('an unknown coordinator address') &&
+    !brokers.map(addressOf).includes(addressOf(found))
+  )
     throw new Broken('FindCoordinator names an address that Metadata does not list', 'TOP-026.1', {
       field: 'port',
     });
-  const needsId = player.failsOn('an unknown coordinator id') || Number(found.nodeId) < 0;
+  const needsId = emulator.failsOn('an unknown coordinator id') || Number(found.nodeId) < 0;
   if (needsId && !brokers.some(({ nodeId }) => nodeId === found.nodeId))
     throw new Broken('FindCoordinator names a broker id that Metadata does not list', 'TOP-026.1', {
       field: 'nodeId',
     });
-  if (player.failsOn('another coordinator key') && (found.key ?? key) !== key)
+  if (emulator.failsOn('another coordinator key') && (found.key ?? key) !== key)
     throw new Broken('FindCoordinator has no result for the requested key', 'RSP-001', { field: 'key' });
   const isListed = brokers.some(({ nodeId }) => nodeId === found.nodeId);
   return Number(
@@ -71,7 +74,7 @@ export async function findCoordinator(player: Player, keyType: 0 | 1, key: strin
 }
 
 export class Member {
-  readonly #player: Player;
+  readonly #emulator: Emulator;
   readonly #topic: Topic;
   identity: { readonly groupId: string; readonly memberId: string; readonly generationId: number };
   /** The last response to its JoinGroup. */
@@ -81,8 +84,8 @@ export class Member {
   /** Its first JoinGroup got only a member id. Other brokers admit a new member at once. */
   #hasAskedForId = false;
 
-  constructor(player: Player, topic: Topic, groupId = topic.name) {
-    this.#player = player;
+  constructor(emulator: Emulator, topic: Topic, groupId = topic.name) {
+    this.#emulator = emulator;
     this.#topic = topic;
     this.identity = { groupId, memberId: '', generationId: -1 };
   }
@@ -90,14 +93,14 @@ export class Member {
   /** Joins an empty group, and assigns the partition to itself. */
   async join(): Promise<void> {
     await this.enter();
-    await findTopic(this.#player, 'assign', this.#topic.name);
+    await findTopic(this.#emulator, 'assign', this.#topic.name);
     await this.sync([this]);
   }
 
   /** Joins an empty group, without SyncGroup. */
   async enter(): Promise<void> {
-    this.#coordinator = await findCoordinator(this.#player, 0, this.identity.groupId);
-    await this.#player.until(async () => await this.#joinOnce());
+    this.#coordinator = await findCoordinator(this.#emulator, 0, this.identity.groupId);
+    await this.#emulator.until(async () => await this.#joinOnce());
     this.#requireLeadership(this.joined);
   }
 
@@ -106,12 +109,12 @@ export class Member {
    * Neither has sent SyncGroup.
    */
   async admit(other: Member): Promise<readonly [leader: Member, follower: Member]> {
-    const player = this.#player;
+    const emulator = this.#emulator;
     other.#coordinator = this.#coordinator;
-    const connection = await player.client.connect(this.#coordinator);
-    const version = player.version('JoinGroup')!;
-    await player.until(async () => {
-      const response = await player.begin(connection, 'JoinGroup', version, other.#joinRequest());
+    const connection = await emulator.client.connect(this.#coordinator);
+    const version = emulator.version('JoinGroup')!;
+    await emulator.until(async () => {
+      const response = await emulator.begin(connection, 'JoinGroup', version, other.#joinRequest());
       const mayGetId = this.#hasAskedForId && other.identity.memberId === '';
       if (!mayGetId) await this.#rejoinWhenTold();
       const again = other.#noteJoined(await response());
@@ -140,19 +143,19 @@ export class Member {
 
   /** Sends SyncGroup, and gives it time to arrive. The returned function waits for its response. */
   async #beginSync(members: readonly Member[]): Promise<() => Promise<Tree>> {
-    const player = this.#player;
-    const { client } = player;
+    const emulator = this.#emulator;
+    const { client } = emulator;
     const connection = await client.connect(this.#coordinator);
     const request = this.#syncRequest(members);
-    const response = await player.begin(connection, 'SyncGroup', player.version('SyncGroup')!, request);
+    const response = await emulator.begin(connection, 'SyncGroup', emulator.version('SyncGroup')!, request);
     // Meanwhile a leader asks for the partitions that it will assign.
-    await client.sleep(await timeToArriveMs(client, () => findTopic(player, 'assign', this.#topic.name)));
+    await client.sleep(await timeToArriveMs(client, () => findTopic(emulator, 'assign', this.#topic.name)));
     return response;
   }
 
   /** The leader is the first of the members. It gives each one the partition of its position. */
   async sync(members: readonly Member[]): Promise<void> {
-    const response = await this.#player.ask('SyncGroup', this.#syncRequest(members));
+    const response = await this.#emulator.ask('SyncGroup', this.#syncRequest(members));
     this.#requireAssignment(response, members, 'SyncGroup');
   }
 
@@ -162,7 +165,7 @@ export class Member {
       const assignedPartitions = [{ topic: name, partitions: [partition] }];
       return {
         memberId,
-        assignment: consumerMessage('Assignment', { ...this.#player.sends.assignment, assignedPartitions }),
+        assignment: consumerMessage('Assignment', { ...this.#emulator.sends.assignment, assignedPartitions }),
       };
     });
     return {
@@ -191,10 +194,10 @@ export class Member {
    * A real client also sends heartbeats while it reads, so a slow broker would not have ended its session.
    */
   async heartbeat(): Promise<void> {
-    const { client, sends } = this.#player;
+    const { client, sends } = this.#emulator;
     const isLate = (await client.now()).monotonicMs - this.#joinedMs > sends.join.sessionTimeoutMs / 2;
     const handles = isLate ? ['UNKNOWN_MEMBER_ID'] : [];
-    if (!(await this.#player.ask('Heartbeat', this.identity, { handles })).errorCode) return;
+    if (!(await this.#emulator.ask('Heartbeat', this.identity, { handles })).errorCode) return;
     this.identity = { ...this.identity, memberId: '' };
     await this.join();
   }
@@ -202,7 +205,7 @@ export class Member {
   /** The field `topics` of a commit. */
   offsetsAt(position: bigint, leaderEpoch: number): Tree[] {
     const { name, topicId } = this.#topic;
-    const { leaderEpochIn, namesMember, committedMetadata } = this.#player.sends;
+    const { leaderEpochIn, namesMember, committedMetadata } = this.#emulator.sends;
     const partition = {
       partitionIndex: 0,
       committedOffset: position,
@@ -215,36 +218,36 @@ export class Member {
   async commit({ position, leaderEpoch }: Consumer): Promise<void> {
     const topics = this.offsetsAt(position, leaderEpoch);
     const body = { ...this.identity, generationIdOrMemberEpoch: this.identity.generationId, topics };
-    const response = await this.#player.ask('OffsetCommit', body, {
+    const response = await this.#emulator.ask('OffsetCommit', body, {
       atMost: versionLimit(this.#topic, 'offsets'),
     });
-    requireEntry(this.#player, 'OffsetCommit', response.topics, this.#topic);
+    requireEntry(this.#emulator, 'OffsetCommit', response.topics, this.#topic);
   }
 
   async committed(partition = 0): Promise<bigint> {
     const { name, topicId } = this.#topic;
     const { groupId, memberId, generationId: memberEpoch } = this.identity;
-    const { requireStable, namesMember } = this.#player.sends;
+    const { requireStable, namesMember } = this.#emulator.sends;
     const group = { groupId, topics: [{ name, topicId, partitionIndexes: [partition] }] };
     const body = {
       ...group,
       groups: [{ ...group, ...(namesMember && { memberId, memberEpoch }) }],
       requireStable,
     };
-    const response = await this.#player.ask('OffsetFetch', body, {
+    const response = await this.#emulator.ask('OffsetFetch', body, {
       atMost: versionLimit(this.#topic, 'offsets'),
     });
     const { topics } = asList(response.groups).find((each) => each.groupId === groupId) ?? response;
-    requireEntry(this.#player, 'OffsetFetch', topics, this.#topic, partition);
+    requireEntry(this.#emulator, 'OffsetFetch', topics, this.#topic, partition);
     return (asList(asList(topics)[0]?.partitions)[0]?.committedOffset ?? -1n) as bigint;
   }
 
   /** Clients only log a failure of this request. */
   async leave(): Promise<void> {
-    const version = this.#player.version('LeaveGroup');
+    const version = this.#emulator.version('LeaveGroup');
     if (version === undefined) return;
     const body = { ...this.identity, members: [this.identity] };
-    await this.#player.send('LeaveGroup', version, body).catch(() => undefined);
+    await this.#emulator.send('LeaveGroup', version, body).catch(() => undefined);
   }
 
   #requireLeadership({ leader, members, protocolName }: Tree): void {
@@ -252,36 +255,36 @@ export class Member {
     const own = asList(members).find((member) => member.memberId === memberId);
     if (leader !== memberId || !own)
       throw new Broken('JoinGroup does not make the only member the leader and list it', 'GRP-004');
-    if (!Object.hasOwn(this.#player.sends.assignors, String(protocolName)))
+    if (!Object.hasOwn(this.#emulator.sends.assignors, String(protocolName)))
       throw new Broken('JoinGroup selects a protocol that the member does not have', 'GRP-008.1', {
         field: 'protocolName',
       });
     const { topics = [] } = readConsumerMessage('Subscription', own.metadata);
-    if (this.#player.failsOn('members without subscriptions') && !sameValue(topics, [this.#topic.name]))
+    if (this.#emulator.failsOn('members without subscriptions') && !sameValue(topics, [this.#topic.name]))
       throw new Broken('JoinGroup does not give the leader the subscription of the member', 'GRP-004.2');
   }
 
   #requireProtocol(api: string, response: Tree, name: string): void {
     const isSame =
       (response.protocolType ?? protocolType) === protocolType && (response.protocolName ?? name) === name;
-    if (!isSame && this.#player.failsOn('another protocol type or name'))
+    if (!isSame && this.#emulator.failsOn('another protocol type or name'))
       throw new Broken(`${api} returns another protocol type or name than that of the member`, 'RSP-003.2');
   }
 
   async #rejoinWhenTold(): Promise<void> {
-    const player = this.#player;
-    await player.until(async () => {
-      const { errorCode } = await player.ask('Heartbeat', this.identity, { handles: rejoinErrors });
+    const emulator = this.#emulator;
+    await emulator.until(async () => {
+      const { errorCode } = await emulator.ask('Heartbeat', this.identity, { handles: rejoinErrors });
       return (
         errorCode !== errorCodes.NONE ||
         new Broken('Heartbeat does not tell a member that another one joins', 'GRP-006.1')
       );
     });
-    await player.until(async () => await this.#joinOnce());
+    await emulator.until(async () => await this.#joinOnce());
   }
 
   #joinRequest(): Tree {
-    const { assignors, subscription, join } = this.#player.sends;
+    const { assignors, subscription, join } = this.#emulator.sends;
     const protocols = Object.entries(assignors).map(([name, hex]) => {
       const userData = hex === null ? null : Buffer.from(hex, 'hex');
       return {
@@ -304,8 +307,8 @@ export class Member {
 
   async #sendJoin(): Promise<Broken | undefined> {
     const handles = ['MEMBER_ID_REQUIRED', 'UNKNOWN_MEMBER_ID'];
-    const response = await this.#player.ask('JoinGroup', this.#joinRequest(), { handles });
-    this.#joinedMs = (await this.#player.client.now()).monotonicMs;
+    const response = await this.#emulator.ask('JoinGroup', this.#joinRequest(), { handles });
+    this.#joinedMs = (await this.#emulator.client.now()).monotonicMs;
     return this.#noteJoined(response);
   }
 
@@ -316,7 +319,7 @@ export class Member {
       memberId: string;
       generationId: number;
     };
-    const version = this.#player.version('JoinGroup')!;
+    const version = this.#emulator.version('JoinGroup')!;
     if (errorCode === errorCodes.MEMBER_ID_REQUIRED && version >= 4) {
       this.identity = { ...this.identity, memberId };
       this.#hasAskedForId = true;
@@ -337,8 +340,8 @@ export class Member {
 }
 
 /** Joins a group that has no offset yet. */
-export async function joinGroup(player: Player, topic: Topic): Promise<Member> {
-  const member = new Member(player, topic);
+export async function joinGroup(emulator: Emulator, topic: Topic): Promise<Member> {
+  const member = new Member(emulator, topic);
   await member.join();
   const first = await member.committed();
   if (first >= 0n)

@@ -2,12 +2,12 @@
  * An emulated client as a producer: it numbers the batches of each partition, and remembers what it has
  * written.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Broken, isRefusal, type Player } from './player.ts';
+import { Broken, type Emulator, isRefusal } from './emulator.ts';
 import { encoded, type ProducerFields, wallMs } from './records.ts';
 import { ignoringNames } from './strictness.ts';
 import { findController, requireEntry, type Topic, versionLimit } from './topics.ts';
@@ -17,14 +17,16 @@ export type Identity = { readonly producerId: bigint; readonly producerEpoch: nu
 export const identityIn = ({ producerId, producerEpoch }: Tree): Identity =>
   ({ producerId, producerEpoch }) as Identity;
 
-export async function initProducer(player: Player, transactionalId: string | null): Promise<Identity> {
-  const undetected = player.undetected('format 2');
+export async function initProducer(emulator: Emulator, transactionalId: string | null): Promise<Identity> {
+  const undetected = emulator.undetected('format 2');
   if (undetected) throw undetected;
-  if (transactionalId === null && player.facts.asksControllerForId) await findController(player);
+  if (transactionalId === null && emulator.facts.asksControllerForId) await findController(emulator);
   const transactionTimeoutMs =
-    player.sends[transactionalId === null ? 'idempotentTimeoutMs' : 'transactionTimeoutMs'];
-  const identity = identityIn(await player.ask('InitProducerId', { transactionalId, transactionTimeoutMs }));
-  if (identity.producerId < 0n && player.failsOn('producer id −1'))
+    emulator.sends[transactionalId === null ? 'idempotentTimeoutMs' : 'transactionTimeoutMs'];
+  const identity = identityIn(
+    await emulator.ask('InitProducerId', { transactionalId, transactionTimeoutMs }),
+  );
+  if (identity.producerId < 0n && emulator.failsOn('producer id −1'))
     throw new Broken('InitProducerId without an error has no producer id', 'TOP-024', {
       field: 'producerId',
     });
@@ -47,12 +49,12 @@ export interface Writing {
 export class Producer {
   /** The values that it has written to each partition. Their number is the next sequence number. */
   readonly written: string[][] = [];
-  readonly #player: Player;
+  readonly #emulator: Emulator;
   readonly #topic: Topic;
   readonly #writing: Writing;
 
-  constructor(player: Player, topic: Topic, writing: Writing = {}) {
-    this.#player = player;
+  constructor(emulator: Emulator, topic: Topic, writing: Writing = {}) {
+    this.#emulator = emulator;
     this.#topic = topic;
     this.#writing = writing;
   }
@@ -62,21 +64,24 @@ export class Producer {
    * entry.
    */
   async send(entries: readonly Entry[], isRepeated = false): Promise<(bigint | undefined)[]> {
-    const player = this.#player;
+    const emulator = this.#emulator;
     const atMost = this.#versionLimit();
-    const body = await this.#request(entries, this.#writing.identity ? -1 : player.facts.acks);
+    const body = await this.#request(entries, this.#writing.identity ? -1 : emulator.facts.acks);
     try {
-      const { responses } = await player.ask('Produce', body, { atMost });
-      for (const { partition } of entries) requireEntry(player, 'Produce', responses, this.#topic, partition);
+      const { responses } = await emulator.ask('Produce', body, { atMost });
+      for (const { partition } of entries)
+        requireEntry(emulator, 'Produce', responses, this.#topic, partition);
       if (isRepeated)
-        await player.ask('Produce', body, { atMost, handles: ['DUPLICATE_SEQUENCE_NUMBER'] }).catch(asRetry);
-      if (ignoringNames.Produce!.includes(player.facts.key) && entries.length > 1) return [];
+        await emulator
+          .ask('Produce', body, { atMost, handles: ['DUPLICATE_SEQUENCE_NUMBER'] })
+          .catch(asRetry);
+      if (ignoringNames.Produce!.includes(emulator.facts.key) && entries.length > 1) return [];
       const rows = asList(responses).flatMap(({ partitionResponses }) => asList(partitionResponses));
       return entries.map(
         ({ partition }) => rows.find(({ index }) => index === partition)?.baseOffset as bigint | undefined,
       );
     } catch (error) {
-      const undetected = player.undetected('format 2');
+      const undetected = emulator.undetected('format 2');
       if (!undetected || !(error instanceof Broken)) throw error;
       const cause = `${undetected.message}, so the client sends an old record format, which is refused`;
       throw new Broken(cause, undetected.requirement, undetected.facts);
@@ -85,10 +90,10 @@ export class Producer {
 
   /** One request with acks=0 for each value, all on this connection. */
   async sendWithoutAcks(connection: Connection, partition: number, values: readonly string[]): Promise<void> {
-    const player = this.#player;
-    const version = player.version('Produce', this.#versionLimit())!;
+    const emulator = this.#emulator;
+    const version = emulator.version('Produce', this.#versionLimit())!;
     for (const value of values)
-      await player.begin(
+      await emulator.begin(
         connection,
         'Produce',
         version,
@@ -97,12 +102,12 @@ export class Producer {
   }
 
   #versionLimit(): number {
-    const player = this.#player;
+    const emulator = this.#emulator;
     const { atMost = Number.POSITIVE_INFINITY } = this.#writing;
     const limit = Math.min(atMost, versionLimit(this.#topic, 'records'));
-    if (!player.failsOn('Produce v13 without topic ids') || player.version('Produce', atMost)! <= limit)
+    if (!emulator.failsOn('Produce v13 without topic ids') || emulator.version('Produce', atMost)! <= limit)
       return limit;
-    player.requireVersion('Metadata', 10);
+    emulator.requireVersion('Metadata', 10);
     throw new Broken('Produce v13 is advertised, but Metadata has no topic id for it', undefined, {
       field: 'topicId',
     });
@@ -110,7 +115,7 @@ export class Producer {
 
   async #request(entries: readonly Entry[], acks: number): Promise<Tree> {
     const { identity, transactionalId = null } = this.#writing;
-    const timestamp = await wallMs(this.#player.client);
+    const timestamp = await wallMs(this.#emulator.client);
     const partitionData = entries.map(({ partition, values, encode }) => {
       const log = this.written[partition] ?? [];
       const producer = identity
@@ -119,14 +124,14 @@ export class Producer {
       this.written[partition] = [...log, ...values];
       return {
         index: partition,
-        records: encode?.(timestamp, producer) ?? encoded(this.#player, values, timestamp, producer),
+        records: encode?.(timestamp, producer) ?? encoded(this.#emulator, values, timestamp, producer),
       };
     });
     const { name, topicId } = this.#topic;
     return {
       transactionalId,
       acks,
-      timeoutMs: this.#player.sends.produceTimeoutMs,
+      timeoutMs: this.#emulator.sends.produceTimeoutMs,
       topicData: [{ name, topicId, partitionData }],
     };
   }

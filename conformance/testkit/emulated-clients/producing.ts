@@ -1,7 +1,7 @@
 /**
  * The applications that write records: with default settings, with idempotence, and with each codec.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 
 import { asList } from '../../driver/client/destinations.ts';
@@ -9,8 +9,8 @@ import { zstdApis } from '../../driver/subject/ranges.ts';
 import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { contents } from '../records/batches.ts';
 import { storeInPortions } from '../records/paced-writes.ts';
+import { Broken, type Emulator } from './emulator.ts';
 import { frameOf } from './forms.ts';
-import { Broken, type Player } from './player.ts';
 import { storedValues } from './preparation.ts';
 import { type Entry, initProducer, Producer } from './producer.ts';
 import { decoded, recordings } from './recorded.ts';
@@ -30,12 +30,12 @@ const rounds: readonly (readonly (readonly string[])[])[] = [
 /** More than the 256 requests that some proxies keep open on a connection. */
 const valuesWithoutAcks = Array.from({ length: 300 }, (_, number) => `acks0-${number}`);
 
-const isIdempotentByDefault = (player: Player): boolean =>
-  !!player.facts.producerId && player.version('InitProducerId') !== undefined;
+const isIdempotentByDefault = (emulator: Emulator): boolean =>
+  !!emulator.facts.producerId && emulator.version('InitProducerId') !== undefined;
 
-async function openProducer(player: Player, topic: Topic, isIdempotent: boolean): Promise<Producer> {
-  return new Producer(player, topic, {
-    identity: isIdempotent ? await initProducer(player, null) : undefined,
+async function openProducer(emulator: Emulator, topic: Topic, isIdempotent: boolean): Promise<Producer> {
+  return new Producer(emulator, topic, {
+    identity: isIdempotent ? await initProducer(emulator, null) : undefined,
   });
 }
 
@@ -70,7 +70,7 @@ async function send(
  * wrong offset.
  */
 async function requireStored(
-  player: Player,
+  emulator: Emulator,
   { name }: Topic,
   written: readonly (readonly string[] | undefined)[],
   rules: {
@@ -79,8 +79,8 @@ async function requireStored(
     readonly isUnacknowledged?: boolean;
   },
 ): Promise<void> {
-  await player.until(async () => {
-    const logs = await storedValues(player.client, name);
+  await emulator.until(async () => {
+    const logs = await storedValues(emulator.client, name);
     if (logs === undefined) return undefined;
     const count = written.flat().length;
     const lost = written.flatMap((values = [], partition) =>
@@ -101,21 +101,21 @@ async function requireStored(
 }
 
 async function writeRounds(
-  player: Player,
+  emulator: Emulator,
   topic: Topic,
   isIdempotent: boolean,
   retries: boolean,
 ): Promise<Producer> {
-  const producer = await openProducer(player, topic, isIdempotent);
+  const producer = await openProducer(emulator, topic, isIdempotent);
   const wrong: Broken[] = [];
   for (const round of rounds) {
     const entries = topic.partitions
       .slice(0, round.length)
       .map((partition, at) => ({ partition, values: round[at]! }));
-    for (const request of player.facts.joinsPartitions ? [entries] : entries.map((entry) => [entry]))
+    for (const request of emulator.facts.joinsPartitions ? [entries] : entries.map((entry) => [entry]))
       await send(producer, request, wrong, retries && round === rounds[0]);
   }
-  await requireStored(player, topic, producer.written, {
+  await requireStored(emulator, topic, producer.written, {
     lost: 'PRD-009',
     repeated: retries ? 'IDM-001' : undefined,
   });
@@ -123,20 +123,20 @@ async function writeRounds(
   return producer;
 }
 
-export async function produce(player: Player, name: string): Promise<void> {
-  const topic = await findTopic(player, 'produce', name);
-  await writeRounds(player, topic, isIdempotentByDefault(player), false);
-  player.hasPassedBasicUse = true;
+export async function produce(emulator: Emulator, name: string): Promise<void> {
+  const topic = await findTopic(emulator, 'produce', name);
+  await writeRounds(emulator, topic, isIdempotentByDefault(emulator), false);
+  emulator.hasPassedBasicUse = true;
 
-  const producer = new Producer(player, topic);
-  const connection = await player.client.connect(await player.client.leaderOf(name));
-  await storeInPortions(player.client, valuesWithoutAcks, async (values) => {
+  const producer = new Producer(emulator, topic);
+  const connection = await emulator.client.connect(await emulator.client.leaderOf(name));
+  await storeInPortions(emulator.client, valuesWithoutAcks, async (values) => {
     await producer.sendWithoutAcks(connection, 0, values);
-    await requireStored(player, topic, producer.written, { lost: 'PRD-001.3', isUnacknowledged: true });
+    await requireStored(emulator, topic, producer.written, { lost: 'PRD-001.3', isUnacknowledged: true });
   });
   // A client that closes its connection with unread responses resets it, and the broker drops the requests
   // that it has not read.
-  if (player.failsOn('a response to acks=0') && (await connection.receiveFrame(1)).kind === 'frame')
+  if (emulator.failsOn('a response to acks=0') && (await connection.receiveFrame(1)).kind === 'frame')
     throw new Broken(
       'a Produce with acks=0 is answered, so the client stalls or loses its last records',
       'PRD-001.1',
@@ -144,12 +144,12 @@ export async function produce(player: Player, name: string): Promise<void> {
 }
 
 /** The first batch is sent twice. */
-export async function produceIdempotently(player: Player, name: string): Promise<void> {
-  await writeRounds(player, await findTopic(player, 'produce', name), true, true);
+export async function produceIdempotently(emulator: Emulator, name: string): Promise<void> {
+  await writeRounds(emulator, await findTopic(emulator, 'produce', name), true, true);
 }
 
 /** The recorded batches of the client, one for each kind of frame and each size. */
-function compressedBatches({ facts }: Player): ParsedBatch[] {
+function compressedBatches({ facts }: Emulator): ParsedBatch[] {
   const batches = recordings
     .filter(({ client, feature }) => client === facts.key && feature === 'compression')
     .flatMap((recording) => asList(decoded(recording).body.topicData))
@@ -161,16 +161,16 @@ function compressedBatches({ facts }: Player): ParsedBatch[] {
   return [...new Map(batches.map((batch) => [kindOf(batch), batch])).values()];
 }
 
-export async function produceCompressed(player: Player, name: string): Promise<void> {
-  const undetected = player.undetected('format 2');
+export async function produceCompressed(emulator: Emulator, name: string): Promise<void> {
+  const undetected = emulator.undetected('format 2');
   if (undetected) throw undetected;
-  player.requireVersion('Produce', 3);
-  const topic = await findTopic(player, 'produce', name);
-  const isIdempotent = isIdempotentByDefault(player);
-  const producer = await openProducer(player, topic, isIdempotent);
-  const hasZstd = player.version('Produce')! >= zstdApis.Produce;
+  emulator.requireVersion('Produce', 3);
+  const topic = await findTopic(emulator, 'produce', name);
+  const isIdempotent = isIdempotentByDefault(emulator);
+  const producer = await openProducer(emulator, topic, isIdempotent);
+  const hasZstd = emulator.version('Produce')! >= zstdApis.Produce;
   const wrong: Broken[] = [];
-  for (const batch of compressedBatches(player).filter(({ codec }) => hasZstd || codec !== 'zstd')) {
+  for (const batch of compressedBatches(emulator).filter(({ codec }) => hasZstd || codec !== 'zstd')) {
     const values = contents([batch]).map(({ value }) => value ?? '');
     const without =
       isIdempotent || batch.producerId < 0n ? {} : { producerId: -1n, producerEpoch: -1, baseSequence: -1 };
@@ -181,10 +181,10 @@ export async function produceCompressed(player: Player, name: string): Promise<v
       throw new Broken(`${error.message} for a batch in ${frameOf(batch)}`, error.requirement, error.facts);
     });
   }
-  await requireStored(player, topic, producer.written, { lost: undefined });
+  await requireStored(emulator, topic, producer.written, { lost: undefined });
   if (wrong[0]) throw wrong[0];
-  if (player.facts.codecs.includes('zstd')) player.requireVersion('Produce', zstdApis.Produce);
-  const uncompressed = player.undetected('compression');
+  if (emulator.facts.codecs.includes('zstd')) emulator.requireVersion('Produce', zstdApis.Produce);
+  const uncompressed = emulator.undetected('compression');
   if (uncompressed)
     throw new Broken(
       `${uncompressed.message}, so the client silently leaves out gzip, snappy and lz4`,

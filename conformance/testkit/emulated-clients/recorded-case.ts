@@ -8,13 +8,13 @@ import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { connect } from './api-versions.ts';
 import { reporting } from './client-feature-case.ts';
 import { type ClientFeature, featureCases } from './client-features.ts';
-import { type PlayedApi, playedClients } from './clients.ts';
+import { type ClientApi, knownClients } from './clients.ts';
+import { Broken, Emulator } from './emulator.ts';
 import { features } from './features.ts';
 import { formsOf, withNewForms } from './forms.ts';
-import { Broken, Player } from './player.ts';
 import { createTopic } from './preparation.ts';
 import { decoded, type RecordedRequest, type Recording, recordings } from './recorded.ts';
-import { needsTransactionsV2, partitionsIn, Scene } from './replay.ts';
+import { needsTransactionsV2, partitionsIn, Replay } from './replay.ts';
 import { findTopic, type Topic } from './topics.ts';
 import { hasTransactionsV2 } from './transactions.ts';
 
@@ -29,7 +29,7 @@ const fits = (request: RecordedRequest, { partitions, topicId }: Topic): boolean
 
 function withSender({ client }: Recording, error: unknown): unknown {
   if (!(error instanceof Broken) || error.facts.lacks) return error;
-  const { name } = playedClients.find(({ key }) => key === client)!;
+  const { name } = knownClients.find(({ key }) => key === client)!;
   return new Broken(
     `${error.message} (the request was recorded from ${name})`,
     error.requirement,
@@ -38,8 +38,8 @@ function withSender({ client }: Recording, error: unknown): unknown {
 }
 
 /** No client has the feature without these. */
-function apisOf(feature: ClientFeature): PlayedApi[] {
-  const [first = [], ...others] = playedClients.map(features[feature].apis);
+function apisOf(feature: ClientFeature): ClientApi[] {
+  const [first = [], ...others] = knownClients.map(features[feature].apis);
   return first.filter((api) => others.every((apis) => apis.includes(api)));
 }
 
@@ -59,21 +59,21 @@ export function recordedCase(feature: ClientFeature): CaseDefinition {
       const { min = 0, max = -1 } = client.versions(api) ?? {};
       if (version < min || version > max) throw inapplicable(`the subject does not offer ${axis.request}`);
       for (const needed of apisOf(feature)) client.version(needed);
-      const player = new Player(playedClients[0]!, client);
+      const emulator = new Emulator(knownClients[0]!, client);
       await reporting(context, requirement, async () => {
-        if (needsTransactionsV2(requests[0]!) && !hasTransactionsV2(await connect(player)))
+        if (needsTransactionsV2(requests[0]!) && !hasTransactionsV2(await connect(emulator)))
           throw inapplicable('the subject does not have transaction.version 2');
         await createTopic(client, topicName(), 3);
-        const topic = await findTopic(player, 'consume', topicName());
+        const topic = await findTopic(emulator, 'consume', topicName());
         const fitting = requests.filter((request) => fits(request, topic));
         if (fitting.length === 0)
           context.untestable('the requests need a topic with an id, and three partitions on one broker');
         if (fitting.length < requests.length)
           context.noteGap('not-offered', 'the requests that need three partitions on one broker', []);
         for (const [number, request] of fitting.entries()) {
-          const scene = new Scene(player, topic, request, topicName(String(number)));
-          await scene.replay().catch((error: unknown) => {
-            throw scene.isSent ? withSender(request, error) : error;
+          const replay = new Replay(emulator, topic, request, topicName(String(number)));
+          await replay.run().catch((error: unknown) => {
+            throw replay.isSent ? withSender(request, error) : error;
           });
         }
       });

@@ -12,7 +12,7 @@ import { encodeRecords } from '../../wire/build-batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { labelledRecord } from '../../wire/labels.ts';
 import { buildLegacyMessage } from '../../wire/legacy.ts';
-import type { Player } from './player.ts';
+import type { Emulator } from './emulator.ts';
 
 /** Long enough that compression pays, and that its length takes two bytes. */
 export const key = 'k'.repeat(200);
@@ -36,17 +36,17 @@ export async function store(client: Client, topic: string, values: string, parti
 
 /** The records as this client encodes them with its default codec. */
 export function encoded(
-  player: Player,
+  emulator: Emulator,
   values: readonly string[],
   timestamp: bigint,
   producer: ProducerFields,
 ): Uint8Array {
   const records = recordsOf(values, timestamp).map(labelledRecord);
-  if (player.undetected('format 2') || player.version('Produce')! < 3) {
-    const magic = player.undetected('format 1') || player.version('Produce')! < 2 ? 0 : 1;
+  if (emulator.undetected('format 2') || emulator.version('Produce')! < 3) {
+    const magic = emulator.undetected('format 1') || emulator.version('Produce')! < 2 ? 0 : 1;
     return joinBytes(records.map((record) => buildLegacyMessage({ ...record, magic })));
   }
-  const { batch } = player.sends;
+  const { batch } = emulator.sends;
   const payload = batch.codec === 'snappy' && snappyBlock(encodeRecords(records, timestamp));
   return buildBatch({ ...batch, ...(payload && { payload }), ...producer, records });
 }

@@ -4,7 +4,7 @@
  *
  * Shape   names, ids and epochs are replaced by those of that state. Every other value stays, and so does
  *         each form (forms.ts).
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -13,8 +13,8 @@ import { buildBatch, type ParsedBatch, parseBatches } from '../../wire/batch.ts'
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { contents } from '../records/batches.ts';
 import { refusalsOf } from './administration.ts';
+import { type Asking, Broken, type Emulator, errorsIn } from './emulator.ts';
 import { Member } from './member.ts';
-import { type Asking, Broken, errorsIn, type Player } from './player.ts';
 import { createTopic } from './preparation.ts';
 import { type Identity, initProducer } from './producer.ts';
 import type { RecordedRequest } from './recorded.ts';
@@ -59,9 +59,9 @@ export const needsTransactionsV2 = ({ api, version, feature }: RecordedRequest):
   feature === 'transactions' && version > (lastOfV1[api] ?? version);
 
 /** One request with its surroundings. */
-export class Scene {
+export class Replay {
   /** It prepares the state. */
-  readonly player: Player;
+  readonly emulator: Emulator;
   readonly topic: Topic;
   readonly request: RecordedRequest;
   /** A new name, for a group, a transactional id or a second topic. */
@@ -69,15 +69,15 @@ export class Scene {
   /** Until the recorded request is sent, a failure is one of the preparation. */
   isSent = false;
 
-  constructor(player: Player, topic: Topic, request: RecordedRequest, id: string) {
-    this.player = player;
+  constructor(emulator: Emulator, topic: Topic, request: RecordedRequest, id: string) {
+    this.emulator = emulator;
     this.topic = topic;
     this.request = request;
     this.id = id;
   }
 
-  async replay(): Promise<void> {
-    await (scenes[this.request.api] ?? ((scene: Scene) => scene.send()))(this);
+  async run(): Promise<void> {
+    await (replays[this.request.api] ?? ((replay: Replay) => replay.send()))(this);
   }
 
   /** The recorded body, with these values in the fields that the client has set. */
@@ -92,7 +92,7 @@ export class Scene {
     const live: Tree = {
       topicId,
       ...epochs,
-      replicationFactor: this.player.client.replicationFactor,
+      replicationFactor: this.emulator.client.replicationFactor,
       ...values,
     };
     return mapped(this.request.body, (value, key) => {
@@ -104,7 +104,7 @@ export class Scene {
 
   async send(body = this.body(), asking: Asking = {}): Promise<Tree> {
     this.isSent = true;
-    const response = await this.player.askIn(this.request.api, this.request.version, body, asking);
+    const response = await this.emulator.askIn(this.request.api, this.request.version, body, asking);
     // A Fetch response may leave out partitions.
     if (this.request.api !== 'Fetch') this.#requireEntries(body, response);
     return response;
@@ -128,14 +128,14 @@ export class Scene {
   }
 
   async member(): Promise<Member> {
-    const member = new Member(this.player, this.topic, this.id);
+    const member = new Member(this.emulator, this.topic, this.id);
     await member.join();
     return member;
   }
 
   async transactionalProducer(): Promise<TransactionalProducer> {
     const producer = new TransactionalProducer(
-      this.player,
+      this.emulator,
       this.topic,
       this.id,
       needsTransactionsV2(this.request),
@@ -145,8 +145,8 @@ export class Scene {
   }
 
   async secondTopic(): Promise<Topic> {
-    await createTopic(this.player.client, this.id, 1);
-    return await findTopic(this.player, 'consume', this.id);
+    await createTopic(this.emulator.client, this.id, 1);
+    return await findTopic(this.emulator, 'consume', this.id);
   }
 }
 
@@ -164,18 +164,18 @@ const fieldsOfProducer = ({ identity }: TransactionalProducer): Tree => ({
   v3AndBelowProducerEpoch: identity.producerEpoch,
 });
 
-const asMember = async (scene: Scene): Promise<unknown> =>
-  await scene.send(scene.body(fieldsOfMember(await scene.member())));
+const asMember = async (replay: Replay): Promise<unknown> =>
+  await replay.send(replay.body(fieldsOfMember(await replay.member())));
 
-async function inTransaction(scene: Scene): Promise<void> {
-  const producer = await scene.transactionalProducer();
-  await scene.send(scene.body(fieldsOfProducer(producer)));
+async function inTransaction(replay: Replay): Promise<void> {
+  const producer = await replay.transactionalProducer();
+  await replay.send(replay.body(fieldsOfProducer(producer)));
   await producer.end(true);
 }
 
-async function requireCommitted({ player, request }: Scene, member: Member): Promise<void> {
+async function requireCommitted({ emulator, request }: Replay, member: Member): Promise<void> {
   for (const { partitionIndex, committedOffset } of rowsWith('committedOffset', request.body))
-    await player.until(async () => {
+    await emulator.until(async () => {
       const committed = await member.committed(Number(partitionIndex));
       const cause = `OffsetFetch answers ${committed} after a commit of ${committedOffset}`;
       return (
@@ -190,24 +190,24 @@ async function requireCommitted({ player, request }: Scene, member: Member): Pro
  * one.
  */
 async function fillSequence(
-  { player, topic, id }: Scene,
+  { emulator, topic, id }: Replay,
   partition: number,
   batch: ParsedBatch,
   identity: Identity,
 ): Promise<void> {
   const { transactional, baseSequence: length } = batch;
   if (length === 0) return;
-  const records = Array(length).fill({ value: 'earlier', timestamp: await wallMs(player.client) });
+  const records = Array(length).fill({ value: 'earlier', timestamp: await wallMs(emulator.client) });
   const bytes = buildBatch({ ...identity, baseSequence: 0, transactional, records });
-  const version = player.client.version('Produce', lastOfV1.Produce);
-  await player.client.store(topic.name, partition, bytes, {
+  const version = emulator.client.version('Produce', lastOfV1.Produce);
+  await emulator.client.store(topic.name, partition, bytes, {
     version,
     transactionalId: transactional ? id : null,
   });
 }
 
 async function requireStored(
-  { player, topic }: Scene,
+  { emulator, topic }: Replay,
   partition: number,
   batch: ParsedBatch,
   from: bigint,
@@ -216,8 +216,8 @@ async function requireStored(
     contents(batches)
       .filter(({ offset }) => batches[0] === batch || offset >= from)
       .map(({ key, value }) => [key, value]);
-  await player.until(async () => {
-    const stored = await player.client.fetchAll(topic.name, partition, from);
+  await emulator.until(async () => {
+    const stored = await emulator.client.fetchAll(topic.name, partition, from);
     const isSame = sameValue(shown(stored.filter(({ control }) => !control)), shown([batch]));
     return (
       isSame ||
@@ -229,21 +229,21 @@ async function requireStored(
   });
 }
 
-async function produce(scene: Scene): Promise<void> {
-  const { player, topic, request } = scene;
-  const { client } = player;
-  const body = scene.body();
+async function produce(replay: Replay): Promise<void> {
+  const { emulator, topic, request } = replay;
+  const { client } = emulator;
+  const body = replay.body();
   const entries = rowsWith('records', body).map(({ index, records }) => ({
     index: Number(index),
     batch: parseBatches(records as Uint8Array)[0]!,
   }));
   const { producerId, transactional } = entries[0]!.batch;
-  const producer = transactional ? await scene.transactionalProducer() : undefined;
+  const producer = transactional ? await replay.transactionalProducer() : undefined;
   await producer?.addPartition();
-  const identity = producer?.identity ?? (producerId >= 0n ? await initProducer(player, null) : undefined);
+  const identity = producer?.identity ?? (producerId >= 0n ? await initProducer(emulator, null) : undefined);
   const ends: bigint[] = [];
   for (const { index, batch } of entries) {
-    if (identity) await fillSequence(scene, index, batch, identity);
+    if (identity) await fillSequence(replay, index, batch, identity);
     ends.push(await client.endOffset(topic.name, index));
   }
   const timestamp = await wallMs(client);
@@ -252,23 +252,24 @@ async function produce(scene: Scene): Promise<void> {
     records: renewed(batch, timestamp, identity ?? {}),
   }));
   const live = { ...body, topicData: [{ ...asList(body.topicData)[0], partitionData }] };
-  scene.isSent = true;
-  if (body.acks !== 0) await scene.send(live);
+  replay.isSent = true;
+  if (body.acks !== 0) await replay.send(live);
   else
-    await player.begin(
+    await emulator.begin(
       await client.connect(await client.leaderOf(topic.name)),
       'Produce',
       request.version,
       live,
     );
   await producer?.end(true);
-  for (const [at, { index, batch }] of entries.entries()) await requireStored(scene, index, batch, ends[at]!);
+  for (const [at, { index, batch }] of entries.entries())
+    await requireStored(replay, index, batch, ends[at]!);
 }
 
-async function fetch(scene: Scene): Promise<void> {
-  const { name: topic, topicId, partitions } = scene.topic;
-  for (const partition of partitions) await store(scene.player.client, topic, 'ab', partition);
-  let body = mapped(scene.body(), (value, key) => (key === 'fetchOffset' && value ? 1n : value)) as Tree;
+async function fetch(replay: Replay): Promise<void> {
+  const { name: topic, topicId, partitions } = replay.topic;
+  for (const partition of partitions) await store(replay.emulator.client, topic, 'ab', partition);
+  let body = mapped(replay.body(), (value, key) => (key === 'fetchOffset' && value ? 1n : value)) as Tree;
   if (body.sessionId) {
     const all = partitions.map((partition) => ({ partition, fetchOffset: 0n, partitionMaxBytes: 1_048_576 }));
     const opening = {
@@ -277,15 +278,15 @@ async function fetch(scene: Scene): Promise<void> {
       topics: [{ topic, topicId, partitions: all }],
       forgottenTopicsData: [],
     };
-    const { sessionId } = await scene.send({ ...body, ...opening });
+    const { sessionId } = await replay.send({ ...body, ...opening });
     // A broker may decline the session.
     if (!sessionId) return;
     body = { ...body, sessionId, sessionEpoch: Math.min(Number(body.sessionEpoch), 1) };
-    return void (await scene.send(body, { handles: ['FETCH_SESSION_ID_NOT_FOUND'] }));
+    return void (await replay.send(body, { handles: ['FETCH_SESSION_ID_NOT_FOUND'] }));
   }
-  if (asList(body.topics).length === 0) return void (await scene.send(body));
-  await scene.player.until(async () => {
-    const hasRecords = rowsWith('records', await scene.send(body)).some(
+  if (asList(body.topics).length === 0) return void (await replay.send(body));
+  await replay.emulator.until(async () => {
+    const hasRecords = rowsWith('records', await replay.send(body)).some(
       ({ records }) => (records as Uint8Array | null)?.length,
     );
     return (
@@ -295,44 +296,44 @@ async function fetch(scene: Scene): Promise<void> {
   });
 }
 
-async function joinGroup(scene: Scene): Promise<void> {
-  const first = await scene.send(scene.body({ memberId: '' }), { handles: ['MEMBER_ID_REQUIRED'] });
-  const isDone = first.errorCode === errorCodes.NONE && scene.request.body.memberId === '';
+async function joinGroup(replay: Replay): Promise<void> {
+  const first = await replay.send(replay.body({ memberId: '' }), { handles: ['MEMBER_ID_REQUIRED'] });
+  const isDone = first.errorCode === errorCodes.NONE && replay.request.body.memberId === '';
   const { leader, memberId } = isDone
     ? first
-    : await scene.send({ ...scene.body(), memberId: first.memberId! });
+    : await replay.send({ ...replay.body(), memberId: first.memberId! });
   if (leader !== memberId) throw new Broken('JoinGroup does not make the only member the leader', 'GRP-004');
 }
 
 /** The request is that of a leader with one or two members, or that of a follower. */
-async function syncGroup(scene: Scene): Promise<void> {
-  const { player, topic, id, request } = scene;
+async function syncGroup(replay: Replay): Promise<void> {
+  const { emulator, topic, id, request } = replay;
   const recorded = asList(request.body.assignments);
-  const first = new Member(player, topic, id);
+  const first = new Member(emulator, topic, id);
   await (recorded.length === 1 ? first.enter() : first.join());
-  const members = recorded.length === 1 ? [first] : await first.admit(new Member(player, topic, id));
+  const members = recorded.length === 1 ? [first] : await first.admit(new Member(emulator, topic, id));
   if (recorded.length === 0) {
     await members[0]!.sync(members);
-    return void (await scene.send(scene.body(fieldsOfMember(members[1]!))));
+    return void (await replay.send(replay.body(fieldsOfMember(members[1]!))));
   }
   const assignments = recorded.map((row, at) => ({ ...row, memberId: members[at]!.identity.memberId }));
-  const { assignment } = await scene.send({ ...scene.body(fieldsOfMember(members[0]!)), assignments });
+  const { assignment } = await replay.send({ ...replay.body(fieldsOfMember(members[0]!)), assignments });
   if (!sameValue(assignment!, recorded[0]!.assignment!))
     throw new Broken('SyncGroup does not return the assignment that the leader has sent', 'GRP-015', {
       field: 'assignment',
     });
 }
 
-const scenes: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
-  async Metadata(scene) {
+const replays: Readonly<Record<string, (replay: Replay) => Promise<unknown>>> = {
+  async Metadata(replay) {
     // Other topics may have errors.
     const reads = (all: Tree): Tree => ({
       ...all,
-      topics: asList(all.topics).filter(({ name }) => name === scene.topic.name),
+      topics: asList(all.topics).filter(({ name }) => name === replay.topic.name),
     });
-    const { brokers, topics } = await scene.send(scene.body(), { reads });
+    const { brokers, topics } = await replay.send(replay.body(), { reads });
     if (asList(brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
-    if (scene.request.body.topics === null && asList(topics).length === 0)
+    if (replay.request.body.topics === null && asList(topics).length === 0)
       throw new Broken('Metadata for all topics does not list a new topic', 'META-005');
   },
   Produce: produce,
@@ -344,33 +345,33 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
   OffsetFetch: asMember,
   DescribeGroups: asMember,
   // Clients then send DescribeGroups.
-  ConsumerGroupDescribe: (scene) =>
-    scene.send(scene.body(), { handles: ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'] }),
-  async OffsetCommit(scene) {
-    const member = await scene.member();
-    await scene.send(scene.body(fieldsOfMember(member)));
-    await requireCommitted(scene, member);
+  ConsumerGroupDescribe: (replay) =>
+    replay.send(replay.body(), { handles: ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'] }),
+  async OffsetCommit(replay) {
+    const member = await replay.member();
+    await replay.send(replay.body(fieldsOfMember(member)));
+    await requireCommitted(replay, member);
   },
   AddPartitionsToTxn: inTransaction,
   AddOffsetsToTxn: inTransaction,
-  async TxnOffsetCommit(scene) {
-    const member = await scene.member();
-    const producer = await scene.transactionalProducer();
-    await producer.addGroup(scene.id);
-    await scene.send(scene.body({ ...fieldsOfMember(member), ...fieldsOfProducer(producer) }));
+  async TxnOffsetCommit(replay) {
+    const member = await replay.member();
+    const producer = await replay.transactionalProducer();
+    await producer.addGroup(replay.id);
+    await replay.send(replay.body({ ...fieldsOfMember(member), ...fieldsOfProducer(producer) }));
     await producer.end(true);
-    await requireCommitted(scene, member);
+    await requireCommitted(replay, member);
   },
-  async EndTxn(scene) {
-    const producer = await scene.transactionalProducer();
+  async EndTxn(replay) {
+    const producer = await replay.transactionalProducer();
     await producer.write('a');
-    await scene.send(scene.body(fieldsOfProducer(producer)));
+    await replay.send(replay.body(fieldsOfProducer(producer)));
   },
-  async CreateTopics(scene) {
-    const body = scene.body({}, { ...scene.topic, name: scene.id });
-    const response = await scene.send(body, { handles: refusalsOf(rowsWith('value', body)) });
-    if (errorsIn(response).length === 0) await findTopic(scene.player, 'list', scene.id);
+  async CreateTopics(replay) {
+    const body = replay.body({}, { ...replay.topic, name: replay.id });
+    const response = await replay.send(body, { handles: refusalsOf(rowsWith('value', body)) });
+    if (errorsIn(response).length === 0) await findTopic(replay.emulator, 'list', replay.id);
   },
-  CreatePartitions: async (scene) => await scene.send(scene.body({}, await scene.secondTopic())),
-  DeleteTopics: async (scene) => await scene.send(scene.body({}, await scene.secondTopic())),
+  CreatePartitions: async (replay) => await replay.send(replay.body({}, await replay.secondTopic())),
+  DeleteTopics: async (replay) => await replay.send(replay.body({}, await replay.secondTopic())),
 };

@@ -4,7 +4,7 @@
  * Source  the files that clients.ts names, and the real clients on brokers with these flaws; see
  *         tests/real-clients/features/oddities.ts.
  */
-import type { ClientKey, PlayedApi, PlayedClient } from './clients.ts';
+import type { ClientApi, ClientKey, KnownClient } from './clients.ts';
 
 const failingOn = {
   'trailing bytes': ['sarama'],
@@ -44,11 +44,11 @@ const failingOn = {
 
 export type Flaw = keyof typeof failingOn;
 
-export const failsOn = (client: PlayedClient, flaw: Flaw): boolean =>
+export const failsOn = (client: KnownClient, flaw: Flaw): boolean =>
   failingOn[flaw].some((key) => key === client.key);
 
 /** The clients that go on if the response does not name the topic and partition of the request. */
-export const ignoringNames: Readonly<Partial<Record<PlayedApi, readonly ClientKey[]>>> = {
+export const ignoringNames: Readonly<Partial<Record<ClientApi, readonly ClientKey[]>>> = {
   Produce: ['librdkafka', 'kcat', 'kafkajs', 'kafka-go'],
   Fetch: ['kafka-go'],
   ListOffsets: ['kafka-go'],

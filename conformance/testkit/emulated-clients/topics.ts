@@ -1,13 +1,13 @@
 /**
  * How an emulated client finds its topic, in Metadata and in other responses.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import type { PlayedApi } from './clients.ts';
-import { Broken, type Player } from './player.ts';
+import type { ClientApi } from './clients.ts';
+import { Broken, type Emulator } from './emulator.ts';
 import type { Purpose } from './sent-values.ts';
 import { ignoringNames } from './strictness.ts';
 
@@ -28,30 +28,30 @@ export const versionLimit = ({ topicId }: Topic, of: keyof typeof lastByName): n
   topicId === zeroTopicId ? lastByName[of] : Number.POSITIVE_INFINITY;
 
 /** The brokers and the controller, and the named topic. The errors of other topics do not count. */
-export async function metadata(player: Player, purpose: Purpose, name?: string): Promise<Tree> {
-  const { asksAllTopicsFor, allowsCreationFor } = player.sends;
-  const all = player.version('Metadata') === 0 ? [] : null;
+export async function metadata(emulator: Emulator, purpose: Purpose, name?: string): Promise<Tree> {
+  const { asksAllTopicsFor, allowsCreationFor } = emulator.sends;
+  const all = emulator.version('Metadata') === 0 ? [] : null;
   const named = name === undefined ? [] : [{ name }];
   const body = {
     topics: asksAllTopicsFor.includes(purpose) ? all : named,
     allowAutoTopicCreation: allowsCreationFor.includes(purpose),
   };
-  const response = await player.ask('Metadata', body, {
+  const response = await emulator.ask('Metadata', body, {
     reads: (whole) => ({ ...whole, topics: asList(whole.topics).filter((topic) => topic.name === name) }),
   });
   if (asList(response.brokers).length === 0) throw new Broken('Metadata lists no broker', 'META-017');
   return response;
 }
 
-export async function findTopic(player: Player, purpose: Purpose, name: string): Promise<Topic> {
-  return await player.until(async () => {
-    const { topics, brokers } = await metadata(player, purpose, name);
+export async function findTopic(emulator: Emulator, purpose: Purpose, name: string): Promise<Topic> {
+  return await emulator.until(async () => {
+    const { topics, brokers } = await metadata(emulator, purpose, name);
     const [topic] = asList(topics);
     // A producer or consumer then asks for the topic by name.
-    if (!topic && player.sends.asksAllTopicsFor.includes(purpose))
+    if (!topic && emulator.sends.asksAllTopicsFor.includes(purpose))
       return purpose === 'list'
         ? new Broken('Metadata for all topics does not list a new topic', 'META-005')
-        : await findTopic(player, 'assign', name);
+        : await findTopic(emulator, 'assign', name);
     const partition = asList(topic?.partitions).find(({ partitionIndex }) => partitionIndex === 0);
     if (!asList(brokers).some(({ nodeId }) => nodeId === partition?.leaderId))
       return new Broken('Metadata names none of its brokers as the leader of a partition', 'META-017');
@@ -69,8 +69,8 @@ export async function findTopic(player: Player, purpose: Purpose, name: string):
  * Ends the play unless these entries of a response have the topic, and the partition if they list partitions.
  */
 export function requireEntry(
-  player: Player,
-  api: PlayedApi,
+  emulator: Emulator,
+  api: ClientApi,
   entries: Value | undefined,
   topic: Partial<Topic>,
   partition = 0,
@@ -84,13 +84,13 @@ export function requireEntry(
       (!partitions || hasPartition)
     );
   };
-  if (!asList(entries).some(isOurs) && !ignoringNames[api]?.includes(player.facts.key))
+  if (!asList(entries).some(isOurs) && !ignoringNames[api]?.includes(emulator.facts.key))
     throw new Broken(`${api} has no result for the requested topic or partition`, 'RSP-001');
 }
 
-export async function findController(player: Player): Promise<void> {
-  await player.until(async () => {
-    const { brokers, controllerId } = await metadata(player, 'brokers');
+export async function findController(emulator: Emulator): Promise<void> {
+  await emulator.until(async () => {
+    const { brokers, controllerId } = await metadata(emulator, 'brokers');
     const isListed =
       controllerId === undefined || asList(brokers).some(({ nodeId }) => nodeId === controllerId);
     return isListed || new Broken('Metadata names none of its brokers as the controller', 'META-013');

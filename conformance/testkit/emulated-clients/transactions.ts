@@ -1,13 +1,13 @@
 /**
  * An emulated client as a transactional producer, and its exactly-once application.
  *
- * Errors  `Broken`; see player.ts.
+ * Errors  `Broken`; see emulator.ts.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Consumer } from './consumer.ts';
+import { Broken, type Emulator, isRefusal } from './emulator.ts';
 import { findCoordinator, joinGroup, Member } from './member.ts';
-import { Broken, isRefusal, type Player } from './player.ts';
 import { storedValues } from './preparation.ts';
 import { type Identity, identityIn, initProducer, Producer } from './producer.ts';
 import { findTopic, requireEntry, type Topic } from './topics.ts';
@@ -20,14 +20,14 @@ export const hasTransactionsV2 = ({ finalizedFeatures }: Tree): boolean =>
 
 export class TransactionalProducer {
   identity!: Identity;
-  readonly #player: Player;
+  readonly #emulator: Emulator;
   readonly #topic: Topic;
   readonly #transactionalId: string;
   readonly #isV2: boolean;
   #producer!: Producer;
 
-  constructor(player: Player, topic: Topic, transactionalId: string, isV2: boolean) {
-    this.#player = player;
+  constructor(emulator: Emulator, topic: Topic, transactionalId: string, isV2: boolean) {
+    this.#emulator = emulator;
     this.#topic = topic;
     this.#transactionalId = transactionalId;
     this.#isV2 = isV2;
@@ -35,20 +35,20 @@ export class TransactionalProducer {
 
   /** Also as the new process of a producer that has ended. */
   async init(): Promise<void> {
-    await findCoordinator(this.#player, 1, this.#transactionalId);
-    this.#beginEpoch(await initProducer(this.#player, this.#transactionalId));
+    await findCoordinator(this.#emulator, 1, this.#transactionalId);
+    this.#beginEpoch(await initProducer(this.#emulator, this.#transactionalId));
   }
 
   async addPartition(): Promise<void> {
     if (this.#isV2) return;
     const { name } = this.#topic;
-    const response = await this.#player.ask('AddPartitionsToTxn', {
+    const response = await this.#emulator.ask('AddPartitionsToTxn', {
       v3AndBelowTransactionalId: this.#transactionalId,
       v3AndBelowProducerId: this.identity.producerId,
       v3AndBelowProducerEpoch: this.identity.producerEpoch,
       v3AndBelowTopics: [{ name, partitions: [0] }],
     });
-    requireEntry(this.#player, 'AddPartitionsToTxn', response.resultsByTopicV3AndBelow, { name });
+    requireEntry(this.#emulator, 'AddPartitionsToTxn', response.resultsByTopicV3AndBelow, { name });
   }
 
   async write(value: string): Promise<void> {
@@ -57,27 +57,28 @@ export class TransactionalProducer {
   }
 
   async addGroup(groupId: string): Promise<void> {
-    if (!this.#isV2) await this.#player.ask('AddOffsetsToTxn', { ...this.#fields, groupId });
+    if (!this.#isV2) await this.#emulator.ask('AddOffsetsToTxn', { ...this.#fields, groupId });
   }
 
   async commitOffset(member: Member, { position, leaderEpoch }: Consumer): Promise<void> {
-    const player = this.#player;
+    const emulator = this.#emulator;
     const { groupId } = member.identity;
-    if (player.failsOn('a member in TxnOffsetCommit below v3')) player.requireVersion('TxnOffsetCommit', 3);
+    if (emulator.failsOn('a member in TxnOffsetCommit below v3'))
+      emulator.requireVersion('TxnOffsetCommit', 3);
     await this.addGroup(groupId);
     const body = {
       ...this.#fields,
-      ...(player.facts.commitsAsMember ? member.identity : { groupId }),
+      ...(emulator.facts.commitsAsMember ? member.identity : { groupId }),
       topics: member.offsetsAt(position, leaderEpoch),
     };
     await this.#withCauseOfV2(
       'TxnOffsetCommit',
-      player.ask('TxnOffsetCommit', body, this.#limit('TxnOffsetCommit')),
+      emulator.ask('TxnOffsetCommit', body, this.#limit('TxnOffsetCommit')),
     );
   }
 
   async end(committed: boolean): Promise<void> {
-    const ended = await this.#player.ask('EndTxn', { ...this.#fields, committed }, this.#limit('EndTxn'));
+    const ended = await this.#emulator.ask('EndTxn', { ...this.#fields, committed }, this.#limit('EndTxn'));
     if (this.#isV2 && (ended.producerId as bigint) >= 0n) this.#beginEpoch(identityIn(ended));
   }
 
@@ -92,7 +93,7 @@ export class TransactionalProducer {
   #beginEpoch(identity: Identity): void {
     this.identity = identity;
     const writing = { identity, transactionalId: this.#transactionalId, ...this.#limit('Produce') };
-    this.#producer = new Producer(this.#player, this.#topic, writing);
+    this.#producer = new Producer(this.#emulator, this.#topic, writing);
   }
 
   /**
@@ -102,7 +103,7 @@ export class TransactionalProducer {
   async #withCauseOfV2(api: 'Produce' | 'TxnOffsetCommit', request: Promise<unknown>): Promise<void> {
     const last = lastOfV1[api]!;
     await request.catch((error: unknown) => {
-      if (!this.#isV2 || !isRefusal(error) || this.#player.version(api)! > last) throw error;
+      if (!this.#isV2 || !isRefusal(error) || this.#emulator.version(api)! > last) throw error;
       const needed = `${api} v${last + 1}`;
       throw new Broken(
         `${error.message}: ApiVersions has transaction.version 2, but not ${needed}`,
@@ -139,11 +140,11 @@ async function readCommitted(consumer: Consumer, wanted: string): Promise<void> 
  * Commits `a`, aborts `x`, and ends in the middle of `y`. A second process of the producer reads `a` as a
  * member of a group, writes `b` for it, and commits the offset in that transaction.
  */
-export async function transact(player: Player, name: string, apiVersions: Tree): Promise<void> {
-  const { facts, client } = player;
-  const topic = await findTopic(player, 'produce', name);
+export async function transact(emulator: Emulator, name: string, apiVersions: Tree): Promise<void> {
+  const { facts, client } = emulator;
+  const topic = await findTopic(emulator, 'produce', name);
   const producer = new TransactionalProducer(
-    player,
+    emulator,
     topic,
     name,
     !!facts.hasTransactionsV2 && hasTransactionsV2(apiVersions),
@@ -154,10 +155,10 @@ export async function transact(player: Player, name: string, apiVersions: Tree):
     if (value !== 'y') await producer.end(value === 'a');
   }
   await producer.init();
-  if (player.failsOn('stable offsets without OffsetFetch v7')) player.requireVersion('OffsetFetch', 7);
-  if (facts.readsOffsetFirst) await new Member(player, topic).committed();
-  const member = facts.transactsAlone ? new Member(player, topic) : await joinGroup(player, topic);
-  const consumer = new Consumer(player, topic, true);
+  if (emulator.failsOn('stable offsets without OffsetFetch v7')) emulator.requireVersion('OffsetFetch', 7);
+  if (facts.readsOffsetFirst) await new Member(emulator, topic).committed();
+  const member = facts.transactsAlone ? new Member(emulator, topic) : await joinGroup(emulator, topic);
+  const consumer = new Consumer(emulator, topic, true);
   await consumer.seekToBeginning();
   await readCommitted(consumer, 'a');
   const { position } = consumer;
@@ -175,7 +176,7 @@ export async function transact(player: Player, name: string, apiVersions: Tree):
     );
   });
   if (facts.isTool) return;
-  await player.until(async () => {
+  await emulator.until(async () => {
     const committed = await member.committed();
     const cause = `OffsetFetch answers ${committed} after a transaction has committed ${position}`;
     return (

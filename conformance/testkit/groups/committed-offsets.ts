@@ -12,7 +12,8 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client/client.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
-import { Group, untilCommitted } from './classic-member.ts';
+import { Group } from './classic-group.ts';
+import { untilCommitted } from './classic-member.ts';
 import { requireStableIn } from './commits.ts';
 
 export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 };

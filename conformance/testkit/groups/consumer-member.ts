@@ -18,7 +18,7 @@ import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { mustSucceed } from '../cluster/retries.ts';
-import { findGroup } from './classic-member.ts';
+import { findGroup } from './classic-group.ts';
 
 /** Assignments name topics by id, which Metadata has from v10 on. */
 export const consumerApis = { Metadata: 10, FindCoordinator: 0, OffsetFetch: 1, ConsumerGroupHeartbeat: 0 };

@@ -2,7 +2,7 @@
 
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Group } from './classic-member.ts';
+import type { Group } from './classic-group.ts';
 
 /** Describes the group, with its members in the order of their ids. */
 export async function describeSorted(group: Group): Promise<Tree> {

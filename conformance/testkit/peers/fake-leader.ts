@@ -30,9 +30,9 @@ import { absentBroker, nextLeaderEpoch } from '../admin/leader-epochs.ts';
 import { batch, concat } from '../records/batches.ts';
 import { endOf, type Log } from '../records/log-scripts.ts';
 import { createOn, FakeBroker, listenersAt } from './fake-broker.ts';
+import { joinCluster } from './join-cluster.ts';
 import type { Incoming } from './own-requests.ts';
 import { isApi, takeOwn, whileServing } from './own-requests.ts';
-import { joinCluster } from './played-broker.ts';
 
 /** What a follower says in a Fetch. */
 export interface Position {

@@ -2,7 +2,7 @@
  * A compacted topic with one partition, and a list of all records that were sent. From the list follows which
  * records must remain after any number of cleanings, and which remain when nothing is left to clean.
  *
- * Shape   `Table.create`, then `send`, `close` and so on; `cleaned` waits until everything is cleaned.
+ * Shape   `CompactedTopic.create`, then `send`, `close` and so on; `cleaned` waits until everything is cleaned.
  * Units   offsets and timestamps are bigint; sizes are bytes.
  * Source  spec/text/17-compaction.md.
  */
@@ -51,7 +51,7 @@ export type BinaryRow = readonly [key: Uint8Array, value: string | null];
 
 type Keyed = RecordSpec & Required<Pick<RecordSpec, 'key'>>;
 
-export class Table {
+export class CompactedTopic {
   readonly topic: string;
   /** Everything that was sent, by offset. */
   readonly sent: Content[] = [];
@@ -78,12 +78,12 @@ export class Table {
     configs: Readonly<Record<string, string>> = {},
     ofBytes = segmentBytes,
     options: Pick<TopicOptions, 'replicas' | 'optionalConfigs'> = {},
-  ): Promise<Table> {
+  ): Promise<CompactedTopic> {
     const size = await createInSeveralSegments(context, topic, ofBytes, {
       configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': leastDirtyRatio, ...configs },
       ...options,
     });
-    return new Table(context, topic, size);
+    return new CompactedTopic(context, topic, size);
   }
 
   /** Sends one batch with these rows; each also has its key as a header. */
@@ -142,7 +142,7 @@ export class Table {
   }
 
   /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
-  async close(timestamp?: bigint): Promise<void> {
+  async closeSegment(timestamp?: bigint): Promise<void> {
     const filler = this.filler(timestamp ?? (await wallClock(this.#context.client)));
     // Random letters shrink by less than half, so two such batches do not fit into one segment.
     const fillers = runsWith(this.#context, 'recompressed')
@@ -216,7 +216,11 @@ export class Table {
    * Waits until all closed segments are cleaned, and expects exactly the remaining offsets.
    * With `wholeAt`, a moment such as `after cleaning`, it also makes the checks of `expectWhole`.
    */
-  async cleaned(id: RequirementId, what = 'remaining offsets', wholeAt?: string): Promise<ParsedBatch[]> {
+  async expectCleaned(
+    id: RequirementId,
+    what = 'remaining offsets',
+    wholeAt?: string,
+  ): Promise<ParsedBatch[]> {
     const { survivors, survivingOffsets } = this;
     const batches = await this.readUntil(
       (found) => found.length + earlyTombstones(survivors, found).length <= survivors.length,
@@ -241,8 +245,8 @@ export class Table {
    */
   async cleanRound(id: RequirementId, rows: readonly Row[], what: string): Promise<ParsedBatch[]> {
     await this.send(rows);
-    await this.close();
-    return await this.cleaned(id, what);
+    await this.closeSegment();
+    return await this.expectCleaned(id, what);
   }
 
   /** Expects the last value of every key, and all records unchanged and in order. */

@@ -20,7 +20,7 @@ import { mustSucceed } from '../cluster/retries.ts';
 import { batch } from './batches.ts';
 
 /** The special timestamps of ListOffsets. */
-export const special = {
+export const offsetSpec = {
   latest: -1n,
   earliest: -2n,
   largest: -3n,
@@ -39,7 +39,7 @@ export async function offsetAt(
   partition: number,
   end: 'earliest' | 'latest',
 ): Promise<bigint> {
-  const { errorCode, offset } = await client.listOffset(topic, partition, special[end]);
+  const { errorCode, offset } = await client.listOffset(topic, partition, offsetSpec[end]);
   if (leaderErrors.has(errorCode)) mustSucceed('ListOffsets', errorCode);
   if (errorCode !== NONE) unexpected('error-answer', `ListOffsets returned ${errorText(errorCode)}`, 'error');
   return offset;
@@ -157,7 +157,7 @@ async function isKnown(client: Client, topic: string): Promise<boolean> {
 export async function untilServed(client: Client, topic: string, partition = 0): Promise<void> {
   let errorCode: number = NONE;
   const isServed = async (): Promise<boolean> => {
-    ({ errorCode } = await client.listOffset(topic, partition, special.latest));
+    ({ errorCode } = await client.listOffset(topic, partition, offsetSpec.latest));
     return errorCode === NONE && (await isKnown(client, topic));
   };
   if (await client.eventually(isServed, Boolean)) return;

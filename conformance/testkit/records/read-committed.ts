@@ -5,7 +5,7 @@ import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Content, contents } from './batches.ts';
-import { special } from './list-offsets.ts';
+import { offsetSpec } from './list-offsets.ts';
 
 interface Reading {
   readonly from?: bigint;
@@ -29,7 +29,7 @@ export async function committedIn(
       maxWaitMs: 0,
     });
     if (result.errorCode === OFFSET_OUT_OF_RANGE && next === 0n) {
-      next = (await client.listOffset(topic, partition, special.earliest)).offset;
+      next = (await client.listOffset(topic, partition, offsetSpec.earliest)).offset;
       if (next > 0n) continue;
     }
 

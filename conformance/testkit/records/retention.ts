@@ -14,7 +14,7 @@ import { promised } from '../../driver/waits.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from './appends.ts';
 import { sizedBatch } from './batches.ts';
-import { special } from './list-offsets.ts';
+import { offsetSpec } from './list-offsets.ts';
 import { segmentSetting } from './segments.ts';
 
 export const dayMs = 86_400_000n;
@@ -37,11 +37,11 @@ function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof se
  * The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject
  * accepts.
  */
-export const batchBytesOf = async (context: CaseContext): Promise<number> =>
+export const agedBatchBytes = async (context: CaseContext): Promise<number> =>
   (await smallSegments(context)) === undefined ? 600_000 : 400;
 
 /** Creates a topic whose segments have room for one such batch each. */
-export async function createSegmented(
+export async function createForRetention(
   context: CaseContext,
   topic: string,
   configs: Readonly<Record<string, string>>,
@@ -62,14 +62,14 @@ export async function produceAged(
   agesMs: readonly bigint[],
 ): Promise<void> {
   const { client } = context;
-  const batchBytes = await batchBytesOf(context);
+  const batchBytes = await agedBatchBytes(context);
   const now = await wallClock(client);
   for (const ageMs of agesMs) await client.store(topic, 0, sizedBatch(batchBytes, now - ageMs));
 }
 
 /** The earliest offset of partition 0. */
 export const earliest = async ({ client }: CaseContext, topic: string): Promise<bigint> =>
-  (await client.listOffset(topic, 0, special.earliest)).offset;
+  (await client.listOffset(topic, 0, offsetSpec.earliest)).offset;
 
 /**
  * Waits until the broker has applied retention to all existing records. The other topic must lose its segment
@@ -80,9 +80,9 @@ export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 
     const topic = context.topicName(`sentinel-${by}-${round}-${context.random(1_000_000_000)}`);
     const limits =
       by === 'size'
-        ? { 'retention.ms': '-1', 'retention.bytes': String(await batchBytesOf(context)) }
+        ? { 'retention.ms': '-1', 'retention.bytes': String(await agedBatchBytes(context)) }
         : { 'retention.ms': String(dayMs), 'retention.bytes': '-1' };
-    await createSegmented(context, topic, limits);
+    await createForRetention(context, topic, limits);
     await produceAged(context, topic, [2n * dayMs, 0n]);
     await context.client.waitFor(
       promised(

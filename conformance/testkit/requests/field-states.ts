@@ -8,7 +8,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { aTopic } from '../admin/topics.ts';
 import { createOnOneLeader } from '../cluster/one-leader.ts';
-import { findGroup, groupApis } from '../groups/classic-member.ts';
+import { findGroup, groupApis } from '../groups/classic-group.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../groups/committed-offsets.ts';
 import { consumerApis, openConsumers, untilAssigned } from '../groups/consumer-member.ts';
 import { groupOffsetApis } from '../producers/transactional-offsets.ts';

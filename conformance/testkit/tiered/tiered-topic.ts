@@ -24,7 +24,7 @@ import { setTopicConfigs } from '../admin/configs.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from '../records/appends.ts';
 import { nextOffset } from '../records/fetches.ts';
-import { special } from '../records/list-offsets.ts';
+import { offsetSpec } from '../records/list-offsets.ts';
 import { expectRows, filledBatch, type Row, recordRows } from './rows.ts';
 import {
   boundaryOf,
@@ -68,9 +68,9 @@ export const minuteMs = 60_000n;
 const batchesPerSegment = 5;
 /** The lowest version of ListOffsets for each special timestamp. */
 const sinceVersion = new Map([
-  [special.earliestLocal, 8],
-  [special.latestTiered, 9],
-  [special.earliestPendingUpload, 11],
+  [offsetSpec.earliestLocal, 8],
+  [offsetSpec.latestTiered, 9],
+  [offsetSpec.earliestPendingUpload, 11],
 ]);
 
 interface Facts {
@@ -237,7 +237,7 @@ export class TieredTopic {
    * segments may delete in units of any size, so it is not failed for keeping more.
    */
   async untilLogStart(least: bigint): Promise<bigint | string> {
-    const start = await this.untilOffset(special.earliest, least);
+    const start = await this.untilOffset(offsetSpec.earliest, least);
     if (!isAtLeast(start, least) && boundaryOf(this.#context) === 'none')
       this.#context.untestable(`retention has not moved the log start offset to ${least}`);
     return start;
@@ -246,14 +246,14 @@ export class TieredTopic {
   /** Waits until the local log starts at this offset or later. */
   async untilLocalStart(offset: bigint, promisedBy: RequirementId = 'TIR-010'): Promise<void> {
     const awaited = promised(promisedBy, `the local log to start at offset ${offset} (ListOffsets −4)`);
-    await this.#waitForOffset(awaited, special.earliestLocal, offset);
+    await this.#waitForOffset(awaited, offsetSpec.earliestLocal, offset);
   }
 
   /** Waits until the segment with this offset has been copied. */
   async untilCopied(offset: bigint): Promise<void> {
     await this.#waitForOffset(
       promised('TIR-006', `offset ${offset} to be copied (ListOffsets −5)`),
-      special.latestTiered,
+      offsetSpec.latestTiered,
       offset,
     );
   }
@@ -285,7 +285,7 @@ export class TieredTopic {
       'TIR-010',
       `the records below offset ${least} to leave the disk (ListOffsets −4${hint})`,
     );
-    await this.#waitForOffset(awaited, special.earliestLocal, least, meanwhile);
+    await this.#waitForOffset(awaited, offsetSpec.earliestLocal, least, meanwhile);
   }
 
   /**

@@ -5,7 +5,7 @@ import { chanceOf } from '../../../conformance/driver/chance.ts';
 import { type ClientFeature, clientFeatures } from '../../../conformance/judging/report.ts';
 import { drawLimitations } from '../../../conformance/mutants/messages/catalogue.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
-import { playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
 import { features } from '../../../conformance/testkit/emulated-clients/features.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { ExternalSubject } from '../../../tools/products/external-subjects.ts';
@@ -27,7 +27,7 @@ export const at = (address: string): ComparedBroker => ({
 function limitedBroker(seed: number): ComparedBroker[] {
   const names = drawLimitations(seed);
   const concerned = clientFeatures.filter((feature) =>
-    ['Metadata', ...features[feature].apis(playedClients[0]!)].some((api) =>
+    ['Metadata', ...features[feature].apis(knownClients[0]!)].some((api) =>
       names.some((name) => name.split(':')[1] === api),
     ),
   );

@@ -5,7 +5,7 @@ import { KafkaClient } from '../../../conformance/driver/client/kafka-client.ts'
 import { Transcript } from '../../../conformance/driver/client/transcript.ts';
 import type { Session } from '../../../conformance/driver/subject/session.ts';
 import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/client-features.ts';
-import type { ClientKey, PlayedClient } from '../../../conformance/testkit/emulated-clients/clients.ts';
+import type { ClientKey, KnownClient } from '../../../conformance/testkit/emulated-clients/clients.ts';
 import { withRelay } from './relay.ts';
 
 const commands = new Map<ClientKey, Command>();
@@ -14,7 +14,7 @@ let tries = 0;
 /** Why the application fails on a new topic, or `undefined`. */
 export async function tryAt(
   session: Session,
-  facts: PlayedClient,
+  facts: KnownClient,
   feature: ClientFeature,
   server: string,
 ): Promise<string | undefined> {
@@ -32,7 +32,7 @@ export async function tryAt(
 /** The same, while the client talks to `subject`, which may be a layer around that of the session. */
 export const tryOnNewTopic = (
   session: Session,
-  facts: PlayedClient,
+  facts: KnownClient,
   feature: ClientFeature,
   subject = session.subject,
 ): Promise<string | undefined> =>

@@ -18,7 +18,7 @@ import {
   type ClientFeature,
   clientFeatures,
 } from '../../../conformance/testkit/emulated-clients/client-features.ts';
-import { type PlayedClient, playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
+import { type KnownClient, knownClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
 import { formsOf, withNewForms } from '../../../conformance/testkit/emulated-clients/forms.ts';
 import { type Recording, recordings } from '../../../conformance/testkit/emulated-clients/recorded.ts';
 import { jsonLines } from '../../../conformance/wire/json-lines.ts';
@@ -63,7 +63,7 @@ function featureOf(request: TappedRequest, application: ClientFeature): ClientFe
 const isOfStart = ({ api, body }: TappedRequest): boolean =>
   api === 'Metadata' && asList(body.topics).some(({ name }) => String(name).startsWith('__'));
 
-async function requestsOf(session: Session, facts: PlayedClient): Promise<Recording[]> {
+async function requestsOf(session: Session, facts: KnownClient): Promise<Recording[]> {
   const ofFeature = async (feature: ClientFeature) => {
     const requests: TappedRequest[] = [];
     const failure = await tryOnNewTopic(session, facts, feature, tapped(session.subject, requests));
@@ -90,7 +90,7 @@ async function requestsOf(session: Session, facts: PlayedClient): Promise<Record
 
 async function recordRequests(session: Session): Promise<void> {
   const all = await Promise.all(
-    playedClients.map((facts) =>
+    knownClients.map((facts) =>
       pattern.test(`requests of ${facts.key}`)
         ? requestsOf(session, facts)
         : recordings.filter(({ client }) => client === facts.key),
@@ -110,14 +110,14 @@ async function recordOddities(session: Session): Promise<void> {
     faults: readonly StructChange[],
   ): Promise<void> => {
     const subject = withFaults(session.subject, faults);
-    const clients = playedClients.filter(
+    const clients = knownClients.filter(
       ({ key, without }) => pattern.test(`${name} of ${key}`) && !without?.includes(feature),
     );
     if (clients.length === 0) return;
     const failures = await Promise.all(
       clients.map((facts) => permits.use(() => tryOnNewTopic(session, facts, feature, subject))),
     );
-    broken[name] = playedClients
+    broken[name] = knownClients
       .filter((facts) =>
         clients.includes(facts) ? failures[clients.indexOf(facts)] : broken[name]?.includes(facts.name),
       )

@@ -12,7 +12,7 @@ import type { Entry } from '../../../conformance/reports/entry.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { clientFeatureCase } from '../../../conformance/testkit/emulated-clients/client-feature-case.ts';
 import { clientFeatures } from '../../../conformance/testkit/emulated-clients/client-features.ts';
-import { playedClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
+import { knownClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
 import { runLimited } from '../limited/limited-run.ts';
 import { tryBugs } from '../try-bugs.ts';
 import { drawFault, type FaultDraw, seenCases, wordsOf } from './field-faults.ts';
@@ -35,7 +35,7 @@ export async function entriesAfterRun(
 ): Promise<Entry[]> {
   const run = (some: readonly CaseDefinition[]): Promise<readonly CaseResult[]> =>
     runLimited({ names: [name], brokers: 1 }, some, { openReference: openSimulated });
-  const { key, without } = playedClients.find((client) => client.name === played)!;
+  const { key, without } = knownClients.find((client) => client.name === played)!;
   const ofColumns = await run(
     clientFeatures
       .filter((feature) => !without?.includes(feature))
@@ -93,7 +93,7 @@ export async function runReports({ only, cases, size, seed: firstSeed }: ScoreRe
   const results = await tryBugs(
     draws,
     async (draw) => {
-      const entries = await entriesAfterRun(draw, playedClients[draw.seed % playedClients.length]!.name);
+      const entries = await entriesAfterRun(draw, knownClients[draw.seed % knownClients.length]!.name);
       return {
         count: entries.length,
         flaws: flawsOf(entries, draw.name),

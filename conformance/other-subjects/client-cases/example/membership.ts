@@ -5,7 +5,7 @@
 
 import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';
-import { subscription } from '../../../testkit/groups/classic-member.ts';
+import { subscription } from '../../../testkit/groups/classic-requests.ts';
 import { joinBytes } from '../../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../../wire/codec.ts';
 import type { Tree } from '../../../wire/tree.ts';

@@ -5,7 +5,7 @@ import { untilListed } from '../cluster/replicas.ts';
 import { FakeBroker, unusedId } from './fake-broker.ts';
 import { FakeZkBroker } from './fake-zk-broker.ts';
 
-export interface PlayedBroker {
+export interface JoinedBroker {
   readonly id: number;
   /** The broker epoch of its registration. */
   readonly epoch: bigint;
@@ -21,7 +21,7 @@ export interface PlayedBroker {
 export async function joinCluster(
   context: CaseContext,
   { listener, rack }: { readonly listener?: Listener; readonly rack?: string } = {},
-): Promise<PlayedBroker> {
+): Promise<JoinedBroker> {
   const id = unusedId(context);
   const place = rack === undefined ? {} : { rack };
   if (context.cluster.zookeeper === undefined) {

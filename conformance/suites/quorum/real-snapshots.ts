@@ -26,7 +26,7 @@ import {
   snapshotKey,
   untilApplied,
   value,
-} from './follower-of-played.ts';
+} from './real-follower.ts';
 
 /** Registers before the snapshot, which lacks it. */
 export const removedBroker = 80;

@@ -17,7 +17,7 @@ import type { VersionRange } from '../../driver/subject/ranges.ts';
 import { misplacedTags } from '../../wire/misplaced-tags.ts';
 import { type Field, messageOf, versionsOf } from '../../wire/schema.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { highestCommon, negotiated, type PlayedApi, type PlayedClient, versionsOfClient } from './clients.ts';
+import { type ClientApi, highestCommon, type KnownClient, negotiated, versionsOfClient } from './clients.ts';
 import { type SentValues, sentValues } from './sent-values.ts';
 import { type Flaw, failsOn } from './strictness.ts';
 
@@ -80,14 +80,14 @@ export interface Asking {
   readonly reads?: (response: Tree) => Tree;
 }
 
-export class Player {
-  readonly facts: PlayedClient;
+export class Emulator {
+  readonly facts: KnownClient;
   readonly client: Client;
   /** The simplest use of the feature has worked, and the application goes on to further ones. */
   hasPassedBasicUse = false;
   #lastSent: string | undefined;
 
-  constructor(facts: PlayedClient, client: Client) {
+  constructor(facts: KnownClient, client: Client) {
     this.facts = facts;
     this.client = client;
   }
@@ -104,20 +104,20 @@ export class Player {
     return failsOn(this.facts, flaw);
   }
 
-  version(api: PlayedApi, atMost = Number.POSITIVE_INFINITY): number | undefined {
+  version(api: ClientApi, atMost = Number.POSITIVE_INFINITY): number | undefined {
     const offered = this.advertised(api);
     const max = offered && Math.max(offered.min, Math.min(offered.max, atMost));
     return negotiated(this.facts, api, offered && { ...offered, max: max! });
   }
 
   /** Ends the play unless the client has a version for each of these APIs. */
-  require(apis: readonly PlayedApi[]): void {
+  require(apis: readonly ClientApi[]): void {
     const missing = apis.filter((api) => this.version(api) === undefined);
     if (missing.length > 0)
       throw this.#lacking(missing.map((api) => [api, versionsOfClient(this.facts, api)]));
   }
 
-  requireVersion(api: PlayedApi, least: number): void {
+  requireVersion(api: ClientApi, least: number): void {
     if (this.version(api)! < least) throw this.#lacking([[api, String(least)]]);
   }
 
@@ -125,9 +125,9 @@ export class Player {
    * The same failure with those of these lowest versions that the broker lacks too, so that one report names
    * them all.
    */
-  alsoLacking(broken: Broken, lowest: Readonly<Partial<Record<PlayedApi, number>>>): Broken {
+  alsoLacking(broken: Broken, lowest: Readonly<Partial<Record<ClientApi, number>>>): Broken {
     const { lacks = [] } = broken.facts;
-    const further = (Object.entries(lowest) as [PlayedApi, number][])
+    const further = (Object.entries(lowest) as [ClientApi, number][])
       .filter(([api, least]) => (this.version(api) ?? -1) < least)
       .flatMap(
         ([api, least]) =>
@@ -140,14 +140,14 @@ export class Player {
   }
 
   /** If the last request had a version that the broker does not advertise, that is why it was not served. */
-  unadvertised(apis: readonly PlayedApi[]): Broken | undefined {
+  unadvertised(apis: readonly ClientApi[]): Broken | undefined {
     const missing = apis.filter((api) => this.version(api)! < this.advertised(api)!.min);
     if (!missing.some((api) => api === this.#lastSent)) return undefined;
     return this.#lacking(missing.map((api) => [api, versionsOfClient(this.facts, api)]));
   }
 
   /** Why the client turns the feature off, if it does. */
-  undetected(feature: keyof NonNullable<PlayedClient['detects']>): Broken | undefined {
+  undetected(feature: keyof NonNullable<KnownClient['detects']>): Broken | undefined {
     const missing = Object.entries(this.facts.detects?.[feature] ?? {}).filter(
       ([api, versions]) => highestCommon(versions, this.advertised(api)) === undefined,
     );
@@ -155,7 +155,7 @@ export class Player {
   }
 
   /** The response, which has no error but those that the caller handles. */
-  async ask(api: PlayedApi, body: Tree, asking: Asking = {}): Promise<Tree> {
+  async ask(api: ClientApi, body: Tree, asking: Asking = {}): Promise<Tree> {
     this.require([api]);
     return await this.askIn(api, this.version(api, asking.atMost)!, body, asking);
   }

@@ -5,7 +5,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import type { Brokers } from '../../testkit/cluster/brokers.ts';
+import type { Brokers } from './brokers.ts';
 import {
   createDurableTopic,
   deleteTopic,
@@ -14,7 +14,7 @@ import {
   tryCreateTopic,
   type View,
   viewOf,
-} from '../../testkit/cluster/durable-topics.ts';
+} from './durable-topics.ts';
 
 const setting = 'retention.ms';
 const configs = { [setting]: '987654000' };
