@@ -1,3 +1,10 @@
+/**
+ * Divides cases into groups that each run on one cluster.
+ *
+ * Cases share clusters, because a start takes longer than most cases, and most cases spend their time waiting.
+ * They can share one if they need the same broker settings, number of nodes and security. A *destructive* case
+ * injects faults, which would disturb the others. It gets its own cluster, unless it can share its faults.
+ */
 import type { CaseDefinition, CaseOutline } from '../case.ts';
 import { securityCapabilities } from '../driver/subject/capabilities.ts';
 import type { Subject } from '../driver/subject/subject.ts';
@@ -5,24 +12,25 @@ import { acceptsSetting, configOf } from './background-work.ts';
 import { brokersFor } from './case-needs.ts';
 import { kindOf } from './cluster-kinds.ts';
 
-/** Cases that run on the same cluster. */
-export interface CaseGroup {
+/** What a cluster is started with. */
+export interface ClusterSpec {
   readonly config: Readonly<Record<string, string>>;
   /** The number of brokers. */
   readonly nodes: number;
-  readonly controllers?: number;
-  /**
-   * Its cases run one at a time, because they share accounts, and some ACLs and quotas apply to all of them.
-   */
-  readonly secured?: true;
+  /** The number of nodes that are only controllers, if the cases ask for one. */
+  readonly controllers?: number | undefined;
+  /** Its tests run one at a time, because they share accounts, and some ACLs and quotas apply to all of them. */
+  readonly secured?: boolean | undefined;
+}
+
+/** Cases that run on the same cluster. */
+export interface CaseGroup extends ClusterSpec {
   readonly cases: readonly CaseDefinition[];
   /** Whether the cases may run at the same time. */
   readonly shared: boolean;
-  /** Its cases are destructive, and meet at each fault (shared-faults.ts). */
+  /** Its cases are destructive, and wait for each other at each fault (scheduling/shared-faults.ts). */
   readonly sharesFaults?: true;
 }
-
-type GroupCluster = Pick<CaseGroup, 'config' | 'nodes' | 'controllers' | 'secured'>;
 
 /** Whether the case needs a cluster with a security feature. */
 export const isSecured = ({ needs = [] }: CaseOutline): boolean =>
@@ -39,7 +47,7 @@ function settingsOfKind(definition: CaseDefinition, subject: Offers): CaseGroup[
 }
 
 /** Returns the settings, size and security of the cluster that the case needs. */
-function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
+function clusterOf(definition: CaseDefinition, subject: Offers): ClusterSpec {
   const { controllers } = definition;
   return {
     config: { ...settingsOfKind(definition, subject), ...configOf(definition, subject) },
@@ -54,11 +62,11 @@ export const hasSettingsOfKind = ({ shared, cases, config }: CaseGroup, subject:
   shared && cases.some((each) => Object.keys(configOf(each, subject)).length < Object.keys(config).length);
 
 /** Whether the cluster has no settings, separate controllers or security. */
-export const isOrdinary = ({ config, controllers, secured }: GroupCluster): boolean =>
+export const isOrdinary = ({ config, controllers, secured }: ClusterSpec): boolean =>
   Object.keys(config).length === 0 && controllers === undefined && !secured;
 
 /** Counts the brokers and controllers of a cluster. */
-export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => nodes + controllers;
+export const sizeOf = ({ nodes, controllers = 0 }: ClusterSpec): number => nodes + controllers;
 
 const takesAnyConfig: Offers = { capabilities: new Set(['config']) };
 
@@ -86,10 +94,10 @@ export function groupCases(
       .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members }));
 
   const isHarmless = ({ destructive, mayCrash }: CaseDefinition): boolean => !destructive && !mayCrash;
-  const meets = (each: CaseDefinition): boolean =>
+  const sharesFaults = (each: CaseDefinition): boolean =>
     mayShareFaults && each.sharesFaults === true && !isHarmless(each) && !each.mayCrash && !isSecured(each);
   const alone = cases
-    .filter((each) => !isHarmless(each) && !meets(each))
+    .filter((each) => !isHarmless(each) && !sharesFaults(each))
     .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false));
   const sharing = (some: readonly CaseDefinition[]): CaseGroup[] =>
     byCluster(some.filter(isHarmless)).map((group) => ({ ...group, shared: true }));
@@ -97,7 +105,7 @@ export function groupCases(
 
   const groups: CaseGroup[] = [
     ...sharing(cases.filter(({ mayDamage }) => !mayDamage)),
-    ...byCluster(cases.filter(meets)).map(
+    ...byCluster(cases.filter(sharesFaults)).map(
       (group): CaseGroup => ({ ...group, shared: false, sharesFaults: true }),
     ),
     ...alone.map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false })),

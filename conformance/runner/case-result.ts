@@ -19,11 +19,11 @@ import { levelOf } from './selection.ts';
 /** Everything that the result of one execution contains. */
 export interface ResultParts {
   readonly definition: CaseFacts;
-  readonly axis: AxisValues;
+  readonly axis?: AxisValues;
   readonly judgement: Judgement;
-  readonly evidence: readonly Evidence[];
-  readonly timing: { readonly startedAt: number; readonly durationMs: number; readonly attempt: number };
-  readonly counters: Readonly<Record<string, number>>;
+  readonly evidence?: readonly Evidence[];
+  readonly timing?: { readonly startedAt: number; readonly durationMs: number; readonly attempt: number };
+  readonly counters?: Readonly<Record<string, number>>;
   readonly run: RunFacts;
 }
 
@@ -47,15 +47,15 @@ const causesOfMissedTests: readonly (Cause | undefined)[] = [
  */
 export function caseResult({
   definition,
-  axis,
+  axis = {},
   judgement,
-  evidence,
-  timing,
-  counters,
+  evidence = [],
+  timing = { startedAt: 0, durationMs: 0, attempt: 1 },
+  counters = {},
   run,
 }: ResultParts): CaseResult {
   const { verdict, checks, reason, exchange, ending, held, gaps = [] } = judgement;
-  const faults = recognisedBugs(
+  const knownBugs = recognisedBugs(
     { caseId: definition.id, verdict, checks },
     addressOfKnownBugs(run),
     derivationOf(run)?.basis,
@@ -83,7 +83,7 @@ export function caseResult({
     ...(ending && { ending: { ...ending, ...(ending.exit && { exit: withoutSecrets(ending.exit) }) } }),
     ...(definition.isDrawn && !isOwnCase(definition.id) && { isDrawn: true }),
     ...(exchange && { exchange }),
-    ...faults,
+    ...knownBugs,
   };
   const partial = withGaps(result, gaps);
   const wasDue =
@@ -120,14 +120,9 @@ export function refusedResult(
   run: RunFacts,
 ): CaseResult {
   const { verdict, reason, cause } = refusal;
-  const judgement: Judgement = {
-    verdict,
-    checks: [],
-    reason,
-    ...(cause && { ending: { cause } }),
-  };
+  const judgement: Judgement = { verdict, checks: [], reason, ...(cause && { ending: { cause } }) };
   const timing = { startedAt, durationMs: 0, attempt: 1 };
-  return caseResult({ definition, axis, judgement, evidence: [], timing, counters: {}, run });
+  return caseResult({ definition, axis, judgement, timing, run });
 }
 
 /** A digest of the case's definition and code. */

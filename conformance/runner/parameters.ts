@@ -2,7 +2,7 @@
  * Plans a run: groups the cases that can share a cluster, and expands their axes. Cases that cannot run
  * get a verdict and a reason.
  *
- * Shape   `expandAxes` needs a session, because an axis can be the common versions of an API.
+ * Shape   `valuesOnCluster` needs a session, because an axis can be the common versions of an API.
  */
 
 import type { Axis, CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
@@ -11,7 +11,13 @@ import type { Session } from '../driver/subject/session.ts';
 import type { CaseResult } from '../judging/result.ts';
 import type { Refusal } from './case-needs.ts';
 
+/** One value for each parameter of a case. */
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
+
+export interface Test {
+  readonly definition: CaseDefinition;
+  readonly axis: AxisValues;
+}
 
 /** The first of these APIs that the subject lacks in this version and all later ones, such as `Fetch v7`. */
 export const missingApi = (
@@ -23,7 +29,7 @@ export const missingApi = (
     ?.join(' v');
 
 /** All combinations of the axis values, or the reason why there is none. */
-export function expandAxes(definition: CaseDefinition, session: Session): AxisValues[] | Refusal {
+export function valuesOnCluster(definition: CaseDefinition, session: Session): AxisValues[] | Refusal {
   const nodes = definition.nodes ?? 1;
   if (session.nodes.length < nodes) {
     const reason = `the case needs ${nodes} brokers; the cluster has ${session.nodes.length}`;
@@ -32,7 +38,7 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
   return valuesOnSubject(definition, session);
 }
 
-/** Like `expandAxes`, for a session of any size. */
+/** Like `valuesOnCluster`, for a session of any size. */
 export function valuesOnSubject(definition: CaseDefinition, session: Session): AxisValues[] | Refusal {
   const missing = missingApi(definition.apis ?? {}, session);
   if (missing !== undefined) {

@@ -31,7 +31,7 @@ async function run(
 ) {
   const simulated = await openSimulated(claims);
   const host = new ClusterHost(simulated, { timeoutScale: 1, claims });
-  await host.start({}, brokers, undefined, true);
+  await host.start({ nodes: brokers, secured: true });
   const operator = new KafkaClient(host.session, new Transcript());
   await operator.createTopic('orders');
   const acl = {

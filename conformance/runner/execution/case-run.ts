@@ -27,7 +27,7 @@ import { stallRuleOf } from './case-stalls.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { CutOff } from './cut-off.ts';
 import { Examples } from './examples.ts';
-import { mayEndNode } from './exit-causes.ts';
+import { mayEndNode } from './exits/exit-causes.ts';
 import { withFailedSetup } from './failed-setup.ts';
 
 /** The input of one execution. */

@@ -13,7 +13,7 @@ import type { Answer, OperationName } from '../../driver/subject/operations.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
 import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
 import { lastFaultIn } from '../../judging/acknowledged/state/faults.ts';
-import { ControllerExits } from './controller-exits.ts';
+import { ControllerExits } from './exits/controller-exits.ts';
 
 const disturbances: readonly string[] = [
   'node.stop',

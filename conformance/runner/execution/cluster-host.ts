@@ -1,11 +1,14 @@
 /**
- * One subject and the cluster that it runs at the moment. A run has several of them where the subject can
- * hold several clusters.
+ * Starts, replaces and stops the cluster of one subject. A *host* has at most one cluster at a time, so a run
+ * has several hosts if the subject can run several clusters.
  *
- * Shape   `start` replaces the cluster by a fresh one; `session` is the cluster as the cases see it.
- * Errors  a cluster that does not start, or does not answer, is `SubjectUnavailable`.
+ * Every call to the subject passes through the host's wrappers. They count the work, note the faults, notice
+ * nodes that exit, and remember changed settings. A cluster that does not start, or does not answer, throws
+ * `SubjectUnavailable`.
  */
 
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { Transcript } from '../../driver/client/transcript.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
 import { AdapterError } from '../../driver/library/subject.ts';
@@ -25,15 +28,13 @@ import { endFaults } from '../../judging/acknowledged/end-faults.ts';
 import { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
 import type { Claims } from '../../judging/claims.ts';
 import { untilEnded } from '../../judging/timeline/node-output.ts';
+import type { ClusterSpec } from '../case-groups.ts';
 import { CaseSubject } from './case-subject.ts';
-import { ChangedSettings } from './changed-settings.ts';
-import { withControllerFirst } from './controller-first.ts';
-import { ExitCauses } from './exit-causes.ts';
-import { NodeExits } from './node-exits.ts';
+import { ExitCauses } from './exits/exit-causes.ts';
+import { NodeExits } from './exits/node-exits.ts';
+import { ChangedSettings } from './settings/changed-settings.ts';
 import type { VersionProbe } from './version-probe.ts';
 import { countedIn, noWork, type WorkCounter } from './work.ts';
-
-type Config = Readonly<Record<string, string>>;
 
 const returnStepMs = 500;
 
@@ -60,17 +61,15 @@ export class ClusterHost {
   loss: Ending | undefined;
   /** The number of topics that cases could not delete on this cluster. */
   leftovers = 0;
-  /** See `Session.answered`. */
+  /** The kinds of requests that this cluster has answered. */
   readonly answered = new Set<string>();
   onStarted: (() => void) | undefined;
   readonly #options: HostOptions;
   #session: Session | undefined;
-  #config: Config = {};
-  #brokers = 1;
+  /** What was asked of its present or last cluster. */
+  #spec: ClusterSpec = { config: {}, nodes: 1 };
   /** The number of brokers that the subject has started last, which may be more than were asked for. */
   #size = 0;
-  #controllers: number | undefined;
-  #isSecured = false;
   #isUnused = false;
   #isClosed = false;
   #hasStarted = false;
@@ -117,71 +116,70 @@ export class ClusterHost {
   }
 
   /**
-   * Stops the present cluster, starts a fresh one with `wanted` controllers, and returns its round trip in
-   * milliseconds. It throws `SubjectUnavailable` if that fails, or the host is closed.
+   * Stops the present cluster, starts a fresh one, and returns its round trip in milliseconds. It throws
+   * `SubjectUnavailable` if that fails, or the host is closed.
    */
-  async start(config: Config, brokers = 1, wanted?: number, secured = false): Promise<number> {
-    const { timeoutScale, claims } = this.#options;
-    const { clock } = this.subject;
+  async start({ config = {}, nodes = 1, controllers, secured }: Partial<ClusterSpec>): Promise<number> {
     if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');
 
     await this.stop();
     this.loss = undefined;
     this.leftovers = 0;
     this.answered.clear();
-    this.#config = config;
-    this.#brokers = brokers;
-    this.#controllers = wanted;
-    this.#isSecured = secured;
+    this.#spec = { config, nodes, controllers, secured };
 
     try {
-      const { nodes, controller, zookeeper, ...others } = await perform(this.subject, 'cluster.start', {
-        config: { ...config },
-        ...(brokers === 1 ? {} : { nodes: brokers }),
-        ...(wanted === undefined ? {} : { controllers: wanted }),
-        ...(secured && { secured }),
-      });
-      const first = await openSession(
-        this.subject,
-        nodes,
-        deadlinesOf(clock, timeoutScale, 0),
-        claims.release,
-        this.#options.probe?.unserved,
-      );
-
-      if (this.#recognition === undefined) {
-        this.#recognition = await recognise(first);
-        if (this.#recognition.isUnanswered && this.subject.capabilities.has('restart')) {
-          if (this.subject.exits) await this.exits.endCluster();
-          await this.subject.call('cluster.stop', {});
-          return await this.start(config, brokers, wanted, secured);
-        }
-      }
-
-      Object.assign(first.learnt!, this.#options.probe?.learnt);
-      const roundTripMs = await measureRoundTrip(this.subject, nodes[0]!.id);
-      const deadlines = deadlinesOf(clock, timeoutScale, roundTripMs);
-      const controllers = others.controllers ?? (controller === undefined ? [] : [controller]);
-      const recognisedAs = this.#recognition.release;
-      const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines, recognisedAs };
-      // A further request would change what happens in a simulation with the same seed.
-      const isWatched = clock === 'real' && !secured;
-      if (isWatched) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);
-      this.#session = await withControllerFirst(
-        isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
-      );
-
-      this.#size = nodes.length;
-      this.#isUnused = true;
-      this.#hasStarted = true;
-      this.onStarted?.();
-      return roundTripMs;
+      return await this.#open(this.#spec);
     } catch (error) {
       if (error instanceof OperationFailed) throw new SubjectUnavailable(error.error.message);
       if (error instanceof AdapterError || error instanceof CaseEnded)
         throw new SubjectUnavailable(error.message);
       throw error;
     }
+  }
+
+  /** Lets the adapter start the cluster, opens its session, and returns its round trip in milliseconds. */
+  async #open(spec: ClusterSpec): Promise<number> {
+    const { timeoutScale, claims, probe } = this.#options;
+    const { subject } = this;
+    const { config, secured } = spec;
+    const { nodes, controller, zookeeper, ...others } = await perform(subject, 'cluster.start', {
+      config: { ...config },
+      ...(spec.nodes === 1 ? {} : { nodes: spec.nodes }),
+      ...(spec.controllers === undefined ? {} : { controllers: spec.controllers }),
+      ...(secured && { secured }),
+    });
+    const firstDeadlines = deadlinesOf(subject.clock, timeoutScale, 0);
+    const first = await openSession(subject, nodes, firstDeadlines, claims.release, probe?.unserved);
+
+    // A request that gets no response may have harmed the broker, so the tests get a new cluster then.
+    if (this.#recognition === undefined) {
+      this.#recognition = await recognise(first);
+      if (this.#recognition.isUnanswered && subject.capabilities.has('restart')) {
+        if (subject.exits) await this.exits.endCluster();
+        await subject.call('cluster.stop', {});
+        return await this.start(spec);
+      }
+    }
+
+    Object.assign(first.learnt!, probe?.learnt);
+    const roundTripMs = await measureRoundTrip(subject, nodes[0]!.id);
+    const deadlines = deadlinesOf(subject.clock, timeoutScale, roundTripMs);
+    const controllers = others.controllers ?? (controller === undefined ? [] : [controller]);
+    const recognisedAs = this.#recognition.release;
+    const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines, recognisedAs };
+    // A further request would change what happens in a simulation with the same seed.
+    const isWatched = subject.clock === 'real' && !secured;
+    if (isWatched) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);
+    this.#session = await withControllerFirst(
+      isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
+    );
+
+    this.#size = nodes.length;
+    this.#isUnused = true;
+    this.#hasStarted = true;
+    this.onStarted?.();
+    return roundTripMs;
   }
 
   /**
@@ -197,7 +195,7 @@ export class ClusterHost {
     if (probe.loss && this.subject.exits) await this.#giveExitTo(probe);
     if (probe.loss ? !this.subject.capabilities.has('restart') : this.subject.clock === 'real') return;
     await this.discard();
-    await this.start(this.#config, this.#brokers);
+    await this.start({ config: this.#spec.config, nodes: this.#spec.nodes });
   }
 
   /** Lets the probe report the exit of a node that has ended its cluster, if there is one. */
@@ -212,35 +210,25 @@ export class ClusterHost {
     this.exits.noteReported();
   }
 
-  /** Whether its present or last cluster has this configuration. */
-  fits(config: Config, brokers = 1, controllers?: number, secured = false): boolean {
+  /** Whether its present or last cluster is such a cluster. */
+  fits({ config, nodes, controllers, secured }: ClusterSpec): boolean {
     return (
-      secured === this.#isSecured &&
-      (brokers === this.#brokers || brokers === this.#size) &&
-      controllers === this.#controllers &&
-      JSON.stringify(config) === JSON.stringify(this.#config)
+      Boolean(secured) === Boolean(this.#spec.secured) &&
+      (nodes === this.#spec.nodes || nodes === this.#size) &&
+      controllers === this.#spec.controllers &&
+      JSON.stringify(config) === JSON.stringify(this.#spec.config)
     );
   }
 
-  /** Whether an unused cluster of this configuration runs. */
-  isReadyFor(...cluster: Parameters<ClusterHost['fits']>): boolean {
-    return this.#isUnused && this.fits(...cluster);
-  }
-
   /**
-   * Takes the running cluster if it is unused and has this configuration, or else starts a new one, and marks
-   * it as used. Returns the reason if it does not start.
+   * Takes the running cluster if it is unused and fits, or else starts a new one, and marks it as used.
+   * Returns the reason if it does not start.
    */
-  async prepare(
-    config: Config,
-    brokers = 1,
-    controllers?: number,
-    secured = false,
-  ): Promise<string | undefined> {
-    const isReady = this.isReadyFor(config, brokers, controllers, secured);
+  async prepare(spec: ClusterSpec): Promise<string | undefined> {
+    const isReady = this.#isUnused && this.fits(spec);
     this.#isUnused = false;
-    this.#brokers = brokers;
-    return isReady ? undefined : await this.#tryStart(config, brokers, controllers, secured);
+    this.#spec = { ...this.#spec, nodes: spec.nodes };
+    return isReady ? undefined : await this.#tryStart(spec);
   }
 
   /**
@@ -248,7 +236,7 @@ export class ClusterHost {
    * reason where that fails.
    */
   async renew(): Promise<string | undefined> {
-    return await this.#tryStart(this.#config, this.#brokers, this.#controllers);
+    return await this.#tryStart(this.#spec);
   }
 
   /** Replaces a cluster that has ended or stopped serving; returns the reason if none serves afterwards. */
@@ -291,11 +279,13 @@ export class ClusterHost {
    */
   async #restart(): Promise<string | undefined> {
     await this.discard();
-    let why = await this.#tryStart(this.#config, this.#brokers, this.#controllers);
+    let why = await this.#tryStart(this.#spec);
     if (this.subject.capabilities.has('restart')) return why;
-    for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < thresholds.returnMs; waitedMs += returnStepMs) {
+
+    const mayReturn = (): boolean => why !== undefined && !this.#isClosed;
+    for (let waitedMs = 0; mayReturn() && waitedMs < thresholds.returnMs; waitedMs += returnStepMs) {
       await this.subject.call('time.advance', { ms: returnStepMs });
-      why = await this.#tryStart(this.#config, this.#brokers, this.#controllers);
+      why = await this.#tryStart(this.#spec);
     }
     return why;
   }
@@ -322,20 +312,10 @@ export class ClusterHost {
     if (wasRunning && !this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
   }
 
-  /** Whether to try another start: the last one has failed, and the host is not closed. */
-  #mayReturn(why: string | undefined): boolean {
-    return why !== undefined && !this.#isClosed;
-  }
-
   /** Starts a cluster and marks it as used. Returns the reason if it does not start. */
-  async #tryStart(
-    config: Config,
-    brokers: number,
-    controllers: number | undefined,
-    secured = this.#isSecured,
-  ): Promise<string | undefined> {
+  async #tryStart(spec: ClusterSpec): Promise<string | undefined> {
     try {
-      await this.start(config, brokers, controllers, secured);
+      await this.start(spec);
       this.#isUnused = false;
       return undefined;
     } catch (error) {
@@ -343,6 +323,19 @@ export class ClusterHost {
       throw error;
     }
   }
+}
+
+/**
+ * Returns the session with the node that takes administrative requests first in `nodes`. In ZooKeeper mode
+ * that is the controller. Cases place partitions on the first node and cut off the other brokers, and the
+ * leader could not change its ISR if one of those were the controller.
+ */
+async function withControllerFirst(session: Session): Promise<Session> {
+  const client = new KafkaClient(session, new Transcript());
+  const controller = await client.administrator();
+  await client.dispose();
+  const nodes = session.nodes.toSorted((a, b) => Number(b.id === controller) - Number(a.id === controller));
+  return { ...session, nodes };
 }
 
 /**
@@ -354,7 +347,7 @@ export async function startCluster(
   { config, brokers, release, timeoutScale = 1, probe, secured }: ClusterRequest,
 ): Promise<Session> {
   const host = new ClusterHost(subject, { timeoutScale, probe, claims: { profiles: ['protocol'], release } });
-  await host.start(config, brokers, undefined, secured);
+  await host.start({ config, nodes: brokers, secured });
   await host.probeVersions();
   const watched = new CaseSubject(subject);
   const nodes = host.session.nodes.toSorted((one, other) => one.id - other.id);
@@ -363,7 +356,7 @@ export async function startCluster(
 
 export interface ClusterRequest {
   readonly secured?: boolean;
-  readonly config: Config;
+  readonly config: ClusterSpec['config'];
   readonly brokers: number;
   readonly release: string;
   readonly timeoutScale?: number | undefined;

@@ -1,11 +1,7 @@
 /** Runs a case once, with one combination of axis values, collects its observations, and cleans up. */
 
-import type { KafkaClient } from '../../driver/client/kafka-client.ts';
 import type { Transcript, TranscriptFrame } from '../../driver/client/transcript.ts';
 import { removeSecurityChanges } from '../../driver/security/remove-security-changes.ts';
-import type { Session } from '../../driver/subject/session.ts';
-import { deleteTopics } from '../../driver/topics/delete-topics.ts';
-import { describeTopics } from '../../driver/topics/leaders.ts';
 import { type Learnt, Preconditions } from '../../driver/topics/preconditions.ts';
 import type { EndedWait } from '../../driver/waits.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
@@ -15,6 +11,7 @@ import { crashEnding, outcomeOf } from './case-outcome.ts';
 import { CaseRun, type Execution } from './case-run.ts';
 import { CutOff, cutOffEnding } from './cut-off.ts';
 import { lastingError } from './lasting-error.ts';
+import { deleteTestTopics } from './topic-deletion.ts';
 import { unmetPreconditionsOf } from './unmet-preconditions.ts';
 
 /** The observations and the transcript of one execution. */
@@ -196,31 +193,8 @@ async function cleanUp(
   deletesTopics: boolean,
 ): Promise<string[]> {
   await removeSecurityChanges(session, client).catch(() => undefined);
-  const leftovers = deletesTopics ? await tidyUp(session, client, names.given) : [];
+  const leftovers = deletesTopics ? await deleteTestTopics(session, client, names.given) : [];
   await client.dispose().catch(() => undefined);
   caseSubject.close();
   return leftovers;
-}
-
-/**
- * Deletes the topics of the case over new connections, and returns those that are still there. Some of the
- * names are those of groups, or of topics that were refused. Where Metadata does not tell, the topics count
- * that the client has created.
- */
-export async function tidyUp(
-  session: Session,
-  client: KafkaClient,
-  names: ReadonlySet<string>,
-): Promise<string[]> {
-  if (names.size === 0) return [];
-  let left = [...names];
-  try {
-    client.forgetConnections();
-    left = await deleteTopics(session, client, left);
-    if (left.length === 0) return [];
-    const listed = new Set((await describeTopics(session, client, null)).map(({ name }) => name));
-    return left.filter((name) => listed.has(name));
-  } catch {
-    return left.filter((name) => client.hasCreated(name));
-  }
 }

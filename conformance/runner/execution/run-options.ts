@@ -82,7 +82,7 @@ export interface RunOptions {
   readonly failFast: boolean;
   /** Is called when `failFast` cuts off the cases under way. */
   readonly onHurry?: () => void;
-  /** Shared clusters are discarded without the restarts of restarts.ts. */
+  /** Shared clusters are discarded without the restart of scheduling/final-restart.ts. */
   readonly skipsRestarts?: boolean;
   /** Empty topics, each for one case whose topic the subject does not create. */
   readonly existingTopics?: readonly string[];

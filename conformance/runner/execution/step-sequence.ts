@@ -1,28 +1,28 @@
 /**
- * Passes the filled topics and the journal from one step of `faults/step-table.ts` to the next one.
+ * Filling the topics for a situation takes longer than its fault. So a whole run tests several situations on
+ * one cluster as *steps* (`faults/step-table.ts`), and each step passes its filled topics and its journal to
+ * the next one.
  *
- * Shape   a step that gets none fills its own. That is so on a new cluster, and after a step that has failed.
+ * A step that gets none fills its own. That is so on a new cluster, and after a step that has failed.
  */
-
 import type { StepContext } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import { Reader, withoutResult } from '../../judging/acknowledged/reader.ts';
 import type { Journal } from '../../judging/acknowledged/state/journal.ts';
 import type { ClusterHost } from './cluster-host.ts';
-import { tidyUp } from './execute.ts';
+import { deleteKeptTopics } from './topic-deletion.ts';
 
 /** What a step has left on its cluster. */
-export interface Inheritance {
+export interface EarlierStep {
   readonly session: Session;
   readonly journal: Journal;
   readonly topics: readonly string[];
-  /** Only the cases read it. */
+  /** The case's own description of what it has written. */
   readonly filled: object;
 }
 
-/** One attempt that is played as a step. */
+/** One attempt that runs as a step. */
 export interface StepAttempt {
-  readonly earlier: Inheritance | undefined;
+  readonly earlier: EarlierStep | undefined;
   readonly context: StepContext;
   /**
    * Keeps what the case has handed over if `isSound`, and takes those topics out of `names`, which are
@@ -36,7 +36,7 @@ export class StepSequence {
   readonly #host: ClusterHost;
   /** The topics that the run reports if they outlive it. */
   readonly #leftovers: Set<string>;
-  #last: Inheritance | undefined;
+  #last: EarlierStep | undefined;
   #undeleted: readonly string[] = [];
 
   constructor(host: ClusterHost, leftovers: Set<string>) {
@@ -48,7 +48,7 @@ export class StepSequence {
   begin(): StepAttempt {
     const { session } = this.#host;
     const earlier = this.#last?.session === session ? this.#last : undefined;
-    let next: Pick<Inheritance, 'filled' | 'topics'> | undefined = earlier;
+    let next: Pick<EarlierStep, 'filled' | 'topics'> | undefined = earlier;
     this.#last = undefined;
 
     const context: StepContext = {
@@ -74,11 +74,8 @@ export class StepSequence {
   async finish(): Promise<void> {
     const host = this.#host;
     this.#last = undefined;
-    if (!host.keepsTopics || !host.runs()) return;
-
-    const { client } = new Reader(host.session);
-    this.#noteUndeleted(await tidyUp(host.session, client, new Set(this.#undeleted)));
-    await client.dispose().catch(withoutResult);
+    if (host.keepsTopics && host.runs())
+      this.#noteUndeleted(await deleteKeptTopics(host.session, this.#undeleted));
   }
 
   #noteUndeleted(topics: readonly string[]): void {

@@ -65,12 +65,13 @@ async function isFaultyOnReference(judged: Judged, openReference: OpenReference)
   const host = new ClusterHost(subject, { timeoutScale: 1, claims });
 
   try {
-    await host.start(
-      configOf(definition, subject),
-      definition.nodes,
-      definition.controllers,
-      isSecured(definition),
-    );
+    const { nodes = 1, controllers } = definition;
+    await host.start({
+      config: configOf(definition, subject),
+      nodes,
+      controllers,
+      secured: isSecured(definition),
+    });
     const { session } = host;
     const { trace } = await execute({
       definition,

@@ -1,36 +1,36 @@
 /**
- * Finds the test that has ended the subject, among those that were running.
+ * When a broker crashes or stops answering, all tests that run on its cluster fail, but only one has caused it.
+ * So these *suspects* run again on a new cluster, one at a time. Only the test that ends the subject again gets
+ * the verdict `crash` or `timeout`, or else the most likely one.
  *
- * Shape   tests that ran beside a crash run again, one at a time: only the test that ended the subject is
- *         reported as `crash` or `timeout`. When the subject does not come back, the others are left out,
- *         with the reason.
+ * If the subject does not come back, the other tests are left out, with the reason.
  */
-
 import type { Session } from '../../driver/subject/session.ts';
 import { isGone } from '../../judging/attempts.ts';
 import { caseName, idOf } from '../../judging/result.ts';
 import { mostLikely, suspicionOf } from '../../judging/verdict/crashes.ts';
+import type { FinishedAttempt, PlannedTest } from '../execution/attempt.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
-import { again, type FinishedAttempt, type Planned, type RunParts, spoilsCluster } from './case-attempts.ts';
-import type { Job } from './jobs.ts';
-import { failedSlowly, mostAtOnce } from './long-waits.ts';
+import type { RunContext } from '../execution/run-context.ts';
+import type { Job, Jobs } from './jobs.ts';
+import { again, failedSlowly, mostAtOnce, spoilsCluster } from './retry-rules.ts';
 
 /** A crash may still come from so many tests that have ended before it. */
 const testsBeforeCrash = 8;
 
-/** A host whose cluster has ended, with the operations of run-cases.ts on its remaining work. */
+/** A host whose cluster has ended, with the operations of group-runner.ts on its remaining work. */
 export interface CrashedCluster {
   readonly host: ClusterHost;
-  readonly queue: Planned[];
-  attempt(planned: Planned, job: Job): Promise<FinishedAttempt>;
-  completeOrRequeue(found: FinishedAttempt): void;
+  readonly queue: PlannedTest[];
+  attempt(test: PlannedTest, job: Job): Promise<FinishedAttempt>;
+  completeOrRequeue(attempt: FinishedAttempt): void;
   /** Returns whether the attempt has left any rounds of faults. */
-  queueFurtherRounds(found: FinishedAttempt): boolean;
-  leaveOut(planned: readonly Planned[], why: string): void;
+  queueFurtherRounds(attempt: FinishedAttempt): boolean;
 }
 
 export class CrashSearch {
-  readonly #parts: RunParts;
+  readonly #run: RunContext;
+  readonly #jobs: Jobs;
   /** The names of the tests that have begun on each cluster, in their order. */
   readonly #begun = new WeakMap<Session, readonly string[]>();
   /** The attempts before which no other had run on their cluster, and beside which none has. */
@@ -38,12 +38,13 @@ export class CrashSearch {
   /** The names of the tests that have been shown to end the subject. */
   readonly #causes = new Set<string>();
 
-  constructor(parts: RunParts) {
-    this.#parts = parts;
+  constructor(run: RunContext, jobs: Jobs) {
+    this.#run = run;
+    this.#jobs = jobs;
   }
 
   /** Notes that a test begins on the cluster of this session. */
-  noteBegun(session: Session, { definition, axis }: Planned): void {
+  noteBegun(session: Session, { definition, axis }: PlannedTest): void {
     this.#begun.set(session, [...(this.#begun.get(session) ?? []), caseName(definition.id, axis)]);
   }
 
@@ -84,11 +85,11 @@ export class CrashSearch {
     isRepetition = false,
   ): Promise<string | undefined> {
     const { host } = cluster;
-    const { record } = this.#parts;
+    const { results } = this.#run;
     const isShown = suspects.length === 1 && this.#isCause(host, suspects[0]!);
     if (isShown) this.#causes.add(caseName(suspects[0]!.definition.id, suspects[0]!.axis));
     // The run may end before the repetitions.
-    record.addSharedEnd(suspects, isShown ? 'needless' : 'none');
+    results.addSharedEnd(suspects, isShown ? 'needless' : 'none');
     const isExplained = this.#followsKnownCause(host, suspects);
     const refused = await host.replace();
 
@@ -101,16 +102,16 @@ export class CrashSearch {
     const blamed = mostLikely(suspects);
     if (refused === undefined && cluster.queueFurtherRounds(blamed)) return undefined;
 
-    record.complete(blamed.definition.id, blamed.axis);
+    results.complete(blamed.definition.id, blamed.axis);
     if (refused === undefined) return undefined;
     const why = `the subject ended during ${caseName(blamed.definition.id, blamed.axis)} and did not come back: ${refused}`;
     const others = suspects.filter((each) => each !== blamed);
-    cluster.leaveOut(others, why);
+    results.leaveOut(host.subject, others, why);
     return why;
   }
 
   /**
-   * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash`
+   * Runs the suspects again one by one, so that only the test that ended the subject is reported as `crash`
    * or `timeout`. Each starts as soon as the one before it only waits; after another crash the newest comes
    * first, and they do not overlap until one has failed slowly. Once the cause is found, the others go back
    * into the queue. If none ends the subject again, the most likely one keeps the verdict, unless an earlier
@@ -121,7 +122,7 @@ export class CrashSearch {
     suspects: readonly FinishedAttempt[],
     { isRepetition, isExplained }: Record<'isRepetition' | 'isExplained', boolean>,
   ): Promise<string | undefined> {
-    const { record, jobs } = this.#parts;
+    const { results, stop } = this.#run;
     const rank = (each: FinishedAttempt): number =>
       isRepetition ? -each.result.startedAt : 3 * Number(each.hasWaited) - 2 * suspicionOf(each);
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));
@@ -134,13 +135,13 @@ export class CrashSearch {
     const hasWaitedLong = (): boolean =>
       repeated.some(({ result }) => failedSlowly(result, cluster.host.session));
     // Without overlap, each suspect could wait in full for the same cause.
-    if (isRepetition) await jobs.single().repeat(() => hasNext() && !hasWaitedLong(), 1, runNext);
-    await jobs.single().repeat(hasNext, mostAtOnce, runNext);
+    if (isRepetition) await this.#jobs.single().repeat(() => hasNext() && !hasWaitedLong(), 1, runNext);
+    await this.#jobs.single().repeat(hasNext, mostAtOnce, runNext);
 
     cluster.queue.unshift(...open);
     const gone = repeated.filter(({ result }) => isGone(result));
-    if (gone.length > 0 || (isExplained && !record.isCutOff)) record.addSharedEnd(suspects, 'ended');
-    else if (!record.isCutOff) record.addSharedEnd(suspects, 'survived');
+    if (gone.length > 0 || (isExplained && !stop.isCutOff)) results.addSharedEnd(suspects, 'ended');
+    else if (!stop.isCutOff) results.addSharedEnd(suspects, 'survived');
     for (const each of repeated) if (!gone.includes(each)) cluster.completeOrRequeue(each);
     if (gone.length > 0) return await this.afterCrash(cluster, gone, true);
     return repeated.some(spoilsCluster) ? await cluster.host.replace() : undefined;

@@ -1,13 +1,13 @@
 /**
- * Limits the cases that work at the same time. A case that only waits passes its job on, and goes on without
- * one.
+ * Limits the tests that work at the same time to `--jobs`. Most tests spend their time waiting for the broker,
+ * so a test that only waits passes its job on, and goes on without one.
  *
- * Shape   a case waits while it sleeps, and while it makes no call.
- * Units   real milliseconds.
+ * A test waits while it sleeps, while a node stops or starts, and while it makes no call.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Permits } from '../../driver/permits.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
+import type { Sharing } from '../execution/attempt.ts';
 
 const sampleMs = 100;
 const samplesOfWaiting = 3;
@@ -74,9 +74,9 @@ export class Jobs {
   }
 }
 
-export class Job {
-  /** Whether it was released because its case only waited. */
-  wasPassedOn = false;
+export class Job implements Sharing {
+  /** Whether it was released because its test only waited. */
+  hasWaited = false;
   readonly #free: () => void;
   #timer: NodeJS.Timeout | undefined;
   #isReleased = false;
@@ -89,10 +89,10 @@ export class Job {
   }
 
   /**
-   * Wraps the subject, so that this job is released when its case only waits. In a simulation, or after the
+   * Wraps the subject, so that this job is released when its test only waits. In a simulation, or after the
    * release, it returns the subject as it is.
    */
-  watching(subject: Subject): Subject {
+  wrap(subject: Subject): Subject {
     if (subject.clock === 'virtual' || this.#isReleased) return subject;
     this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();
     const call: Subject['call'] = (operation, args) => {
@@ -111,14 +111,14 @@ export class Job {
   }
 
   /**
-   * Counts an interval in which the case has only waited, and passes the job on after `samplesOfWaiting` of
+   * Counts an interval in which the test has only waited, and passes the job on after `samplesOfWaiting` of
    * them.
    */
   #sample(): void {
     if (this.#pausing > 0 || !this.#hasCalled) this.#waitedSamples++;
     this.#hasCalled = false;
     if (this.#waitedSamples < samplesOfWaiting) return;
-    this.wasPassedOn = true;
+    this.hasWaited = true;
     this.release();
   }
 }

@@ -12,7 +12,6 @@ import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.
 import type { AxisValues } from '../parameters.ts';
 import { parsePatterns, wantsAxis } from '../selection.ts';
 import finds from './finds.json' with { type: 'json' };
-import { isOtherVersion } from './long-waits.ts';
 
 /**
  * A mutant was written for its case, so it says less about unknown bugs than a bug that was written without
@@ -58,6 +57,10 @@ export function bestValues(definition: CaseOutline, values: readonly AxisValues[
   if (productive.length > 0) return productive;
   return values.filter((axis) => isOtherVersion(definition, values[0]!, axis)).slice(-1);
 }
+
+/** Whether the two sets of parameter values are equal except, at most, for versions of APIs. */
+const isOtherVersion = ({ axes = {} }: CaseOutline, a: AxisValues, b: AxisValues): boolean =>
+  Object.entries(axes).every(([name, axis]) => 'api' in axis || name === 'version' || a[name] === b[name]);
 
 /**
  * Orders the cases of a library or client greedily: next comes the one that checks most new requirements for

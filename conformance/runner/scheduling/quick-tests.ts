@@ -2,7 +2,7 @@
  * The tests with which every run begins, and which `--quick` runs alone.
  *
  * Shape   pure functions of the cases and of what the subject claims, so that every machine has the same
- *         tests. A row is a pattern as for `--select`. A row without parameters stands for the best values of
+ *         tests. A pattern is a pattern as for `--select`. A pattern without parameters stands for the best values of
  *         its case. `required-tests.json` has the cheapest test of each MUST whose harm is worth that
  *         cost; tools/start/choose-quick-tests.ts derives it.
  *         `npm run mutants -- --bugs known --quick` scores these tables.
@@ -31,8 +31,8 @@ export const faultRounds = 'properties/fault-rounds';
 const roundsOnOneBroker = 'properties/fault-rounds-on-one-broker';
 
 /**
- * The tests for bugs that the rule of `required-tests.json` misses, each with such a bug: the id of an entry
- * in `conformance/mutants/source`, or its symptom. The verdict of a row must not depend on the speed of the
+ * The tests for bugs that the rule of `required-tests.json` misses, each with such a bug: the id of a mutant
+ * in `conformance/mutants/source`, or its symptom. The verdict of a pattern must not depend on the speed of the
  * machine.
  */
 const furtherTests: Readonly<Record<string, string>> = {
@@ -87,8 +87,8 @@ export const cheapMs = 12_000;
 /** About the time of a step on the reference. */
 const stepMs = 10_000;
 
-/** The rows of each sequence of steps. A quick run has only the first sequence. */
-export const stepRows: readonly (readonly string[])[] = stepSequences.map((steps) =>
+/** The patterns of each sequence of steps. A quick run has only the first sequence. */
+export const stepPatterns: readonly (readonly string[])[] = stepSequences.map((steps) =>
   steps.map(({ caseId, situation }) => `${caseId}[situation=${situation}]`),
 );
 
@@ -124,8 +124,8 @@ function isShort(definition: CaseOutline): boolean {
   return isFirstTest(definition.id) || bestValuesMs(definition, recordedDurations) < limitMs;
 }
 
-/** The rows of the quick tests. */
-export interface QuickRows {
+/** The patterns of the quick tests. */
+export interface QuickPatterns {
   /** A run cannot pass without a failover, or without the first test of a claimed feature. */
   readonly failover: readonly string[];
   readonly claimed: readonly string[];
@@ -138,13 +138,16 @@ export interface QuickRows {
   readonly aimed: readonly string[];
 }
 
-/** Returns the rows of the quick tests. Those of the tables may name other cases than these. */
-export function quickRows(cases: readonly CaseOutline[], claims: Pick<Claims, 'features'>): QuickRows {
+/** Returns the patterns of the quick tests. Those of the tables may name other cases than these. */
+export function quickPatterns(
+  cases: readonly CaseOutline[],
+  claims: Pick<Claims, 'features'>,
+): QuickPatterns {
   const ids = cases.map(({ id }) => id);
   return {
     failover: [firstFailover],
     claimed: ids.filter((id) => provesClaim(id, claims)),
-    steps: stepRows[0]!,
+    steps: stepPatterns[0]!,
     short: cases.filter(isShort).map(({ id }) => id),
     coreFaults: coreFaults.flatMap(({ caseId, situation }) => (situation ? [] : caseId)),
     rounds: [...shortSequences.map((each) => `${faultRounds}[sequence=${each}]`), roundsOnOneBroker],
@@ -157,14 +160,14 @@ export function quickCases<Case extends CaseOutline>(
   cases: readonly Case[],
   claims: Pick<Claims, 'features'>,
 ): Case[] {
-  const ids = new Set(Object.values(quickRows(cases, claims)).flat().map(idOf));
+  const ids = new Set(Object.values(quickPatterns(cases, claims)).flat().map(idOf));
   return cases.filter(({ id }) => ids.has(id));
 }
 
 /** Estimates the time that each of these cases takes with only its quick tests. */
 export function quickDurations(cases: readonly CaseOutline[], durations: Durations): Durations {
   const msOf = (definition: CaseOutline): number => {
-    const steps = stepRows[0]!.filter((row) => idOf(row) === definition.id);
+    const steps = stepPatterns[0]!.filter((pattern) => idOf(pattern) === definition.id);
     return steps.length > 0 ? steps.length * stepMs : bestValuesMs(definition, durations);
   };
   const known = new Map(cases.map((each) => [each.id, Math.round(msOf(each))]));

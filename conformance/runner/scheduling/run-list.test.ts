@@ -9,15 +9,15 @@ import { listedValuesOf } from '../parameters.ts';
 import { selectCases } from '../selection.ts';
 import { loadCases, outlineSuite } from '../suite.ts';
 import { make, noting, runOutcomeOf } from '../testing/scheduled-cases.ts';
-import { quickCases, quickRows } from './quick-tests.ts';
+import { quickCases, quickPatterns } from './quick-tests.ts';
 import { listOf } from './run-list.ts';
 
 const suite = await outlineSuite();
 const claims = { profiles: ['protocol', 'isr'], release: newestRelease };
 const subject = { capabilities: new Set(['restart', 'config']), openAnother: () => undefined };
 
-/** Returns the names of the tests of each entry. Each API has the versions 1 and 2. */
-function entriesOf(more, cases = suite) {
+/** Returns the names of the tests of each group. Each API has the versions 1 and 2. */
+function groupsOf(more, cases = suite) {
   const facts = { subject, claims, select: [], isConcurrent: true, leastNodes: 3, ...more };
   const withVersions = (axes = {}) =>
     Object.fromEntries(Object.entries(axes).map(([name, axis]) => [name, 'api' in axis ? [1, 2] : axis]));
@@ -38,18 +38,18 @@ test('each core fault is a test, and the first three test every core mechanism',
 });
 
 describe('the list of all cases', () => {
-  const quick = entriesOf({ scope: 'quick' }).flat();
-  const whole = entriesOf({ scope: 'whole' }).flat();
+  const quick = groupsOf({ scope: 'quick' }).flat();
+  const whole = groupsOf({ scope: 'whole' }).flat();
 
-  test('has a case and a value for each row of the quick tests', () => {
-    for (const row of quickRows(suite, claims).aimed)
-      selectCases(suite, { select: [row], skip: [], reqs: [], levels: [] });
-    const named = Object.values(quickRows(suite, claims)).flat().map(idOf);
+  test('has a case and a value for each pattern of the quick tests', () => {
+    for (const pattern of quickPatterns(suite, claims).aimed)
+      selectCases(suite, { select: [pattern], skip: [], reqs: [], levels: [] });
+    const named = Object.values(quickPatterns(suite, claims)).flat().map(idOf);
     expect(new Set(quick.map(idOf))).toEqual(new Set(named));
     expect(new Set(quickCases(suite, claims).map(({ id }) => id))).toEqual(new Set(named));
   });
 
-  // If the rule no longer chooses one of these, give it a row in `furtherTests`.
+  // If the rule no longer chooses one of these, give it a pattern in `furtherTests`.
   test('keeps the tests of the rule that find known bugs', () => {
     const ofIsr = [
       'one-of-two-partitions',
@@ -72,7 +72,7 @@ describe('the list of all cases', () => {
   });
 
   test('has each test once', () => {
-    expect(whole.toSorted()).toEqual(entriesOf({}).flat().toSorted());
+    expect(whole.toSorted()).toEqual(groupsOf({}).flat().toSorted());
     expect(new Set(whole).size).toBe(whole.length);
     expect(new Set(whole.map(idOf)).size).toBe(suite.length);
   });
@@ -89,12 +89,12 @@ describe('the list of all cases', () => {
   const claiming = { scope: 'quick', claims: { ...claims, features: ['durability'] } };
 
   test('begins with a failover and the first tests of claimed features on a single cluster', () => {
-    const entries = entriesOf({ ...claiming, isConcurrent: false });
-    expect(entries.slice(0, 2)).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
+    const groups = groupsOf({ ...claiming, isConcurrent: false });
+    expect(groups.slice(0, 2)).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
   });
 
   test('gives the first of several clusters to the short tests, and begins the long chains early', () => {
-    const [short, failover, claimed, ...others] = entriesOf(claiming);
+    const [short, failover, claimed, ...others] = groupsOf(claiming);
     expect(short.map(idOf)).toContain('produce/read-your-write');
     expect([failover, claimed]).toEqual([['guarantees/killed-leader'], ['log/restarted']]);
     expect(others.slice(0, 7).map(([first]) => idOf(first))).toEqual([
@@ -108,7 +108,7 @@ describe('the list of all cases', () => {
     const oneCluster = { ...subject, openAnother: undefined };
     const other = { subject: oneCluster, isConcurrent: false, leastNodes: 1, durations: durationsIn({}) };
     expect(
-      entriesOf({ scope: 'quick', ...other })
+      groupsOf({ scope: 'quick', ...other })
         .flat()
         .toSorted(),
     ).toEqual(quick.toSorted());
@@ -116,9 +116,9 @@ describe('the list of all cases', () => {
 
   test('divides the first steps further if several clusters can run, and begins the power losses anew', () => {
     const clustersOn = (one) =>
-      entriesOf({ scope: 'quick', subject: one }).filter(([name]) => name?.startsWith('situations/')).length;
+      groupsOf({ scope: 'quick', subject: one }).filter(([name]) => name?.startsWith('situations/')).length;
     expect([subject, { ...subject, openAnother: undefined }].map(clustersOn)).toEqual([3, 2]);
-    expect(entriesOf({ scope: 'quick' }).map(([first]) => first)).toContain(
+    expect(groupsOf({ scope: 'quick' }).map(([first]) => first)).toContain(
       'situations/power[situation=lost-power]',
     );
   });
@@ -128,14 +128,14 @@ describe('the list of all cases', () => {
     const cases = (await loadCases(['situations/kill', 'situations/stop'])).map((each) =>
       formFor(each, single),
     );
-    expect(entriesOf({ scope: 'quick', subject: single, leastNodes: 1 }, cases).flat()).toEqual([
+    expect(groupsOf({ scope: 'quick', subject: single, leastNodes: 1 }, cases).flat()).toEqual([
       'situations/stop[situation=restarted-cleanly]',
       'situations/kill[situation=restarted]',
     ]);
   });
 
   test('keeps the waits for compaction behind the faults, if the subject has only one cluster', () => {
-    const names = entriesOf({ scope: 'quick', subject: { ...subject, openAnother: undefined } }).flat();
+    const names = groupsOf({ scope: 'quick', subject: { ...subject, openAnother: undefined } }).flat();
     expect(names.indexOf('compaction/tombstones')).toBeGreaterThan(names.indexOf('isr/last-replica'));
   });
 

@@ -1,11 +1,11 @@
 /**
- * The list that gives the order of a run. Each entry is a group of tests for one cluster.
+ * Puts all tests of a run into one list of groups, each for one cluster.
  *
- * Shape   pure functions of the cases and of what the subject offers and claims. They read neither a clock
- *         nor the load. The list begins with the tests of quick-tests.ts, and has each test once.
- * Units   milliseconds.
+ * The list follows from the selection and from what the subject offers and claims, and never from the clock or
+ * the load. So `--quick` has the same tests on every machine, and `--budget` ends the same list at an earlier
+ * place. The faults come early, so that even a short run tests the core mechanisms. The list begins with the
+ * tests of quick-tests.ts, and has each test once.
  */
-
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import { sequencesWithIsr } from '../../faults/rounds/short-sequences.ts';
 import { isClaimed } from '../../judging/claims.ts';
@@ -19,18 +19,19 @@ import type { RunOptions } from '../execution/run-options.ts';
 import { type AxisValues, listedValuesOf, valuesOf } from '../parameters.ts';
 import { parsePattern, parsePatterns, selectedAxes, wantsAxis } from '../selection.ts';
 import { bestValues, worthOf } from './order.ts';
-import { quickRows, sharesOrdinaryCluster, stepRows } from './quick-tests.ts';
+import { quickPatterns, sharesOrdinaryCluster, stepPatterns } from './quick-tests.ts';
 
 /** Some tests of one case. */
-export interface Part {
+export interface CasePart {
   readonly definition: CaseDefinition;
   /** Picks its tests from the selected values of the case. */
   pick(selected: readonly AxisValues[]): AxisValues[];
 }
 
-export interface Entry extends CaseGroup {
-  /** In the order in which they begin. */
-  readonly parts: readonly Part[];
+/** Tests that run on the same cluster. */
+export interface TestGroup extends CaseGroup {
+  /** Its tests, in the order in which they begin. */
+  readonly parts: readonly CasePart[];
   /** Its tests are steps, which follow each other on the same topics. */
   readonly areSteps?: true;
 }
@@ -54,57 +55,59 @@ const rebalanceMs = 60_000;
  * Returns the list for these cases, in this order:
  *
  * 1. A failover, and the first tests of the claimed features. A run cannot pass without them.
- * 2. The first sequence of steps.
- * 3. The short tests, each with its best values, and then the other sequences of the first steps.
+ * 2. The first sequence of steps, which are situations that follow each other on the same topics.
+ * 3. The short tests, each with the values that find most bugs, and then the other sequences of the first steps.
  * 4. The core faults that are no steps.
  * 5. The rounds of faults.
- * 6. The aimed tests and the user's own cases. With the scope `quick` the list ends here.
+ * 6. The tests that aim at one requirement or bug, and the user's own cases. With the scope `quick` the list ends here.
  * 7. The further steps.
  * 8. All other tests, by the bugs that they find in a second, and grouped by their kind of cluster.
  *
  * Where several clusters can run, the list begins with most short tests, which take the cluster that runs
- * already. The longest chains follow the first item: all sequences of steps, and each sequence of rounds on
- * its own cluster. The longest of the aimed tests come first too, so that no test runs alone at the end.
+ * already. The groups that take longest follow item 1: all sequences of steps, and each sequence of rounds on
+ * its own cluster. Within item 6 the longest tests come first too, so that no test runs alone at the end.
  *
  * Without a scope, as under `--select`, each case runs in full at the place of its first test.
  */
-export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entry[] {
+export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): TestGroup[] {
   const { claims, scope, subject } = facts;
   const originals = cases.map((each) => originalOf(each) as CaseDefinition);
-  const rows = quickRows(originals, claims);
-  const list = new EntryMaker(cases, facts);
+  const patterns = quickPatterns(originals, claims);
+  const list = new GroupMaker(cases, facts);
 
-  const failover = list.entriesOf(list.take(rows.failover));
-  const claimed = list.entriesOf(list.take(rows.claimed));
-  const sequences = sequencesOf(withFallbacks(rows.steps, cases), facts);
+  const failover = list.groupsOf(list.take(patterns.failover));
+  const claimed = list.groupsOf(list.take(patterns.claimed));
+  const sequences = sequencesOf(withFallbacks(patterns.steps, cases), facts);
   const [steps = [], ...laterSteps] = sequences.map((some) => list.stepsOf(some));
 
   // A selection is not divided, because it would need a second cluster for its other tests.
   const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
-  const beside = scope ? rows.aimed.filter((row) => isShared.has(idOf(row))) : isShared;
-  const short = list.take([...beside, ...rows.short]);
+  const beside = scope ? patterns.aimed.filter((pattern) => isShared.has(idOf(pattern))) : isShared;
+  const short = list.take([...beside, ...patterns.short]);
   // On the only cluster of a subject, the faults would have to wait with these.
   const hasOneCluster = subject.capabilities.has('restart') && !subject.openAnother;
   const waiting = short.filter(({ definition }) => scope && hasOneCluster && definition.waitsFor);
 
-  const shortEntries = list.entriesOf(short.filter((part) => !waiting.includes(part)));
-  const coreFaults = list.entriesOf(list.take(rows.coreFaults));
+  const shortGroups = list.groupsOf(short.filter((part) => !waiting.includes(part)));
+  const coreFaults = list.groupsOf(list.take(patterns.coreFaults));
   const isSideBySide = scope !== undefined && facts.isConcurrent && subject.openAnother !== undefined;
-  const ofRounds = rows.rounds.filter((row) => !isClaimed('isr', claims) || isPlayedWithIsr(row));
-  const rounds = (isSideBySide ? ofRounds.map((row) => [row]) : [ofRounds]).flatMap((some) =>
-    list.entriesOf(list.take(some)),
+  const roundPatterns = patterns.rounds.filter(
+    (pattern) => !isClaimed('isr', claims) || runsWithIsr(pattern),
   );
-  const aimed = list.entriesOf([...list.take(rows.aimed), ...waiting]);
+  const rounds = (isSideBySide ? roundPatterns.map((pattern) => [pattern]) : [roundPatterns]).flatMap(
+    (some) => list.groupsOf(list.take(some)),
+  );
+  const aimed = list.groupsOf([...list.take(patterns.aimed), ...waiting]);
 
-  const [largest] = descending(shortEntries, ({ parts }) => parts.length);
+  const [largest] = descending(shortGroups, ({ parts }) => parts.length);
   const quick = isSideBySide
     ? [
-        ...shortEntries.filter((entry) => entry === largest),
+        ...shortGroups.filter((group) => group === largest),
         ...[failover, claimed, steps, ...laterSteps, rounds].flat(),
-        ...shortEntries.filter((entry) => entry !== largest),
+        ...shortGroups.filter((group) => group !== largest),
         ...coreFaults,
         ...byCluster(
-          descending(aimed, (entry) => longestTestMs(entry, facts)),
+          descending(aimed, (group) => longestTestMs(group, facts)),
           facts,
         ),
       ]
@@ -112,7 +115,7 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
         failover,
         claimed,
         steps,
-        shortEntries,
+        shortGroups,
         ...laterSteps,
         coreFaults,
         rounds,
@@ -120,13 +123,13 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Entr
       ].flat();
   if (scope === 'quick') return quick;
 
-  const furtherSteps = stepRows.slice(1).flatMap((each) => list.stepsOf(each));
-  const rest = descending(list.entriesOf(list.takeRest()), (entry) => findsPerMs(entry, facts));
+  const furtherSteps = stepPatterns.slice(1).flatMap((each) => list.stepsOf(each));
+  const rest = descending(list.groupsOf(list.takeRest()), (group) => findsPerMs(group, facts));
   return [...quick, ...furtherSteps, ...byCluster(rest, facts)];
 }
 
-const isPlayedWithIsr = (row: string): boolean =>
-  row === idOf(row) || sequencesWithIsr.some((each) => row.endsWith(`[sequence=${each}]`));
+const runsWithIsr = (pattern: string): boolean =>
+  pattern === idOf(pattern) || sequencesWithIsr.some((each) => pattern.endsWith(`[sequence=${each}]`));
 
 /**
  * Replaces the steps of each case that runs as its fallback, which has a situation of its own. So a subject
@@ -134,7 +137,7 @@ const isPlayedWithIsr = (row: string): boolean =>
  */
 function withFallbacks(steps: readonly string[], cases: readonly CaseDefinition[]): string[] {
   const ids = cases.filter((each) => originalOf(each) !== each).map(({ id }) => id);
-  return steps.map((row) => (ids.includes(idOf(row)) ? idOf(row) : row));
+  return steps.map((pattern) => (ids.includes(idOf(pattern)) ? idOf(pattern) : pattern));
 }
 
 /**
@@ -143,28 +146,38 @@ function withFallbacks(steps: readonly string[], cases: readonly CaseDefinition[
  * they do not outlast all other quick tests.
  */
 function sequencesOf(steps: readonly string[], { subject }: ListFacts): string[][] {
-  const ofPower = steps.filter((row) => idOf(row) === 'situations/power');
-  const others = steps.filter((row) => !ofPower.includes(row));
+  const powerLosses = steps.filter((pattern) => idOf(pattern) === 'situations/power');
+  const others = steps.filter((pattern) => !powerLosses.includes(pattern));
   const half = subject.openAnother ? Math.ceil(steps.length / 2) : others.length;
-  return [others.slice(0, half), ofPower, others.slice(half)];
+  return [others.slice(0, half), powerLosses, others.slice(half)];
+}
+
+/** Returns the list of a run. A simulation needs no special order, unless it may end before its last case. */
+export function listOfRun(
+  cases: readonly CaseDefinition[],
+  facts: ListFacts & Pick<RunOptions, 'plan'>,
+): TestGroup[] {
+  const { subject, plan, scope } = facts;
+  if (subject.clock === 'virtual' && !plan && !scope) return inOrderOfSuite(cases, facts);
+  return (plan?.(cases) ?? [{ cases }]).flatMap((pass) => listOf(pass.cases, facts));
 }
 
 /** Returns the list of a simulation, which has the order of the suite, so that a seed keeps its events. */
-export const inOrderOfSuite = (cases: readonly CaseDefinition[], { subject }: ListFacts): Entry[] =>
+const inOrderOfSuite = (cases: readonly CaseDefinition[], { subject }: ListFacts): TestGroup[] =>
   groupCases(cases, subject).map((group) => ({
     ...group,
     parts: group.cases.map((definition) => ({ definition, pick: (selected) => [...selected] })),
   }));
 
 /**
- * Divides an entry so that each case gets only its own settings, without the others of its kind. It returns
- * no entries if that changes nothing.
+ * Divides a group so that each case gets only its own settings, without the others of its kind. It returns
+ * no groups if that changes nothing.
  */
-export function withOwnSettings(entry: Entry, { subject }: Pick<RunOptions, 'subject'>): Entry[] {
-  if (!hasSettingsOfKind(entry, subject)) return [];
-  const sets = Map.groupBy(entry.parts, ({ definition }) => JSON.stringify(configOf(definition, subject)));
+export function withOwnSettings(group: TestGroup, { subject }: Pick<RunOptions, 'subject'>): TestGroup[] {
+  if (!hasSettingsOfKind(group, subject)) return [];
+  const sets = Map.groupBy(group.parts, ({ definition }) => JSON.stringify(configOf(definition, subject)));
   return [...sets.values()].map((parts) => ({
-    ...entry,
+    ...group,
     config: configOf(parts[0]!.definition, subject),
     cases: [...new Set(parts.map(({ definition }) => definition))],
     parts,
@@ -183,11 +196,11 @@ export function selectedValues(
   );
 }
 
-/** Makes entries of rows, and leaves out the tests that earlier rows have taken. */
-class EntryMaker {
+/** Makes groups of patterns, and leaves out the tests that earlier patterns have taken. */
+class GroupMaker {
   readonly #cases: ReadonlyMap<string, CaseDefinition>;
   readonly #facts: ListFacts;
-  readonly #taken = new Map<string, Part[]>();
+  readonly #taken = new Map<string, CasePart[]>();
   /** The cases of which no test is left. */
   readonly #exhausted = new Set<string>();
 
@@ -196,36 +209,36 @@ class EntryMaker {
     this.#facts = facts;
   }
 
-  /** Returns a part for each row that may have a test. A selection takes all tests of the row's case. */
-  take(rows: readonly string[]): Part[] {
-    return rows.flatMap((row) => {
-      const definition = this.#cases.get(idOf(row));
+  /** Returns a part for each pattern that may have a test. A selection takes all tests of the pattern's case. */
+  take(patterns: readonly string[]): CasePart[] {
+    return patterns.flatMap((pattern) => {
+      const definition = this.#cases.get(idOf(pattern));
       if (!definition) return [];
       const { scope } = this.#facts;
-      const { axes } = parsePattern(row);
+      const { axes } = parsePattern(pattern);
       const isShortened = [...axes.keys()].some((name) => definition.optionalAxes?.[name]);
 
-      if (!scope || isOwnCase(row) || (isShortened && scope !== 'quick')) return this.#part(definition);
+      if (!scope || isOwnCase(pattern) || (isShortened && scope !== 'quick')) return this.#part(definition);
       if (axes.size === 0) return this.#part(definition, (values) => bestValues(definition, values));
       const { skip } = this.#facts;
-      const options = { select: [row], ...(skip && { skip }) };
+      const options = { select: [pattern], ...(skip && { skip }) };
       return this.#part(definition, (values) => selectedValues(definition, values, options));
     });
   }
 
   /** Returns a part for each case that may have further tests. */
-  takeRest(): Part[] {
+  takeRest(): CasePart[] {
     return [...this.#cases.values()].flatMap((definition) => this.#part(definition));
   }
 
   /**
-   * Returns the entry that plays these rows as steps, if any is left. In a selection each of their cases has
-   * its own entry, and is played in full.
+   * Returns the group that runs these patterns as steps, if any is left. In a selection each of their cases has
+   * its own group, and runs in full.
    */
-  stepsOf(rows: readonly string[]): Entry[] {
-    const parts = this.take(rows);
+  stepsOf(patterns: readonly string[]): TestGroup[] {
+    const parts = this.take(patterns);
     const cases = [...new Set(parts.map(({ definition }) => definition))];
-    if (!this.#facts.scope || parts.length === 0) return this.entriesOf(parts);
+    if (!this.#facts.scope || parts.length === 0) return this.groupsOf(parts);
 
     const [group] = groupCases(
       [cases.find(({ destructive }) => destructive) ?? cases[0]!],
@@ -234,13 +247,13 @@ class EntryMaker {
     return [{ ...group!, cases, parts, shared: false, areSteps: true }];
   }
 
-  /** Divides the parts among clusters. The entries have the order of their first parts. */
-  entriesOf(parts: readonly Part[]): Entry[] {
+  /** Divides the parts among clusters. The groups have the order of their first parts. */
+  groupsOf(parts: readonly CasePart[]): TestGroup[] {
     const { subject, isConcurrent, leastNodes } = this.#facts;
     const byCase = Map.groupBy(parts, ({ definition }) => definition);
     const places = new Map([...byCase.keys()].map((definition, at) => [definition, at]));
 
-    // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
+    // Generated scenarios are long. On a cluster of their own, a crash in another case does not make them begin again.
     const sets = Map.groupBy([...byCase.keys()], ({ isDrawn }) => Boolean(isDrawn && subject.openAnother));
     const groups = [...sets.values()].flatMap((cases) =>
       withSharedClusters(groupCases(cases, subject, isConcurrent), leastNodes),
@@ -257,11 +270,11 @@ class EntryMaker {
    * Makes the part with the chosen tests that no earlier part has, by default all. It makes none if these are
    * known to be none. Versions are known only once the cluster of the case runs.
    */
-  #part(definition: CaseDefinition, choose?: Part['pick']): Part[] {
+  #part(definition: CaseDefinition, choose?: CasePart['pick']): CasePart[] {
     const { id } = definition;
     if (this.#exhausted.has(id)) return [];
     const earlier = this.#taken.get(id) ?? [];
-    const pick: Part['pick'] = (selected) => {
+    const pick: CasePart['pick'] = (selected) => {
       const taken = new Set(earlier.flatMap((part) => part.pick(selected)).map(keyOfValues));
       return (choose?.(selected) ?? selected).filter((axis) => !taken.has(keyOfValues(axis)));
     };
@@ -278,7 +291,7 @@ class EntryMaker {
 const keyOfValues = (axis: AxisValues): string => JSON.stringify(axis);
 
 /** Remembers the results of `pick`, which each later part of the case asks for again. */
-function memoized(pick: Part['pick']): Part['pick'] {
+function memoized(pick: CasePart['pick']): CasePart['pick'] {
   const results = new WeakMap<readonly AxisValues[], AxisValues[]>();
   return (selected) => {
     if (!results.has(selected)) results.set(selected, pick(selected));
@@ -301,12 +314,12 @@ function withSharedClusters(groups: readonly CaseGroup[], leastNodes: number): C
 }
 
 /**
- * Puts the entries for one kind of cluster behind each other, so that they can reuse it. The ordinary cluster
- * comes first, and entries that may damage their cluster come last.
+ * Puts the groups for one kind of cluster behind each other, so that they can reuse it. The ordinary cluster
+ * comes first, and groups that may damage their cluster come last.
  */
-function byCluster(entries: readonly Entry[], { leastNodes }: ListFacts): Entry[] {
-  const together = [...Map.groupBy(entries, (entry) => clusterKey(entry, leastNodes)).values()].flat();
-  return descending(together, (entry) => (mayDamage(entry) ? -1 : Number(isOrdinary(entry))));
+function byCluster(groups: readonly TestGroup[], { leastNodes }: ListFacts): TestGroup[] {
+  const together = [...Map.groupBy(groups, (group) => clusterKey(group, leastNodes)).values()].flat();
+  return descending(together, (group) => (mayDamage(group) ? -1 : Number(isOrdinary(group))));
 }
 
 const longestTestMs = ({ cases }: CaseGroup, { claims, durations = recordedDurations }: ListFacts): number =>

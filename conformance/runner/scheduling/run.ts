@@ -1,443 +1,379 @@
 /**
- * Runs the selected cases in the order of run-list.ts: each entry on its own cluster, several clusters at a
- * time if the subject supports it.
+ * Schedules a run: which test runs when, and on which cluster. `execution/attempt.ts` then runs each test.
  *
- * Shape   `new Run(options).go()`; `listener` receives every event, so that reports are written during the
- *         run.
- * Errors  `SubjectUnavailable` if the first cluster cannot be opened; later failures become verdicts.
+ * A *case* is a program that checks a few requirements, and a *test* is a case with one value for each of its
+ * parameters. The *subject* is the broker under test. A run has thousands of tests. Starting a cluster takes
+ * longer than most of them, and most of them spend their time waiting. So tests that need the same broker
+ * settings and number of nodes form a *group*, and run side by side on one cluster. A test that injects
+ * faults gets a cluster of its own, or shares it only with tests that need the same faults.
+ *
+ *     list of groups                               pool of hosts, each with one cluster at a time
+ *
+ *     1 broker, defaults     400 tests  ─────────▶ host A   ■      several tests at a time
+ *     3 brokers, a kill        1 test   ─────────▶ host B   ■ ■ ■  alone
+ *     1 broker, small limits  20 tests  ─┐
+ *     …                                  └─ waits until a host is free, or the machine has room for another
+ *
+ * The price of sharing is that one test can disturb another. If a broker crashes, stops answering or reaches a
+ * limit, the tests that were running therefore run again, on a new cluster or one at a time. Only the test
+ * that causes the trouble gets the verdict for it, or else the most likely one (`group-runner.ts`).
+ *
+ * The invariant is: the list is fixed, and only the speed depends on the machine. It follows from the selection
+ * and from what the subject offers and claims, and never from the clock or the load. So `--quick` has the same
+ * tests everywhere, and `--budget` ends the same list at an earlier place.
+ *
+ * The tests in `tests/guarantees` and `tests/subjects` check these promises on simulated brokers that are
+ * incomplete, disturbed or wrong. Most of them run a sample, so after a change run those that it concerns in
+ * full: `KTCK_SEED=2 KTCK_ALL_CASES=1 npm test -- FILE`.
  */
-
 import type { CaseDefinition } from '../../case.ts';
-import { digest } from '../../driver/chance.ts';
 import type { Session } from '../../driver/subject/session.ts';
-import { prefixOf } from '../../driver/subject/subject.ts';
 import { faultsByKind } from '../../judging/timeline/fault-counts.ts';
 import { type CaseGroup, groupCases, hasSettingsOfKind, isOrdinary, sizeOf } from '../case-groups.ts';
 import { formFor, lackOf, type Refusal, refusalOf } from '../case-needs.ts';
+import type { PlannedTest } from '../execution/attempt.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
-import { AttemptsUnderWay } from '../execution/cut-off.ts';
-import { RunResults } from '../execution/results/run-results.ts';
+import { RunContext } from '../execution/run-context.ts';
 import type { RunOptions } from '../execution/run-options.ts';
+import { deleteLeftovers } from '../execution/topic-deletion.ts';
 import { unservedLines } from '../execution/version-probe.ts';
-import { type AxisValues, expandAxes, listedValuesOf, valuesOnSubject } from '../parameters.ts';
-import type { Planned } from './case-attempts.ts';
+import { listedValuesOf } from '../parameters.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
+import { GroupRunner, type HandOver } from './group-runner.ts';
 import { Jobs } from './jobs.ts';
-import { remainingTopics } from './leftover-topics.ts';
+import { ListedTests } from './listed-tests.ts';
 import { faultRounds, quickRounds } from './quick-tests.ts';
-import { CaseRunner, type Elsewhere } from './run-cases.ts';
-import {
-  type Entry,
-  inOrderOfSuite,
-  listOf,
-  type Part,
-  selectedValues,
-  withOwnSettings,
-} from './run-list.ts';
+import { listOfRun, selectedValues, type TestGroup, withOwnSettings } from './run-list.ts';
 import type { RunOutcome } from './run-outcome.ts';
-
-/** The rest of the budget is for the last repair and the final read. */
-const shareOfRounds = 0.95;
+import { runWithSharedFaults } from './shared-faults.ts';
 
 /**
- * Whether the version probe can run on the group's cluster, which has no required settings, separate
- * controllers or security. Optional settings only make a case quicker or stricter. Others may refuse the
- * requests of the probe.
+ * Runs the selected cases, and tells `options.listener` about each result as it comes. It throws
+ * `SubjectUnavailable` if the first cluster does not start. Later failures become verdicts.
+ */
+export async function runCases(options: RunOptions): Promise<RunOutcome> {
+  const run = contextOf(options);
+  const { results, stop } = run;
+  // A simulated cluster has a clock of its own, so it runs one test at a time.
+  const jobs = options.subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
+  const pool = new ClusterPool(
+    { ...options, work: results.work, onClusterEnd: results.laterExits.noteClusterEnd },
+    jobs,
+  );
+  const { first } = pool;
+
+  // 1. Set aside the cases that need something which the subject lacks, such as three brokers or a kill.
+  const { cases, refused } = admitCases(options);
+
+  try {
+    // 2. Start the smallest cluster that a case needs. The report describes it, even if no case can run.
+    const smallest = groupOfFirstCluster(cases, options);
+    const roundTripMs = await first.start(smallest ?? {});
+    options.listener.opened(first.session, roundTripMs);
+    const leastNodes = (smallest?.nodes ?? 1) === 1 ? first.session.nodes.length : 1;
+
+    // 3. Divide the cases into groups by the cluster that they need, and list the most valuable groups first.
+    const list = listOfRun(cases, { ...options, isConcurrent: jobs > 1, leastNodes });
+    const tests = new ListedTests(run, list);
+
+    // 4. Find out once which advertised API versions get no response, so that no test waits for them.
+    if (list.length > 0) await stop.waitFor(first.probeVersions());
+    if (options.scope === 'quick' && first.runs()) tests.announceCounts(cases, first.session);
+    const ordinarySession = first.runs() && (!smallest || isOrdinary(smallest)) ? first.session : undefined;
+
+    // 5. The pool gives each group a host, in the order of the list and as the machine has room.
+    // `Scheduler.#runGroup` starts the group's cluster on that host, and runs its tests there.
+    const scheduler = new Scheduler({ run, pool, tests, jobs, leastNodes, ordinarySession });
+    await stop.waitFor(pool.runAll(scheduler.tasksOf(list), () => stop.mayGoOn()));
+
+    // 6. Cut off the tests that a stopped run has left running, and collect the results.
+    return await finishRun(run, pool, tests, refused);
+  } finally {
+    await pool.close();
+  }
+}
+
+// ── Before the first test ──
+
+/** Creates the state that the attempts share, with the number of rounds of faults that this run needs. */
+function contextOf(options: RunOptions): RunContext {
+  const { scope, claims, cases } = options;
+  const leastRounds = { ...(scope && quickRounds(claims)), ...options.leastRounds };
+  const hasOnlyRounds = cases.length === 1 && cases[0]!.id === faultRounds && scope !== 'quick';
+  return new RunContext({ ...options, leastRounds }, hasOnlyRounds);
+}
+
+type Refused = readonly [CaseDefinition, Refusal];
+
+/**
+ * Divides the selected cases into those that can run, and those that cannot, with the reason. A case may have a
+ * less demanding fallback, which then runs in its place.
+ */
+function admitCases(options: RunOptions): { cases: CaseDefinition[]; refused: Refused[] } {
+  const { subject, claims, allowCrash, listener } = options;
+  const cases: CaseDefinition[] = [];
+  const refused: Refused[] = [];
+
+  for (const original of options.cases) {
+    const form = formFor(original, subject);
+    const refusal =
+      refusalOf(form, subject, { ...claims, allowCrash }) ?? refusalOfFallback(form, original, options);
+    if (refusal) refused.push([form, refusal]);
+    else cases.push(form);
+  }
+  for (const [{ id }] of refused) listener.expanded?.(id, 0);
+  return { cases, refused };
+}
+
+/** Refuses the fallback of a case if it has none of the selected situations. */
+function refusalOfFallback(
+  form: CaseDefinition,
+  original: CaseDefinition,
+  options: RunOptions,
+): Refusal | undefined {
+  const reason = form.axes?.situation && lackOf(original, options.subject);
+  return reason && selectedValues(form, listedValuesOf(form) ?? [], options).length === 0
+    ? { verdict: 'untestable', cause: 'capability', reason }
+    : undefined;
+}
+
+/** Returns the group with the smallest cluster, unless the version probe cannot run there. */
+function groupOfFirstCluster(
+  cases: readonly CaseDefinition[],
+  { probe, subject }: RunOptions,
+): CaseGroup | undefined {
+  // The run ends if this cluster does not start, so it gets no setting that one of its cases can do without.
+  const groups = groupCases(cases, subject).filter((group) => !hasSettingsOfKind(group, subject));
+  const [smallest] = groups.toSorted(
+    (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
+  );
+  return smallest && ((probe?.isDone ?? true) || mayBeProbed(smallest)) ? smallest : undefined;
+}
+
+/**
+ * Whether the group's cluster has no required settings, separate controllers or security, any of which may
+ * refuse the requests of the probe. Optional settings only make a case quicker or stricter.
  */
 const mayBeProbed = ({ cases, controllers, secured }: CaseGroup): boolean =>
   controllers === undefined &&
   !secured &&
   cases.every(({ config, needs }) => !config && !needs?.includes('remote'));
 
-export const runCases = async (options: RunOptions): Promise<RunOutcome> => await new Run(options).go();
+// ── A group gets its cluster ──
 
-class Run {
-  readonly #options: RunOptions;
-  readonly #record: RunResults;
-  readonly #cases: CaseRunner;
-  readonly #jobs: number;
-  readonly #pool: ClusterPool;
-  readonly #underWay = new AttemptsUnderWay();
-  /** The parts of the list, by the id of their case. */
-  #parts = new Map<string, Part[]>();
-  /** The selected values of each case that has begun. */
-  readonly #selected = new Map<string, readonly AxisValues[]>();
-  /** Some subjects have several brokers even if one is asked for. */
-  #leastNodes = 1;
-  /** The first session, if its cluster is an ordinary one. Any other such cluster has the same APIs. */
-  #ordinarySession: Session | undefined;
+interface SchedulerParts {
+  readonly run: RunContext;
+  readonly pool: ClusterPool;
+  readonly tests: ListedTests;
+  /** How many tests may work at the same time. */
+  readonly jobs: number;
+  /** Some subjects start several brokers even if one is asked for. */
+  readonly leastNodes: number;
+  /** The first cluster, if it has no settings, separate controllers or security. All such have the same APIs. */
+  readonly ordinarySession: Session | undefined;
+}
 
-  constructor(options: RunOptions) {
-    const { subject, seed } = options;
-    this.#options = options;
-    this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
-    this.#record = new RunResults(options);
-    this.#pool = new ClusterPool(
-      { ...options, work: this.#record.work, onClusterEnd: this.#record.laterExits.noteClusterEnd },
-      this.#jobs,
+/** Turns groups of tests into tasks for the pool. */
+class Scheduler {
+  readonly #parts: SchedulerParts;
+  readonly #runner: GroupRunner;
+
+  constructor(parts: SchedulerParts) {
+    this.#parts = parts;
+    this.#runner = new GroupRunner(
+      parts.run,
+      new Jobs(parts.jobs, parts.run.options.hasRoom ?? (() => false)),
     );
-    // A running broker may have topics of an earlier run, so names contain time and process id. On a
-    // simulated one only the seed counts.
-    const salt = subject.clock === 'real' && !subject.virtualMs ? `${Date.now()}-${process.pid}` : '';
-    const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
-    const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false));
-    const leastRounds = { ...(options.scope && quickRounds(options.claims)), ...options.leastRounds };
-    this.#cases = new CaseRunner({
-      options: { ...options, leastRounds, listener: { ...options.listener, failing: this.#record.announce } },
-      record: this.#record,
-      jobs,
-      underWay: this.#underWay,
-      prefix,
-      endMsOf: (each) => this.#endMsOf(each),
-    });
-  }
-
-  /** Returns when the rounds of faults must end if they have a budget to themselves, and else `undefined`. */
-  #endMsOf({ id }: CaseDefinition): number | undefined {
-    const { endMs, cases, scope } = this.#options;
-    if (id !== faultRounds || cases.length > 1 || scope === 'quick' || endMs === undefined) return undefined;
-    return performance.now() + shareOfRounds * (endMs - performance.now());
   }
 
   /**
-   * Runs all cases that the subject admits, records the others as skipped, stops the clusters, and returns
-   * the outcome. It throws `SubjectUnavailable` if the first cluster does not start.
+   * Runs a group on the host that the pool has chosen for it, or records why its tests cannot run. Returns
+   * `false` if another host has to run the group.
    */
-  async go(): Promise<RunOutcome> {
-    const { subject, claims, allowCrash, cases } = this.#options;
-    const refused: [CaseDefinition, Refusal][] = [];
-    const forms = cases.map((definition) => formFor(definition, subject));
-    const admitted = forms.filter((definition, at) => {
-      const refusal =
-        refusalOf(definition, subject, { ...claims, allowCrash }) ??
-        this.#refusalOfFallback(definition, cases[at]!);
-      if (refusal) refused.push([definition, refusal]);
-      return refusal === undefined;
-    });
-    for (const [{ id }] of refused) this.#options.listener.expanded?.(id, 0);
+  async #runGroup(host: ClusterHost, group: TestGroup): Promise<boolean> {
+    const { run, pool, tests, ordinarySession } = this.#parts;
+    const { results } = run;
+    const parts = group.parts.filter((part) => tests.isOpen(part));
+    const cases = [...new Set(parts.map(({ definition }) => definition))];
 
-    try {
-      await this.#runList(admitted);
-
-      const openWaits = this.#record.lateWaits.open;
-      const keepsTopics = !subject.discardsStorage && !subject.openAnother;
-      if (subject.clock === 'real' && this.#record.isCutOff)
-        await this.#underWay.end(this.#record.hasFailedFast && !keepsTopics);
-      await this.#pool.reportExits();
-      for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
-      // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
-      const partly = this.#options.plan ? this.#partlyRunCases() : [];
-      const notRun = this.#record.close();
-      const { judged: results, leftovers, stoppedEarly, unfinished } = this.#record;
-      const faults = faultsByKind(this.#record.controlCalls, subject);
-      return {
-        results,
-        work: { ...this.#record.work },
-        ...(Object.values(faults).some(Boolean) && { faults, faultLimits: subject.faultLimits }),
-        leftovers: keepsTopics ? await remainingTopics(this.#pool.first, leftovers) : [],
-        ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
-        ...(notRun === undefined ? {} : { notRun }),
-        ...(partly.length === 0 ? {} : { partly }),
-        ...(unfinished.length === 0 ? {} : { unfinished }),
-        ...(openWaits.length === 0 ? {} : { openWaits }),
-      };
-    } finally {
-      await this.#pool.close();
+    // No cluster starts if nothing is left to run, the subject is gone, or it is known to lack the APIs.
+    if (cases.length === 0) return true;
+    const gone = results.goneReason;
+    if (gone !== undefined) {
+      for (const definition of cases) results.refuseAsGone(definition, {}, gone);
+      return true;
     }
+    if (isOrdinary(group) && ordinarySession && tests.skipIfAllLackApis(cases, ordinarySession)) return true;
+
+    // The host keeps its cluster if that is unused and fits. Otherwise it starts one as the group needs it.
+    const why = await host.prepare(group);
+    if (why !== undefined) {
+      // A host that cannot start any cluster beside the first may need the same port or folder.
+      const hasSettings = Object.keys(group.config).length > 0;
+      if (!host.hasStarted && (!hasSettings || (await host.prepare({ config: {}, nodes: 1 })) !== undefined))
+        return false;
+
+      // A setting that the subject refuses must cost only the cases that ask for it.
+      const divided = withOwnSettings(group, run.options);
+      for (const each of divided) pool.runNext(this.#taskOfGroup(each));
+      if (divided.length === 0) for (const definition of cases) results.notStarted(definition, why);
+      return true;
+    }
+
+    // The cluster says which API versions it offers, and so which tests each case has.
+    const planned = parts.flatMap((part) => tests.testsOn(host.session, part, group));
+
+    // The tests run with their retries. The cluster is replaced whenever one of them has left it unusable.
+    const handOver = this.#handOverOf(group);
+    if (group.sharesFaults) await runWithSharedFaults(this.#runner, host, planned, handOver);
+    else
+      await this.#runner.runAll(host, planned, this.#widthOf(group), handOver, (queue) =>
+        this.#spreadOverClusters(group, queue),
+      );
+    return true;
   }
 
-  /** Refuses the fallback of a case if it has none of the selected situations. */
-  #refusalOfFallback(form: CaseDefinition, original: CaseDefinition): Refusal | undefined {
-    const reason = form.axes?.situation && lackOf(original, this.#options.subject);
-    return reason && selectedValues(form, listedValuesOf(form) ?? [], this.#options).length === 0
-      ? { verdict: 'untestable', cause: 'capability', reason }
-      : undefined;
-  }
-
-  /** Returns the ids of the begun cases that lack a result for some of their selected values. */
-  #partlyRunCases(): string[] {
-    const lacking = [...this.#selected].filter(([id, selected]) =>
-      this.#testsOf(id, selected).some((axis) => !this.#record.has(id, axis)),
-    );
-    return lacking.map(([id]) => id).sort();
-  }
-
-  /** Returns how many cases of the group may run at the same time. */
-  #widthOf({ shared, secured }: CaseGroup): number {
-    return shared && !secured ? this.#jobs : 1;
-  }
-
-  /**
-   * Starts the first cluster, probes its versions, and runs the list in the pool until it is done or the run
-   * is stopped.
-   */
-  async #runList(cases: readonly CaseDefinition[]): Promise<void> {
-    const { first } = this.#pool;
-    const { failFast, listener, plan } = this.#options;
-    const begin = this.#groupOfFirstCluster(cases);
-
-    // The subject is opened even if no case can run, because the report's header describes it.
-    const roundTripMs = await first.start(
-      begin?.config ?? {},
-      begin?.nodes,
-      begin?.controllers,
-      begin?.secured,
-    );
-    listener.opened(first.session, roundTripMs);
-    if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
-
-    const list = (plan?.(cases) ?? [{ cases }]).flatMap((pass) => this.#listOf(pass.cases));
-    this.#parts = Map.groupBy(
-      list.flatMap(({ parts }) => parts),
-      ({ definition }) => definition.id,
-    );
-    const tasks = list.map((entry) => this.#taskOfEntry(entry));
-    if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
-    if (this.#options.scope === 'quick' && first.runs()) this.#announceTests(cases, first.session);
-    if (first.runs() && (!begin || isOrdinary(begin))) this.#ordinarySession = first.session;
-
+  /** Returns the tasks for the list, with those that repeat the failures of the version probe. */
+  tasksOf(list: readonly TestGroup[]): Task[] {
+    const tasks = list.map((group) => this.#taskOfGroup(group));
     const ofProbe = this.#tasksOfProbe();
-    // A small fault must not end the run before the selected cases.
-    const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
-    await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
+    // With `--fail-fast`, an unusable version must not end the run before the selected cases.
+    return tasks.toSpliced(this.#parts.run.options.failFast ? tasks.length : 1, 0, ...ofProbe);
   }
 
-  /** Makes the task of the pool that runs an entry of the list. */
-  #taskOfEntry(entry: Entry): Task {
+  /** Makes the task for a group of the list. It prefers a host whose running cluster it can use. */
+  #taskOfGroup(group: TestGroup): Task {
+    const { tests, leastNodes } = this.#parts;
+    const cluster = { ...group, nodes: Math.max(group.nodes, leastNodes) };
     return {
-      ...this.#taskOf(entry, async (host) => await this.#runEntry(host, entry)),
-      fits: (host) => this.#needsNoStart(host, entry),
-      isDone: () => entry.parts.every((part) => !this.#isOpen(part)),
+      ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
+      fits: (host) => (host.isUnused || host.subject.reusesClusters === true) && host.fits(cluster),
+      isDone: () => group.parts.every((part) => !tests.isOpen(part)),
     };
   }
 
-  /** Returns the list for these cases. A simulation needs none, unless it may end before its last case. */
-  #listOf(cases: readonly CaseDefinition[]): Entry[] {
-    const { subject, plan, scope } = this.#options;
-    const facts = { ...this.#options, isConcurrent: this.#jobs > 1, leastNodes: this.#leastNodes };
-    return subject.clock === 'virtual' && !plan && !scope
-      ? inOrderOfSuite(cases, facts)
-      : listOf(cases, facts);
-  }
-
-  /** Returns the group whose cluster starts first: the smallest one, unless the probe cannot run there. */
-  #groupOfFirstCluster(cases: readonly CaseDefinition[]): CaseGroup | undefined {
-    const { probe, subject } = this.#options;
-    // The run ends if this cluster does not start, so it gets no settings that only its kind has.
-    const groups = groupCases(cases, subject).filter((group) => !hasSettingsOfKind(group, subject));
-    const [smallest] = groups.toSorted(
-      (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
-    );
-    return smallest && ((probe?.isDone ?? true) || mayBeProbed(smallest)) ? smallest : undefined;
-  }
-
-  /** Tells the listener how many tests each case has, by the versions of the first cluster. */
-  #announceTests(cases: readonly CaseDefinition[], session: Session): void {
-    for (const definition of cases) {
-      const values = valuesOnSubject(definition, session);
-      const selected = Array.isArray(values) ? selectedValues(definition, values, this.#options) : [];
-      this.#options.listener.expanded?.(definition.id, this.#testsOf(definition.id, selected).length);
-    }
-    this.#options.listener.counted?.();
-  }
-
-  /** Returns the tests that the list has of a case with these selected values. */
-  #testsOf(id: string, selected: readonly AxisValues[]): AxisValues[] {
-    return (this.#parts.get(id) ?? []).flatMap((part) => part.pick(selected));
-  }
-
-  /** Whether the group can run on the cluster that the host already has. */
-  #needsNoStart(host: ClusterHost, { config, nodes, controllers, secured }: CaseGroup): boolean {
-    const isUsable = host.isUnused || host.subject.reusesClusters === true;
-    return isUsable && host.fits(config, Math.max(nodes, this.#leastNodes), controllers, secured);
-  }
-
-  /**
-   * Reports what the probe has found. If its case has failed and was not selected, returns the tasks that run
-   * it for its evidence, except in a shard.
-   */
-  #tasksOfProbe(): Task[] {
-    const { probe, isShard, cases, listener } = this.#options;
-    if (!probe) return [];
-    for (const topic of probe.leftovers) this.#record.leftovers.add(topic);
-    const definition = probe.failed[0]?.definition;
-    if (!definition || !this.#record.mayGoOn()) return [];
-    for (const line of unservedLines(this.#pool.first.session)) listener.note(line);
-    const isSelected = cases.some(({ id }) => id === definition.id);
-    if (isSelected || !isShard) this.#record.addProbed(probe.failed);
-    if (isSelected || isShard) return [];
-    listener.expanded?.(definition.id, probe.failed.length);
-    return groupCases([definition], this.#options.subject).map((group) =>
-      this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)),
-    );
-  }
-
-  /**
-   * Makes a task of the pool from work for a group. It discards the cluster afterwards if a case may damage
-   * it.
-   */
+  /** Makes a task from work for a group. It discards the cluster afterwards if a case may have damaged it. */
   #taskOf(group: CaseGroup, work: Task['run']): Task {
     const run: Task['run'] = async (host) => {
       const isDone = await work(host);
       if (group.cases.some(({ mayDamage }) => mayDamage)) await host.discard();
       return isDone;
     };
-    const onlyWaits: Task['onlyWaits'] = (host) => group.shared && this.#cases.onlyWaits(host);
-    return { nodes: Math.max(this.#leastNodes, sizeOf(group)), onlyWaits, run };
+    const onlyWaits: Task['onlyWaits'] = (host) => group.shared && this.#runner.onlyWaits(host);
+    return { nodes: Math.max(this.#parts.leastNodes, sizeOf(group)), onlyWaits, run };
   }
 
-  /** Returns the function by which cases of the group go to another cluster, if the subject has several. */
-  #elsewhereOf(group: CaseGroup): Elsewhere {
-    const handOver = (planned: readonly Planned[]): void => {
-      if (planned.length > 0)
-        this.#pool.runNext(this.#taskOf(group, async (host) => await this.#runPart(host, group, planned)));
-    };
-    return this.#pool.hasSeveralClusters ? { handOver } : {};
+  /** Returns how many tests of the group may work at the same time. */
+  #widthOf({ shared, secured }: CaseGroup): number {
+    return shared && !secured ? this.#parts.jobs : 1;
   }
 
   /**
-   * Adds a last task that runs half of the queue on a further cluster, for cases that run one after the
-   * other. It does nothing for a shared
-   * group, steps, a single case, or a subject with only one cluster.
+   * Reports what the version probe has found. If its case has failed and was not selected, returns the tasks
+   * that run it for its evidence. A shard leaves that to the shard that has the case.
    */
-  #spreadOverClusters(group: Entry, queue: Planned[]): void {
-    if (!this.#pool.hasSeveralClusters || group.shared || group.areSteps || queue.length < 2) return;
+  #tasksOfProbe(): Task[] {
+    const { options, results, stop } = this.#parts.run;
+    const { probe, isShard, cases, listener } = options;
+    if (!probe) return [];
+    for (const topic of probe.leftovers) results.leftovers.add(topic);
+    const definition = probe.failed[0]?.definition;
+    if (!definition || !stop.mayGoOn()) return [];
+
+    for (const line of unservedLines(this.#parts.pool.first.session)) listener.note(line);
+    const isSelected = cases.some(({ id }) => id === definition.id);
+    if (isSelected || !isShard) results.addProbed(probe.failed);
+    if (isSelected || isShard) return [];
+
+    listener.expanded?.(definition.id, probe.failed.length);
+    return groupCases([definition], options.subject).map((group) =>
+      this.#taskOnNewCluster(group, probe.failed),
+    );
+  }
+
+  // ── Tests move to another cluster ──
+
+  /** Returns the function that sends tests of the group to another cluster, if the subject can run several. */
+  #handOverOf(group: CaseGroup): HandOver | undefined {
+    const { pool } = this.#parts;
+    if (!pool.hasSeveralClusters) return undefined;
+    return (tests) => {
+      if (tests.length > 0) pool.runNext(this.#taskOnNewCluster(group, tests));
+    };
+  }
+
+  /**
+   * Makes the task that runs some tests of a group on a new cluster. If that does not start, the tests are left
+   * out, unless the host has never started a cluster. Another host has to run them then.
+   */
+  #taskOnNewCluster(group: CaseGroup, tests: readonly PlannedTest[]): Task {
+    return this.#taskOf(group, async (host) => {
+      await host.discard();
+      const why = await host.prepare(group);
+      if (why !== undefined && !host.hasStarted) return false;
+      if (why !== undefined) this.#parts.run.results.leaveOut(host.subject, tests, why);
+      else await this.#runner.runAll(host, tests, this.#widthOf(group), this.#handOverOf(group));
+      return true;
+    });
+  }
+
+  /**
+   * The tests of a destructive case run one after the other. So that they do not outlast the rest of the run,
+   * this adds a last task that takes half of their queue to a further cluster. Steps stay together.
+   */
+  #spreadOverClusters(group: TestGroup, queue: PlannedTest[]): void {
+    const { pool } = this.#parts;
+    if (!pool.hasSeveralClusters || group.shared || group.areSteps || queue.length < 2) return;
+
     const work: Task['run'] = async (host) => {
-      const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
-      if (why !== undefined) return host.hasStarted;
+      if ((await host.prepare(group)) !== undefined) return host.hasStarted;
       const half = queue.splice(Math.floor(queue.length / 2));
-      if (queue.length > 0) this.#pool.runLast(task);
-      await this.#cases.runAll(host, half, 1, this.#elsewhereOf(group), (own) =>
+      if (queue.length > 0) pool.runLast(task);
+      await this.#runner.runAll(host, half, 1, this.#handOverOf(group), (own) =>
         this.#spreadOverClusters(group, own),
       );
       return true;
     };
-    const isDone = (): boolean => queue.length === 0;
-    const task: Task = { ...this.#taskOf(group, work), isDone };
-    this.#pool.runLast(task);
+    const task: Task = { ...this.#taskOf(group, work), isDone: () => queue.length === 0 };
+    pool.runLast(task);
   }
+}
 
-  /**
-   * Runs cases that were handed over on a new cluster. If that does not start, it records them
-   * as left out, and still returns `true`. It returns `false` only if the host has never started a cluster,
-   * so that another host has to run them.
-   */
-  async #runPart(host: ClusterHost, group: CaseGroup, planned: readonly Planned[]): Promise<boolean> {
-    await host.discard();
-    const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
-    if (why !== undefined && !host.hasStarted) return false;
-    if (why !== undefined) this.#cases.leaveOut(host, planned, why);
-    else await this.#cases.runAll(host, planned, this.#widthOf(group), this.#elsewhereOf(group));
-    return true;
-  }
+// ── After the last test ──
 
-  /**
-   * Prepares the cluster of an entry and runs its tests, or records why they cannot run. Returns `false` if
-   * another host has to run the entry.
-   */
-  async #runEntry(host: ClusterHost, entry: Entry): Promise<boolean> {
-    const { config, nodes, controllers, secured } = entry;
-    const parts = entry.parts.filter((part) => this.#isOpen(part));
-    const open = new Set(parts.map(({ definition }) => definition));
-    if (open.size === 0) return true;
+/** Ends the attempts that are still running, gives every case its results, and deletes the remaining topics. */
+async function finishRun(
+  run: RunContext,
+  pool: ClusterPool,
+  tests: ListedTests,
+  refused: readonly Refused[],
+): Promise<RunOutcome> {
+  const { options, results, stop } = run;
+  const { subject } = options;
+  const openWaits = results.lateWaits.open;
+  const keepsTopics = !subject.discardsStorage && !subject.openAnother;
+  if (subject.clock === 'real' && stop.isCutOff) await run.underWay.end(stop.hasFailedFast && !keepsTopics);
 
-    const gone = this.#record.goneReason;
-    if (gone !== undefined) {
-      for (const definition of open) this.#record.refuseAsGone(definition, {}, gone);
-      return true;
-    }
+  await pool.reportExits();
+  for (const [definition, refusal] of refused) results.refuse(definition, {}, refusal);
+  // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
+  const partly = options.plan ? tests.partlyRunCases() : [];
+  const notRun = results.close();
+  const { unfinished } = results;
+  const faults = faultsByKind(results.controlCalls, subject);
+  const outcome = {
+    results: results.judged,
+    work: { ...results.work },
+    ...(Object.values(faults).some(Boolean) && { faults, faultLimits: subject.faultLimits }),
+    ...(stop.reason !== undefined && { stoppedEarly: stop.reason }),
+    ...(notRun && { notRun }),
+    ...(partly.length > 0 && { partly }),
+    ...(unfinished.length > 0 && { unfinished }),
+    ...(openWaits.length > 0 && { openWaits }),
+  };
 
-    if (isOrdinary(entry) && this.#refusesWithoutCluster([...open])) return true;
-
-    const why = await host.prepare(config, nodes, controllers, secured);
-    if (why !== undefined && !host.hasStarted) {
-      // The first cluster has started without settings. If this one cannot, the subject may have a fixed port
-      // or folder.
-      const hasSettings = Object.keys(config).length > 0;
-      if (!hasSettings || (await host.prepare({})) !== undefined) return false;
-    }
-    if (why !== undefined) {
-      // A setting that the subject refuses must cost only the cases that ask for it.
-      const divided = withOwnSettings(entry, this.#options);
-      for (const each of divided) this.#pool.runNext(this.#taskOfEntry(each));
-      if (divided.length === 0) for (const definition of open) this.#record.notStarted(definition, why);
-      return true;
-    }
-
-    const planned = parts.flatMap((part) => this.#plannedOf(host, part, entry));
-    const elsewhere = this.#elsewhereOf(entry);
-    if (entry.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, elsewhere);
-    else
-      await this.#cases.runAll(host, planned, this.#widthOf(entry), elsewhere, (queue) =>
-        this.#spreadOverClusters(entry, queue),
-      );
-    return true;
-  }
-
-  /** Records the cases as skipped if an ordinary cluster lacks an API of each, and returns whether it has. */
-  #refusesWithoutCluster(cases: readonly CaseDefinition[]): boolean {
-    const session = this.#ordinarySession;
-    const values = session && cases.map((definition) => valuesOnSubject(definition, session));
-    if (!values || values.some(Array.isArray)) return false;
-
-    for (const [at, definition] of cases.entries()) this.#refuse(definition, values[at] as Refusal);
-    return true;
-  }
-
-  /** Records that the case has no test on this subject. */
-  #refuse(definition: CaseDefinition, refusal: Refusal): void {
-    this.#options.listener.expanded?.(definition.id, 0);
-    if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, refusal);
-  }
-
-  /**
-   * Whether the part may have a test to run: its case has such values, or has neither values nor a result.
-   */
-  #isOpen({ definition: { id }, pick }: Part): boolean {
-    const selected = this.#selected.get(id);
-    return selected ? pick(selected).length > 0 : !this.#record.has(id, {});
-  }
-
-  /** Returns the tests of a part. A case that has none on this subject is recorded as skipped. */
-  #plannedOf(host: ClusterHost, { definition, pick }: Part, { areSteps }: Entry): Planned[] {
-    const { id } = definition;
-    const { listener } = this.#options;
-    const values = expandAxes(definition, host.session);
-    if (!Array.isArray(values)) {
-      this.#refuse(definition, values as Refusal);
-      return [];
-    }
-
-    const selected = this.#selected.get(id) ?? selectedValues(definition, values, this.#options);
-    this.#selected.set(id, selected);
-    const count = this.#testsOf(id, selected).length;
-    this.#record.testsOfCase.set(id, count);
-    listener.expanded?.(id, count);
-
-    // The restart needs the data of a case only once, unless its last values differ from its best ones.
-    const tests = pick(selected);
-    const isKeptBefore = this.#parts.get(id)![0]!.pick !== pick && !tests.includes(selected.at(-1)!);
-    return tests.map((axis) => ({
-      definition,
-      axis,
-      ...(isKeptBefore && { isWorkload: false }),
-      ...(areSteps && { isStep: true }),
-    }));
-  }
-
-  /**
-   * Waits for the work, or until the run is cut off, which it notes in the record. It does not cancel
-   * the work.
-   */
-  async #orInterrupted(working: Promise<unknown>): Promise<void> {
-    const { signal } = this.#record;
-    let interrupted = (): void => undefined;
-    await new Promise<void>((resolve, reject) => {
-      interrupted = resolve;
-      signal.addEventListener('abort', interrupted, { once: true });
-      if (signal.aborted) resolve();
-      working.then(() => resolve(), reject);
-    }).finally(() => signal.removeEventListener('abort', interrupted));
-    this.#record.mayGoOn();
-  }
+  // A simulated test always finishes its own deletion.
+  const topics = keepsTopics ? [...results.leftovers].sort() : [];
+  const mayDelete = topics.length > 0 && pool.first.runs() && subject.clock === 'real';
+  return { ...outcome, leftovers: mayDelete ? await deleteLeftovers(pool.first.session, topics) : topics };
 }

@@ -68,7 +68,7 @@ test('a case that needs the fault at another node tries for that of the others',
   expect(log).toEqual(['cluster', 'kill', 'start']);
 });
 
-test('a wrong value in a cohort fails, also if the case passes alone', async () => {
+test('a wrong value after a shared fault fails, also if the case passes alone', async () => {
   const log: string[] = [];
   const outcomes = ['wrong', 'right'];
   const cases = [
@@ -80,7 +80,7 @@ test('a wrong value in a cohort fails, also if the case passes alone', async () 
   expect(log.join(' ')).toBe('cluster kill start cluster kill start cluster kill start');
 });
 
-test('a case that keeps the others waiting runs in a later cohort', async () => {
+test('a case that keeps the others waiting runs again after them', async () => {
   const log: string[] = [];
   const slow = make(
     'slow',
@@ -99,7 +99,7 @@ test('a case that keeps the others waiting runs in a later cohort', async () => 
   expect(log).toEqual(['cluster', 'clean', 'start', 'clean', 'start']);
 });
 
-test('a case of a cohort can be judged again from its own record', async () => {
+test('a case that has shared its faults can be judged again from its own record', async () => {
   const recordings: Uint8Array[] = [];
   const results = [];
   const listener = {
@@ -118,7 +118,7 @@ test('a case of a cohort can be judged again from its own record', async () => {
   });
 });
 
-test('failures of a cohort are repeated side by side', async () => {
+test('failures after a shared fault are repeated side by side', async () => {
   const { promise: gate, resolve } = Promise.withResolvers<void>();
   const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
   let runs = 0;

@@ -1,199 +1,131 @@
 /**
- * Lets cases that run at the same time on one cluster share their faults: each stop, start, pause or cut is a
- * barrier, and is done once.
+ * A restart or a failover takes much longer than the checks around it. So destructive tests that need the
+ * same fault run together on one cluster, and the fault is injected once for all (fault-barrier.ts).
  *
- * Shape   a case sees exactly the faults that it has asked for, only later. When all cases have arrived,
- *         those that ask for something else than most are dismissed: they end before the fault, and run again
- *         in another cohort. So are those that keep the others waiting.
- * Units   real milliseconds.
+ * A pass is final, and so is a skip before the first fault. Any other test may have been disturbed by the
+ * others. It runs again, alone on a new cluster, and both attempts count.
  */
+import type { CaseResult } from '../../judging/result.ts';
+import { type FinishedAttempt, type PlannedTest, runAttempt } from '../execution/attempt.ts';
+import type { ClusterHost } from '../execution/cluster-host.ts';
+import { FaultBarrier, type Participant } from './fault-barrier.ts';
+import { type GroupRunner, type HandOver, testsPerJob } from './group-runner.ts';
+import { hasHitSharedLimit, mostAtOnce } from './retry-rules.ts';
 
-import { CaseEnded } from '../../driver/endings.ts';
-import { intercepting } from '../../driver/subject/intercepting.ts';
-import type { OperationName } from '../../driver/subject/operations.ts';
-import type { Subject } from '../../driver/subject/subject.ts';
+/** How long tests wait at a fault for the others, in real time. */
+const barrierMs = 45_000;
+/** How often a test may begin before one fault. A preparation takes much less time than a failover. */
+const mostTries = 4;
 
-/** Operations that every case on the cluster would notice, each with the one that undoes it. */
-const repairs: Partial<Record<OperationName, OperationName>> = {
-  'node.stop': 'node.start',
-  'node.pause': 'node.resume',
-  'disk.fail': 'disk.mend',
-};
-const lasting: readonly OperationName[] = [
-  'node.wipe',
-  'node.isolate',
-  'link.set',
-  'remote.set',
-  'fault.begin',
-];
-const barriers: readonly string[] = [...Object.entries(repairs).flat(), ...lasting];
+/**
+ * Runs the tests together, as many at a time as a cluster can take, and then repeats alone those that did not
+ * pass. The cluster is renewed in between when that is necessary.
+ */
+export async function runWithSharedFaults(
+  runner: GroupRunner,
+  host: ClusterHost,
+  tests: readonly PlannedTest[],
+  handOver: HandOver | undefined,
+): Promise<void> {
+  const { options, results, stop } = runner.run;
+  const size = Math.min(mostAtOnce, testsPerJob * options.jobs);
+  const queue = [...tests];
+  const failedTogether: FinishedAttempt[][] = [];
+  let why: string | undefined;
 
-/** An operation for which a case waits at the barrier. */
-interface PendingFault {
-  readonly key: string;
-  /** The key without the node. */
-  readonly kind: string;
-  readonly perform: () => Promise<unknown>;
-  readonly settle: (answer: Promise<unknown>) => void;
-}
-
-/** One of the cases that share a barrier. */
-export interface Participant {
-  readonly subject: Subject;
-  /** It was ended by the barrier. Only checks that had failed before count. */
-  isDismissed: boolean;
-  /**
-   * It needed the first fault of the others at another node. With new names it may get a leader or
-   * coordinator on theirs.
-   */
-  mayRejoin?: boolean;
-  /** It has kept the others waiting, and would do so again. */
-  isLate?: boolean;
-  hasMetFault: boolean;
-  readonly pending: PendingFault[];
-  /** Leaves the barrier, and waits until all others have left it. */
-  awaitEnd(): Promise<void>;
-}
-
-const dismissal = (): CaseEnded =>
-  new CaseEnded({
-    kind: 'inconclusive',
-    cause: 'dismissed',
-    reason: 'the cases that share its cluster need a different fault',
-  });
-
-/** Holds back each fault until all cases of a cohort have asked for it, and then performs it once. */
-export class FaultBarrier {
-  readonly #subject: Subject;
-  readonly #patienceMs: number;
-  readonly #present = new Set<Participant>();
-  readonly #late = new Set<Participant>();
-  /** The repairs that no case has asked for yet. */
-  readonly #due = new Set<string>();
-  #timer: NodeJS.Timeout | undefined;
-  #isPerforming = false;
-  readonly #awaitingEnd: (() => void)[] = [];
-
-  /** `patienceMs`: how long cases wait at the barrier for the others. */
-  constructor(subject: Subject, patienceMs: number) {
-    this.#subject = subject;
-    this.#patienceMs = patienceMs;
-  }
-
-  /** Whether the cases have undone their faults. */
-  get isRepaired(): boolean {
-    return this.#due.size === 0;
-  }
-
-  /**
-   * Adds a participant, whose subject waits at the barrier for each fault and repair. Cases join before the
-   * first fault.
-   */
-  join(): Participant {
-    const call: Subject['call'] = async (operation, args) => {
-      const isBarrier = barriers.includes(operation);
-      // A late case ends at its next pause. It may pause again while it deletes its topics.
-      if (operation === 'time.advance' && this.#late.delete(participant)) throw dismissal();
-      if (isBarrier && participant.isDismissed) throw dismissal();
-      if (!isBarrier) return await this.#subject.call(operation, args);
-
-      const perform = async (): Promise<unknown> => {
-        this.#trackRepairs(operation, args);
-        return await this.#subject.call(operation, args);
-      };
-      return (await new Promise<unknown>((settle) => {
-        const [key, kind] = [args, { ...args, node: 0 }].map((each) => JSON.stringify([operation, each]));
-        participant.pending.push({ key: key!, kind: kind!, perform, settle });
-        this.#advance();
-      })) as never;
-    };
-
-    const subject = intercepting(this.#subject, ['time.advance', ...barriers] as OperationName[], call);
-    const awaitEnd = async (): Promise<void> =>
-      await new Promise((resolve) => {
-        this.#awaitingEnd.push(resolve);
-        this.leave(participant);
-      });
-    const participant: Participant = {
-      subject,
-      awaitEnd,
-      isDismissed: false,
-      hasMetFault: false,
-      pending: [],
-    };
-    this.#present.add(participant);
-    return participant;
-  }
-
-  /**
-   * Removes a participant, so that the others no longer wait for it. That may start their next fault. The
-   * last one to leave ends each `awaitEnd`.
-   */
-  leave(participant: Participant): void {
-    this.#present.delete(participant);
-    if (this.#present.size === 0) for (const resolve of this.#awaitingEnd.splice(0)) resolve();
-    this.#advance();
-  }
-
-  /** Updates the repairs that are due after this fault or repair. */
-  #trackRepairs(operation: OperationName, args: object): void {
-    const { node } = args as { readonly node?: number };
-    this.#due.delete(`${operation} ${node}`);
-    if (operation in repairs || lasting.includes(operation)) this.#due.add(`${repairs[operation]} ${node}`);
-  }
-
-  /**
-   * Performs the next fault if all participants wait for the same one, or dismisses those that differ from
-   * most. While some have not arrived, it starts the timer for late ones.
-   */
-  #advance(): void {
-    if (this.#isPerforming) return;
-    const waiting = [...this.#present].filter(({ pending }) => pending.length > 0);
-    const hasAll = waiting.length === this.#present.size;
-    if (waiting.length > 0 && !hasAll) {
-      this.#timer ??= setTimeout(() => this.#dismissLate(), this.#patienceMs).unref();
-      return;
-    }
-
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    if (waiting.length === 0) return;
-
-    const [most, ...others] = [...Map.groupBy(waiting, ({ pending }) => pending[0]!.key).values()].sort(
-      (a, b) => b.length - a.length,
+  while (queue.length > 1 && why === undefined && stop.mayGoOn()) {
+    const barrier = new FaultBarrier(host.subject, host.session.deadlines.scaled(barrierMs));
+    const { dismissed, failed, isSpoiled } = await runTogether(
+      runner,
+      host,
+      barrier,
+      queue.splice(0, size),
+      handOver,
     );
-    if (others.length === 0) void this.#perform(most!);
-    for (const participant of others.flat()) {
-      participant.isDismissed = true;
-      participant.mayRejoin =
-        !participant.hasMetFault && participant.pending[0]!.kind === most![0]!.pending[0]!.kind;
-      for (const { settle } of participant.pending.splice(0)) settle(Promise.reject(dismissal()));
-    }
+    queue.push(...dismissed);
+    failedTogether.push(failed);
+    if (queue.length > 0 && isSpoiled) why = await host.replace();
+    else if (queue.length > 0 && !barrier.isRepaired) why = await host.renew();
   }
 
-  /**
-   * Dismisses the participants that have not reached the barrier in time. Each ends only at its next sleep or
-   * fault.
-   */
-  #dismissLate(): void {
-    for (const participant of this.#present) {
-      if (participant.pending.length > 0 || participant.isDismissed) continue;
-      participant.isDismissed = true;
-      participant.isLate = true;
-      this.#late.add(participant);
-    }
-  }
-
-  /** Performs the fault that the participants wait for once, and gives each the answer. */
-  async #perform(participants: readonly Participant[]): Promise<void> {
-    this.#isPerforming = true;
-    const answer = participants[0]!.pending[0]!.perform();
-    await answer.catch(() => undefined);
-    for (const participant of participants) {
-      participant.hasMetFault = true;
-      participant.pending.shift()!.settle(answer);
-    }
-    this.#isPerforming = false;
-    this.#advance();
-  }
+  if (queue.length === 1 && why === undefined) await runner.runAll(host, [queue.pop()!], 1);
+  if (why !== undefined) results.leaveOut(host.subject, queue, why);
+  else for (const failed of failedTogether) await repeatAlone(runner, host, failed);
+  await runner.repeatDifferences(host, tests);
 }
+
+/**
+ * Runs the tests at the same time behind one barrier, and completes those whose results are final. Returns the
+ * dismissed and failed ones that were not sent to another cluster. `isSpoiled` says that a test has not
+ * passed, so the cluster must be replaced.
+ */
+async function runTogether(
+  { run }: GroupRunner,
+  host: ClusterHost,
+  barrier: FaultBarrier,
+  tests: readonly PlannedTest[],
+  handOver: HandOver | undefined,
+): Promise<{ dismissed: PlannedTest[]; failed: FinishedAttempt[]; isSpoiled: boolean }> {
+  const { results } = run;
+  let isSpoiled = false;
+  const dismissed: PlannedTest[] = [];
+  const failed: FinishedAttempt[] = [];
+  const participants = tests.map(() => barrier.join());
+
+  const runOne = async (test: PlannedTest, participant: Participant, tries = 1): Promise<void> => {
+    const given = { overdue: results.overdue.limits };
+    const attempt = await runAttempt({ run, host, test, sharing: participant, given });
+    const { result } = attempt;
+    const next = participant.mayRejoin && tries < mostTries ? barrier.join() : undefined;
+    barrier.leave(participant);
+    if (next) return await runOne(test, next, tries + 1);
+
+    const isUnaffected = !participant.hasSharedFault && isSkipped(result);
+    if (participant.isLate && handOver) handOver([test]);
+    else if (participant.isDismissed) dismissed.push(test);
+    else if (result.verdict === 'pass' || isUnaffected) results.complete(result.caseId, result.axes);
+    else {
+      isSpoiled = true;
+      if (handOver && result.verdict !== 'crash') handOver([test]);
+      else failed.push(attempt);
+    }
+  };
+
+  await Promise.all(tests.map(async (test, at) => await runOne(test, participants[at]!)));
+  // The run may end before the repetitions.
+  results.addSharedEnd(failed.filter(hasCrashed), 'none');
+  return { dismissed, failed, isSpoiled };
+}
+
+/**
+ * Repeats the tests that did not pass together, each on a new cluster, and with a retry if it needs one. If no
+ * cluster starts, their first attempts count.
+ */
+async function repeatAlone(
+  { run, jobs }: GroupRunner,
+  host: ClusterHost,
+  failed: readonly FinishedAttempt[],
+): Promise<void> {
+  const { results, stop } = run;
+  const runAlone = async (test: PlannedTest): Promise<CaseResult> =>
+    (await jobs.use(async (job) => await runAttempt({ run, host, test, sharing: job }))).result;
+
+  const afterCrash: CaseResult[] = [];
+  for (const each of failed) {
+    if (!stop.mayGoOn() || (await host.replace()) !== undefined) return;
+    let result = await runAlone(each);
+    if (results.needsRetry(result) && (await host.replace()) === undefined) result = await runAlone(each);
+    if (hasCrashed(each)) afterCrash.push(result);
+    else results.complete(result.caseId, result.axes);
+  }
+
+  const isCauseFound = afterCrash.some(({ verdict }) => verdict === 'crash');
+  results.addSharedEnd(failed.filter(hasCrashed), isCauseFound ? 'ended' : 'survived');
+  for (const result of afterCrash) results.complete(result.caseId, result.axes);
+}
+
+const hasCrashed = ({ result }: FinishedAttempt): boolean => result.verdict === 'crash';
+
+/** Whether the test was skipped for a reason that other tests cannot have caused. */
+const isSkipped = (result: CaseResult): boolean =>
+  result.verdict === 'inapplicable' || (result.verdict === 'untestable' && !hasHitSharedLimit(result));

@@ -1,8 +1,9 @@
 /**
- * Gives an entry to the exit of a node that no running case has reported.
+ * A node may crash after the test that caused it has ended. So the last attempt on each cluster stays open,
+ * and gets that crash.
  *
- * Shape   the last attempt on each cluster waits for its result until another one has ended there, or the
- *         cluster is no longer used. An exit on a cluster without an attempt goes to the next attempt.
+ * It stays open until another attempt has ended there, or the cluster is no longer used. A crash on a cluster
+ * that has had no attempt goes to the next attempt of the run.
  */
 import type { CaseDefinition } from '../../../case.ts';
 import { withoutSecrets } from '../../../driver/security/secrets.ts';
@@ -12,14 +13,13 @@ import type { Observed } from '../../../judging/timeline/timeline.ts';
 import { judge } from '../../../judging/verdict/attempt.ts';
 import type { AttemptFacts } from '../../../judging/verdict/result-of.ts';
 import type { ClusterHost } from '../cluster-host.ts';
-import { endingOfExit } from '../node-exits.ts';
+import { endingOfExit } from '../exits/node-exits.ts';
 import type { RunOptions } from '../run-options.ts';
+import type { RunStop } from '../run-stop.ts';
 
 /** The part of `RunResults` that keeps the facts of attempts. */
 interface RunResults {
-  readonly isCutOff: boolean;
-  readonly isTimeUp: boolean;
-  mayGoOn(): boolean;
+  readonly stop: RunStop;
   add(attempt: CaseResult, facts: Partial<AttemptFacts>): void;
 }
 
@@ -31,14 +31,14 @@ interface LastAttempt {
 
 export class LaterExits {
   readonly #options: RunOptions;
-  readonly #record: RunResults;
+  readonly #results: RunResults;
   readonly #last = new Map<ClusterHost, LastAttempt>();
   /** The exits on clusters without an attempt. */
   readonly #waiting: NodeExit[] = [];
 
-  constructor(options: RunOptions, record: RunResults) {
+  constructor(options: RunOptions, results: RunResults) {
     this.#options = options;
-    this.#record = record;
+    this.#results = results;
   }
 
   /** Lets a recorded attempt wait in place of the one before it, if its subject reports exits. */
@@ -46,7 +46,7 @@ export class LaterExits {
     if (!host.subject.exits) return;
     this.#release(host);
     this.#last.set(host, attempt);
-    this.#record.add(attempt.own, { awaitsClusterEnd: true });
+    this.#results.add(attempt.own, { awaitsClusterEnd: true });
 
     const exit = attempt.own.verdict === 'crash' ? undefined : this.#waiting.shift();
     if (exit) this.#report(attempt, exit, 'on a cluster on which no case was running');
@@ -54,15 +54,14 @@ export class LaterExits {
 
   /** Ends the wait of the last attempt on the host, and gives it the exit if there is one. */
   readonly noteClusterEnd = (host: ClusterHost, exit: NodeExit | undefined): void => {
-    const record = this.#record;
+    const { stop } = this.#results;
     const attempt = this.#last.get(host);
-    record.mayGoOn();
-    // A signal that interrupts the run may also have reached the broker.
-    const isInterrupted = record.isCutOff && !record.isTimeUp;
+    stop.mayGoOn();
 
     const laterEvents = attempt ? host.exitCauses.takeExcused() : [];
-    if (laterEvents.length > 0) record.add(attempt!.own, { laterEvents });
-    if (exit && !isInterrupted) {
+    if (laterEvents.length > 0) this.#results.add(attempt!.own, { laterEvents });
+    // A signal that interrupts the run may also have reached the broker.
+    if (exit && !stop.isInterrupted) {
       if (attempt) this.#report(attempt, exit, 'after this case, which was the last one on its cluster');
       else this.#waiting.push(exit);
     }
@@ -78,7 +77,7 @@ export class LaterExits {
   #release(host: ClusterHost): void {
     const attempt = this.#last.get(host);
     this.#last.delete(host);
-    if (attempt) this.#record.add(attempt.own, { awaitsClusterEnd: false });
+    if (attempt) this.#results.add(attempt.own, { awaitsClusterEnd: false });
   }
 
   /** Stores the output of the nodes, and adds the exit to the facts of the attempt. */
@@ -90,6 +89,6 @@ export class LaterExits {
 
     const laterExit = { reason: withoutSecrets(judgement.reason!), exit: withoutSecrets(exit.how), evidence };
     const trouble = troubleBetween?.(0, performance.now());
-    this.#record.add(own, { laterExit, ...(trouble?.kind === 'disk' && { trouble }) });
+    this.#results.add(own, { laterExit, ...(trouble?.kind === 'disk' && { trouble }) });
   }
 }

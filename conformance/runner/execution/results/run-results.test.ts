@@ -5,17 +5,17 @@ import { RunResults } from './run-results.ts';
 
 test('a wait that becomes late after the end of the run is not reported', () => {
   const reported = [];
-  const record = new RunResults({
+  const results = new RunResults({
     cases: [],
     subject: {},
     timeoutScale: 1,
     claims: { profiles: ['protocol'], release: newestRelease },
     listener: { late: ({ text }) => reported.push(text) },
   });
-  const { noteLate } = record.lateWaits.watcherFor({ id: 'a/b', checks: ['ACK-002'] }, 'a/b');
+  const { noteLate } = results.lateWaits.watcherFor({ id: 'a/b', checks: ['ACK-002'] }, 'a/b');
 
   noteLate({ text: 'before' });
-  record.close();
+  results.close();
   noteLate({ text: 'after' });
   expect(reported).toEqual(['before']);
 });
@@ -23,16 +23,16 @@ test('a wait that becomes late after the end of the run is not reported', () => 
 test('with --fail-fast, a failure after the end of the budget also hurries the adapter', async () => {
   const onHurry = vi.fn();
   const signal = AbortSignal.abort(timeIsUp);
-  const record = new RunResults({
+  const results = new RunResults({
     subject: { clock: 'real' },
     failFast: true,
     listener: {},
     signal,
     onHurry,
   });
-  record.mayGoOn();
+  results.stop.mayGoOn();
 
-  record.announce({});
+  results.announce({});
   await expect.poll(() => onHurry.mock.calls.length, { timeout: 20_000 }).toBe(1);
-  expect(record.stoppedEarly).toBe(timeIsUp);
+  expect(results.stop.reason).toBe(timeIsUp);
 });

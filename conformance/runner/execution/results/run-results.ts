@@ -1,12 +1,14 @@
 /**
- * Collects the facts of all attempts, has a case judged when it is complete, and decides whether the run
- * continues.
+ * Collects the attempts of a run, and gives each test its result once nothing can change that any more.
  *
- * Units   `elapsedMs` is real milliseconds since the run began.
+ * A test is *complete* when it does not run again. Even then its result may have to wait: the restart after
+ * the tests still reads its data, and a node may still crash after the last test on its cluster. A failure that
+ * is already certain is announced meanwhile. Tests are identified by their names, such as
+ * `produce/acks[version=9]`.
  */
-
 import type { CaseDefinition } from '../../../case.ts';
 import type { Gap } from '../../../driver/gaps.ts';
+import type { Subject } from '../../../driver/subject/subject.ts';
 import type { ControlCall } from '../../../judging/acknowledged/state/cluster-watch.ts';
 import { hasFailed, isGone } from '../../../judging/attempts.ts';
 import { showsWrongData } from '../../../judging/diagnosis/checks.ts';
@@ -26,9 +28,9 @@ import {
 } from '../../../judging/verdict/result-of.ts';
 import type { Refusal } from '../../case-needs.ts';
 import { caseResult, refusedResult } from '../../case-result.ts';
-import type { AxisValues } from '../../parameters.ts';
+import type { AxisValues, Test } from '../../parameters.ts';
 import type { RunOptions } from '../run-options.ts';
-import { interrupted, stopReason, timeIsUp } from '../run-stop.ts';
+import { RunStop } from '../run-stop.ts';
 import type { VersionProbe } from '../version-probe.ts';
 import { noWork, type WorkCounter } from '../work.ts';
 import { LateWaits } from './late-waits.ts';
@@ -39,16 +41,13 @@ const failures: readonly CaseResult['verdict'][] = ['fail', 'crash', 'timeout', 
 
 const unremarkable: readonly CaseResult['verdict'][] = ['pass', 'warn', 'untestable'];
 
-const failedFast = 'the first failure (--fail-fast)';
-/** With `--fail-fast`, the cases under way get this time to end by themselves. */
-const afterFailureMs = 250;
-
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
 export class RunResults {
-  /** Of each cluster. A list grows for as long as its cluster runs. */
+  /** The faults and repairs on each cluster. A list grows for as long as its cluster runs. */
   readonly controlCalls = new Set<readonly ControlCall[]>();
   readonly judged: CaseResult[] = [];
+  /** The topics that may outlive the run. */
   readonly leftovers = new Set<string>();
   /** The number of tests of each case that has begun. */
   readonly testsOfCase = new Map<string, number>();
@@ -56,21 +55,21 @@ export class RunResults {
   readonly work = noWork();
   /** The work of each test that has begun, by its name. */
   readonly workOfTests = new Map<string, WorkCounter>();
+  /** Why the subject is gone for good, if it is. No further group of tests runs then. */
+  goneReason: string | undefined;
+  readonly stop: RunStop;
   readonly overdue: OverdueStates;
   readonly lateWaits: LateWaits;
   readonly laterExits: LaterExits;
-  /** Cuts off the cases under way: at an interruption, at the end of the budget, or with `--fail-fast`. */
-  readonly signal: AbortSignal;
-  readonly #afterFailure = new AbortController();
   readonly #options: RunOptions;
   readonly #beganMs = performance.now();
-  #stoppedEarly: string | undefined;
-  #goneReason: string | undefined;
+  /** The ids of the cases that could not run because the subject is gone. */
   readonly #leftOut = new Set<string>();
+  /** The names of the tests that have a result. */
   readonly #names = new Set<string>();
-  /** The attempts of cases that have no result yet, by name and number. */
+  /** The attempts of tests that have no result yet, by name and number. */
   readonly #attempts = new Map<string, Map<number, AttemptFacts>>();
-  /** Those of them that do not run again, and await the restart of a cluster. */
+  /** The names of the complete tests that have no result yet. */
   readonly #complete = new Set<string>();
   /** The attempts whose data waits for the restart of a cluster. */
   readonly #kept = new Set<CaseResult>();
@@ -78,31 +77,16 @@ export class RunResults {
   readonly #restarts = new Map<CaseResult, CaseResult>();
   /** By name, how often a test has run again because it differs from the baseline. */
   readonly #repetitions = new Map<string, number>();
-  /** The ids of the cases under way, by name. */
+  /** The case id of each running test, by its name. */
   readonly #running = new Map<string, string>();
   #isClosed = false;
 
   constructor(options: RunOptions) {
     this.#options = options;
-    this.signal = AbortSignal.any([this.#afterFailure.signal, options.signal ?? []].flat());
+    this.stop = new RunStop(options);
     this.lateWaits = new LateWaits(options);
     this.laterExits = new LaterExits(options, this);
     this.overdue = new OverdueStates(options.subject.waits);
-  }
-
-  /** Why the run ended before its last case, if it did. */
-  get stoppedEarly(): string | undefined {
-    return this.#stoppedEarly;
-  }
-
-  /** Whether the run was interrupted or its time is up. */
-  get isCutOff(): boolean {
-    return this.isTimeUp || this.#stoppedEarly === interrupted;
-  }
-
-  /** Whether the budget has ended, or the time that `--fail-fast` leaves. */
-  get isTimeUp(): boolean {
-    return this.#stoppedEarly === timeIsUp || (this.#stoppedEarly === failedFast && this.signal.aborted);
   }
 
   /** The cases that have begun and not ended. */
@@ -110,14 +94,9 @@ export class RunResults {
     return [...new Set(this.#running.values())];
   }
 
+  /** The real time since the run began. */
   get elapsedMs(): number {
     return Math.round(performance.now() - this.#beganMs);
-  }
-
-  /** Whether further cases may start. It records the reason if the signal has aborted the run. */
-  mayGoOn(): boolean {
-    if (this.#options.signal?.aborted) this.#stoppedEarly = stopReason(this.#options.signal);
-    return this.#stoppedEarly === undefined;
   }
 
   noteBegun(caseId: string, name: string): void {
@@ -130,9 +109,9 @@ export class RunResults {
   }
 
   /**
-   * Notes an attempt, or what has become known about it. It counts even if the case never runs again. The
-   * case gets its result at once if that is due. The call is ignored after `close`, and so are further facts
-   * about a case that has its result.
+   * Notes an attempt, or what has become known about it. It counts even if the test never runs again. The
+   * test gets its result at once if that is due. The call is ignored after `close`, and so are further facts
+   * about a test that has its result.
    */
   add(attempt: CaseResult, facts: Partial<AttemptFacts>): void {
     const name = nameOf(attempt);
@@ -156,7 +135,6 @@ export class RunResults {
         definition,
         axis,
         judgement,
-        evidence: [],
         timing,
         counters: trace.counters,
         run: this.#options,
@@ -167,7 +145,7 @@ export class RunResults {
     }
   }
 
-  /** Holds back the result of this attempt's case, which runs again if its data goes before the restart. */
+  /** Holds back the result of this attempt's test, which runs again if its data goes before the restart. */
   awaitRestart(attempt: CaseResult): void {
     this.#kept.add(attempt);
   }
@@ -187,7 +165,7 @@ export class RunResults {
   }
 
   /**
-   * Whether the attempt's case must not have its result yet. If the restart has gone wrong with its data,
+   * Whether the attempt's test must not have its result yet. If the restart has gone wrong with its data,
    * `--continue` must run it again after a run that was killed before the restart had its result.
    */
   #waitsForRestart({ own }: AttemptFacts): boolean {
@@ -195,34 +173,34 @@ export class RunResults {
     return this.#kept.has(own) || (part !== undefined && (hasFailed(part) || part.whyUnread !== undefined));
   }
 
-  /** Counts the attempts of a case that has no result yet. It is 0 once the case has one. */
+  /** Counts the attempts of a test that has no result yet. It is 0 once the test has one. */
   attemptCount(name: string): number {
     return this.#factsOf(name).length;
   }
 
-  /** Notes in the attempt of each suspect that the subject has ended while these cases were running. */
+  /** Notes in the attempt of each suspect that the subject has ended while these tests were running. */
   addSharedEnd(suspects: readonly Suspected[], repetition: SharedEnd['repetition']): void {
     for (const { result } of suspects) this.add(result, { sharedEnd: sharedEndOf(suspects, repetition) });
   }
 
-  /** Whether one more attempt can change the result of this case. In a simulation it never can. */
+  /** Whether one more attempt can change the result of this test. In a simulation it never can. */
   needsRetry(attempt: CaseResult): boolean {
     return this.#options.subject.clock === 'real' && needsRetry(this.#factsOf(nameOf(attempt)));
   }
 
-  /** Marks a case as not running again. It gets its result as soon as its data has been read. */
+  /** Marks a test as not running again. It gets its result as soon as its data has been read. */
   complete(caseId: string, axis: AxisValues): void {
     this.#complete.add(caseName(caseId, axis));
     this.#judgeIfDue(caseName(caseId, axis));
   }
 
-  /** Lets a complete case that has no result yet run again. Returns whether it was such a case. */
+  /** Lets a complete test that has no result yet run again. Returns whether it was such a test. */
   reopen(attempt: CaseResult): boolean {
     return this.#complete.delete(nameOf(attempt));
   }
 
   /**
-   * Forgets the attempt if it is the only one of its case, and has passed. Returns whether it was forgotten.
+   * Forgets the attempt if it is the only one of its test, and has passed. Returns whether it was forgotten.
    */
   withdraw(attempt: CaseResult): boolean {
     const name = nameOf(attempt);
@@ -259,13 +237,13 @@ export class RunResults {
     return isDue;
   }
 
-  /** Returns the attempts of a case that has no result yet. */
+  /** Returns the attempts of a test that has no result yet. */
   #factsOf(name: string): AttemptFacts[] {
     return [...(this.#attempts.get(name)?.values() ?? [])];
   }
 
   /**
-   * Gives a case its final result if it is complete, and awaits neither the restart nor the end of its
+   * Gives a test its final result if it is complete, and awaits neither the restart nor the end of its
    * cluster. Until then it tells the listener about failures. With `--fail-fast` a failure does not wait.
    */
   #judgeIfDue(name: string): void {
@@ -307,42 +285,20 @@ export class RunResults {
     this.#names.add(name);
     this.overdue.noteResult(own);
     this.#options.listener.judged(result);
-    if (failures.includes(result.verdict) && !result.knownFault) this.#noteFailure();
+    if (failures.includes(result.verdict) && !result.knownFault) this.stop.noteFailure();
   }
 
-  /** Whether `--fail-fast` has stopped the run. */
-  get hasFailedFast(): boolean {
-    return this.#stoppedEarly === failedFast;
-  }
-
-  /** Tells the listener about a failure that is certain before its case has a result. */
+  /** Tells the listener about a failure that is certain before its test has a result. */
   readonly announce = (result: CaseResult): void => {
     this.#options.listener.failing?.(result);
-    this.#noteFailure();
+    this.stop.noteFailure();
   };
 
-  /** Announces that the case of this attempt has failed, if that is so by its attempts until now. */
+  /** Announces that the test of this attempt has failed, if that is so by its attempts until now. */
   announceFailureOf(attempt: CaseResult): void {
     const attempts = this.#factsOf(nameOf(attempt));
     const result = attempts.length > 0 ? resultOf(attempts) : undefined;
     if (result && hasFailed(result) && !result.knownFault) this.announce(result);
-  }
-
-  /**
-   * With `--fail-fast`, lets no further case begin, and soon cuts off the others. They may end by themselves
-   * where the user wants their data or their cluster.
-   */
-  #noteFailure(): void {
-    const { failFast, subject, debugging, onHurry } = this.#options;
-    if (!failFast) return;
-
-    // The failure may come while the end of the budget is already ending the run.
-    this.#stoppedEarly ??= failedFast;
-    if (subject.clock !== 'real' || debugging) return;
-    setTimeout(() => {
-      this.#afterFailure.abort(failedFast);
-      onHurry?.();
-    }, afterFailureMs).unref();
   }
 
   /** Records a case as skipped, with the verdict and reason of the refusal. */
@@ -350,14 +306,14 @@ export class RunResults {
     this.#completeWithoutRun(refusedResult(definition, axis, refusal, this.elapsedMs, this.#options));
   }
 
-  /** Adds a result for which nothing has run as the last attempt of its case, and completes the case. */
+  /** Adds a result for which nothing has run as the last attempt of its test, and completes the test. */
   #completeWithoutRun(result: CaseResult): void {
     const own = { ...result, attempt: (this.#factsOf(nameOf(result)).at(-1)?.own.attempt ?? 0) + 1 };
     this.add(own, { own });
     this.complete(own.caseId, own.axes);
   }
 
-  /** Whether the case has a result with these axis values. */
+  /** Whether this test has its result. */
   has(caseId: string, axis: AxisValues): boolean {
     return this.#names.has(caseName(caseId, axis));
   }
@@ -367,19 +323,23 @@ export class RunResults {
    * cases runs.
    */
   refuseAsGone(definition: CaseDefinition, axis: AxisValues, reason: string): void {
-    this.noteGone(reason);
+    this.goneReason ??= reason;
     this.#leftOut.add(definition.id);
     this.refuse(definition, axis, { verdict: 'untestable', cause: 'subject-gone', reason });
   }
 
-  /** Records why the subject is gone for good, so that no further group of cases runs. */
-  noteGone(reason: string): void {
-    this.#goneReason ??= reason;
-  }
-
-  /** Why the subject can no longer be tested, or `undefined`. */
-  get goneReason(): string | undefined {
-    return this.#goneReason;
+  /**
+   * Records tests that cannot run because there is no cluster. They are inconclusive if ktck starts the
+   * subject. Otherwise they are untestable, and no further group of tests runs.
+   */
+  leaveOut(subject: Subject, tests: readonly Test[], why: string): void {
+    if (subject.capabilities.has('restart')) {
+      for (const definition of new Set(tests.map((each) => each.definition)))
+        this.notStarted(definition, why);
+      return;
+    }
+    this.goneReason ??= why;
+    for (const { definition, axis } of tests) this.refuseAsGone(definition, axis, why);
   }
 
   /** Records a case as inconclusive because its cluster did not start. */
@@ -392,22 +352,20 @@ export class RunResults {
     } as const;
     const judgement = judge(definition, trace, this.#options.claims);
     const timing = { startedAt: this.elapsedMs, durationMs: 0, attempt: 1 };
-    this.#completeWithoutRun(
-      caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run: this.#options }),
-    );
+    this.#completeWithoutRun(caseResult({ definition, judgement, timing, run: this.#options }));
   }
 
   /**
-   * Gives its result to a case that still awaits a repetition or the restart of its cluster, unless its
+   * Gives its result to a test that still awaits a repetition or the restart of its cluster, unless its
    * attempts say nothing, or show no failure and `--continue` must run it again.
    */
   #finalizeUnfinished(attempts: readonly AttemptFacts[]): void {
     const result = resultOf(attempts);
     // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would
     // take them as complete.
-    const isUnlisted = this.#options.signal?.aborted && !this.isTimeUp;
+    const isUnlisted = this.#options.signal?.aborted && !this.stop.isTimeUp;
     const runsAgain = this.#running.has(nameOf(result)) && !attempts[0]!.cutOff;
-    const isUnconfirmed = this.isCutOff && this.#awaitsRepetition(nameOf(result));
+    const isUnconfirmed = this.stop.isCutOff && this.#awaitsRepetition(nameOf(result));
     const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || runsAgain || isUnconfirmed);
     if (!isVoid(result) && !isOpen) this.#finalize(result);
   }
@@ -421,7 +379,7 @@ export class RunResults {
   }
 
   /**
-   * Ends the record, after giving their results to the unfinished cases whose attempts count, and to the
+   * Accepts no further facts, after giving their results to the unfinished tests whose attempts count, and to the
    * restart. If the run was stopped or the subject is gone, it returns how many cases did not run, and why.
    */
   close(): NotRun | undefined {
@@ -429,13 +387,12 @@ export class RunResults {
     for (const attempts of this.#attempts.values()) this.#finalizeUnfinished([...attempts.values()]);
     this.#finalizeRestart();
     this.#isClosed = true;
-    if (this.#stoppedEarly !== interrupted)
-      this.#stoppedEarly = this.laterExits.unreported ?? this.#stoppedEarly;
+    if (!this.stop.isInterrupted) this.stop.reason = this.laterExits.unreported ?? this.stop.reason;
 
     const decided = new Set(this.judged.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;
-    const reason = this.#goneReason ?? this.#stoppedEarly;
+    const reason = this.goneReason ?? this.stop.reason;
     if (cases === 0 || reason === undefined) return undefined;
-    return { cases, reason, ...(this.#goneReason !== undefined && { cause: 'subject-gone' }) };
+    return { cases, reason, ...(this.goneReason !== undefined && { cause: 'subject-gone' }) };
   }
 }

@@ -1,9 +1,9 @@
 /** Tests that an exit is excused only by a cause that came before it, and that reached its node. */
 import { expect, test } from 'vitest';
-import type { CaseDefinition } from '../../case.ts';
-import type { Subject } from '../../driver/subject/subject.ts';
-import { ClusterWatch, type ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
-import { Journal } from '../../judging/acknowledged/state/journal.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import type { Subject } from '../../../driver/subject/subject.ts';
+import { ClusterWatch, type ControlCall } from '../../../judging/acknowledged/state/cluster-watch.ts';
+import { Journal } from '../../../judging/acknowledged/state/journal.ts';
 import { ExitCauses } from './exit-causes.ts';
 
 const exitMs = 100_000;

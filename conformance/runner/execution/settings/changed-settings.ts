@@ -6,10 +6,10 @@
  *         the tests, and simulated clusters, of which nothing stays. ACLs, quotas and credentials are in
  *         driver/security/remove-security-changes.ts.
  */
-import { entryOf } from '../../driver/map-entries.ts';
-import type { Answer, OperationName, Operations } from '../../driver/subject/operations.ts';
-import type { Session } from '../../driver/subject/session.ts';
-import { prefixOf, type Subject } from '../../driver/subject/subject.ts';
+import { entryOf } from '../../../driver/map-entries.ts';
+import type { Answer, OperationName, Operations } from '../../../driver/subject/operations.ts';
+import type { Session } from '../../../driver/subject/session.ts';
+import { prefixOf, type Subject } from '../../../driver/subject/subject.ts';
 import { type Change, changesIn, mayHaveApplied, type Resource, resourceText } from './setting-changes.ts';
 import { readSettings, restoreSettings, type Settings } from './setting-requests.ts';
 

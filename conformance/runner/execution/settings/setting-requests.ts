@@ -3,12 +3,12 @@
  *
  * Errors  none. A request without a readable response has failed.
  */
-import { asList } from '../../driver/client/destinations.ts';
-import { perform } from '../../driver/subject/perform.ts';
-import { versionUpTo } from '../../driver/subject/ranges.ts';
-import { askOnce, flexibleApiVersions, type Session } from '../../driver/subject/session.ts';
-import { decodeResponse } from '../../wire/request.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { asList } from '../../../driver/client/destinations.ts';
+import { perform } from '../../../driver/subject/perform.ts';
+import { versionUpTo } from '../../../driver/subject/ranges.ts';
+import { askOnce, flexibleApiVersions, type Session } from '../../../driver/subject/session.ts';
+import { decodeResponse } from '../../../wire/request.ts';
+import type { Tree } from '../../../wire/tree.ts';
 import { type Change, type Resource, resourceTypes } from './setting-changes.ts';
 
 /** The values that the resource itself has, by name. That of a password is `null`. */

@@ -12,7 +12,9 @@ import type { Gap } from '../../driver/gaps.ts';
 import { addressOfKnownBugs, derivationOf } from '../../driver/subject/apache-release.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import type { WaitWatcher } from '../../driver/waits.ts';
+import type { AcknowledgedData } from '../../judging/acknowledged/acknowledged-data.ts';
 import { CaseData } from '../../judging/acknowledged/case-data.ts';
 import { readAfterFaults, readWithoutFault } from '../../judging/acknowledged/check-data.ts';
 import { type DataVerdict, dataVerdict } from '../../judging/acknowledged/data-verdict.ts';
@@ -37,9 +39,8 @@ import { caseResult, checkWithoutSecrets } from '../case-result.ts';
 import { type Execution, topicStemOf } from './case-run.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import type { CutOff } from './cut-off.ts';
-import { isWorthKeeping } from './restarts.ts';
 import type { JudgedRun, RunOptions } from './run-options.ts';
-import type { Inheritance } from './step-sequence.ts';
+import type { EarlierStep } from './step-sequence.ts';
 
 /** In real time. A quicker read is awaited, because it tells whether records are lost or have only moved. */
 const slowReadMs = 1_000;
@@ -47,7 +48,7 @@ const slowReadMs = 1_000;
 /** The checker makes no check without its data, so its gaps need not name requirements. */
 const gapOfChecker = (text: string): Gap => ({ cause: 'not-occurred', text, requirements: [] });
 
-type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly isWorkload?: boolean };
+type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly keepsData?: boolean };
 
 interface Surroundings {
   readonly options: RunOptions;
@@ -59,10 +60,10 @@ interface Surroundings {
   readonly cutOff: CutOff;
   readonly waitWatcher: WaitWatcher;
   /** In a step, the journal that it continues and the topics that it judges besides its own. */
-  readonly earlier?: Inheritance | undefined;
+  readonly earlier?: EarlierStep | undefined;
 }
 
-export class DataAttempt {
+export class DataCheck {
   readonly observed: JudgedRun['observed'] & { readonly session: Session };
   readonly data: CaseData;
   /** Its topics stay for the restart of the cluster. */
@@ -159,7 +160,7 @@ export class DataAttempt {
     }
     this.isCutOff = cutOff.isDue;
 
-    const mayKeep = this.#attempted.isWorkload && !hadFault && ending?.kind !== 'gone' && data.isAvailable;
+    const mayKeep = this.#attempted.keepsData && !hadFault && ending?.kind !== 'gone' && data.isAvailable;
     if (mayKeep && isWorthKeeping(data.acknowledged)) {
       this.isKept = true;
       for (const name of names) data.names.add(name);
@@ -197,7 +198,7 @@ export class DataAttempt {
     const failed = failedChecks(judgement).filter((check) => definition.isOpenEnded || isOwnFailure(check));
     const urgent = [...failed, ...judgement.checks.filter(showsWrongData)];
     const isCertain = urgent.some((check) => classifyResponse(check) === 'wrong');
-    if (!isCertain && !this.hasFindings) return;
+    if (!isCertain && !this.hasViolations) return;
 
     const executed = { trace: seen, frames: [] };
     const evidence = options.listener.keepEvidence({ executed, judgement, observed: this.observed });
@@ -212,7 +213,7 @@ export class DataAttempt {
   };
 
   /** Returns the number of findings about acknowledged data, and announces each new kind of wrong answer. */
-  readonly pollFindings = (): number => {
+  readonly pollViolations = (): number => {
     const { violations, answers } = this.data.acknowledged;
     const wrong = answers?.().filter(({ passed }) => !passed).length ?? 0;
     if (wrong > this.#wrongAnswers) this.announce({ observations: [], counters: {} });
@@ -280,7 +281,7 @@ export class DataAttempt {
   }
 
   /** Whether the last verdict on the data has found a violation. */
-  get hasFindings(): boolean {
+  get hasViolations(): boolean {
     return this.#verdict.outcome === 'violated';
   }
 
@@ -361,4 +362,14 @@ export class DataAttempt {
       basis: derivationOf(identifiable)?.basis,
     };
   }
+}
+
+/** Whether the data has partitions, and is small enough to stay for the restart. */
+export function isWorthKeeping({ topics, partitions }: AcknowledgedData): boolean {
+  const count = topics.reduce((sum, { acknowledged }) => sum + acknowledged!.count, 0);
+  return (
+    count > 0 &&
+    count <= thresholds.keptPartitions &&
+    partitions.reduce((sum, { log }) => sum + log.sent.bytes, 0) <= thresholds.keptBytes
+  );
 }

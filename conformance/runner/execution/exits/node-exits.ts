@@ -5,9 +5,9 @@
  * Shape   an exit ends the cases that are running. If none follows, the last attempt on the cluster gets it.
  */
 
-import type { Ending } from '../../driver/endings.ts';
-import type { NodeExit } from '../../driver/subject/subject.ts';
-import type { ClusterWatch } from '../../judging/acknowledged/state/cluster-watch.ts';
+import type { Ending } from '../../../driver/endings.ts';
+import type { NodeExit } from '../../../driver/subject/subject.ts';
+import type { ClusterWatch } from '../../../judging/acknowledged/state/cluster-watch.ts';
 
 /** Returns the ending of a case for an exit. `when` is added to its message. */
 export const endingOfExit = ({ node, how }: NodeExit, when = ''): Ending => ({

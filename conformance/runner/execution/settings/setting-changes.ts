@@ -3,12 +3,12 @@
  *
  * Shape   pure functions. Bytes that are no such request have no changes.
  */
-import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { asList } from '../../driver/client/destinations.ts';
-import { apiNameOf } from '../../driver/subject/ranges.ts';
-import { decodeRequest, decodeResponse } from '../../wire/request.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { WireError } from '../../wire/wire-error.ts';
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { asList } from '../../../driver/client/destinations.ts';
+import { apiNameOf } from '../../../driver/subject/ranges.ts';
+import { decodeRequest, decodeResponse } from '../../../wire/request.ts';
+import type { Tree } from '../../../wire/tree.ts';
+import { WireError } from '../../../wire/wire-error.ts';
 
 /** The resource types of configurations. */
 export const resourceTypes = { topic: 2, broker: 4, loggers: 8, clientMetrics: 16, group: 32 } as const;

@@ -5,16 +5,16 @@
  *         must come before the exit, and must reach the node that has ended.
  * Units   milliseconds of `performance.now()`.
  */
-import type { CaseDefinition } from '../../case.ts';
-import { withoutSecrets } from '../../driver/security/secrets.ts';
-import { grantedMsOf } from '../../driver/stall-rule.ts';
-import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';
-import type { Capability } from '../../driver/subject/capabilities.ts';
-import type { OperationName } from '../../driver/subject/operations.ts';
-import type { NodeExit, Subject } from '../../driver/subject/subject.ts';
-import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
-import type { Journal } from '../../judging/acknowledged/state/journal.ts';
-import type { ExcusedEvent } from '../../judging/result.ts';
+import type { CaseDefinition } from '../../../case.ts';
+import { withoutSecrets } from '../../../driver/security/secrets.ts';
+import { grantedMsOf } from '../../../driver/stall-rule.ts';
+import { boundaryFaults } from '../../../driver/subject/boundary-faults.ts';
+import type { Capability } from '../../../driver/subject/capabilities.ts';
+import type { OperationName } from '../../../driver/subject/operations.ts';
+import type { NodeExit, Subject } from '../../../driver/subject/subject.ts';
+import type { ControlCall } from '../../../judging/acknowledged/state/cluster-watch.ts';
+import type { Journal } from '../../../judging/acknowledged/state/journal.ts';
+import type { ExcusedEvent } from '../../../judging/result.ts';
 
 const diskDamages: readonly OperationName[] = ['disk.write', 'disk.truncate', 'disk.remove', 'disk.fail'];
 const remoteDamages: readonly OperationName[] = ['remote.write', 'remote.remove'];

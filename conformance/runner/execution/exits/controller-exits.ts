@@ -6,11 +6,11 @@
  *         alone, so that a replay asks at the same places.
  * Units   milliseconds of the subject's clock.
  */
-import type { Ending } from '../../driver/endings.ts';
-import type { OperationName } from '../../driver/subject/operations.ts';
-import { goneEnding, processExitOf } from '../../driver/subject/session.ts';
-import type { Subject } from '../../driver/subject/subject.ts';
-import type { ControlCall } from '../../judging/acknowledged/state/cluster-watch.ts';
+import type { Ending } from '../../../driver/endings.ts';
+import type { OperationName } from '../../../driver/subject/operations.ts';
+import { goneEnding, processExitOf } from '../../../driver/subject/session.ts';
+import type { Subject } from '../../../driver/subject/subject.ts';
+import type { ControlCall } from '../../../judging/acknowledged/state/cluster-watch.ts';
 import { mayCauseExit } from './exit-causes.ts';
 
 /** Most waits end before this, and send no further request to the adapter. */
