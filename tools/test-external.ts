@@ -22,7 +22,8 @@ import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../conformance/case.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
 import { isClaimed } from '../conformance/judging/claims.ts';
-import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+import { Progress } from '../conformance/reports/progress.ts';
+import { standardScreen } from '../conformance/reports/terminal.ts';
 import {
   type CommittedVerdicts,
   committedVerdicts,

@@ -6,9 +6,9 @@ import { excuses } from '../conformance/judging/verdict/problems/problems.ts';
 export const verdictsPath = 'docs/verdicts.md';
 
 const gapRows = (): string[] =>
-  Object.entries(gapRules).map(([cause, { meaning, state, allowsTick }]) => {
+  Object.entries(gapRules).map(([cause, { meaning, state, allowsConforming }]) => {
     const requirements = state === 'disputed' ? 'are undecided' : 'are not met by this test';
-    return `| \`${cause}\` | ${meaning} | ${requirements} | ${allowsTick ? 'can conform' : 'is partial'} |`;
+    return `| \`${cause}\` | ${meaning} | ${requirements} | ${allowsConforming ? 'can conform' : 'is partial'} |`;
   });
 
 const problemRows = (): string[] =>

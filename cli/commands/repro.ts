@@ -15,7 +15,8 @@ import { accountLines, frameTitle } from '../../conformance/reports/account-text
 import type { BugEntry } from '../../conformance/reports/bug-entries.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
 import { bugTitle } from '../../conformance/reports/known-bugs.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
 import { caseIndex } from '../../conformance/runner/case-index.ts';
 import { repeatFolder } from '../../conformance/runner/command-line.ts';

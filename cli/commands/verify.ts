@@ -13,13 +13,8 @@ import { presentFailures } from '../../conformance/reports/diff/differences.ts';
 import { isRepeatable } from '../../conformance/reports/entry.ts';
 import { idOfFailure } from '../../conformance/reports/listed-failures.ts';
 import { listed, someOf } from '../../conformance/reports/phrases.ts';
-import {
-  Progress,
-  paint,
-  paragraph,
-  type Screen,
-  standardScreen,
-} from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { paint, paragraph, type Screen, standardScreen } from '../../conformance/reports/terminal.ts';
 import { indentedAccount } from '../../conformance/reports/terminal-failures.ts';
 import {
   cellsWithoutTest,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { bugEntries, entryMarkdown } from '../../conformance/reports/bug-entries.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';

@@ -20,8 +20,8 @@ import {
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { saveScenario } from '../../conformance/reports/report-folder.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
 import { addOwnCases } from '../../conformance/runner/suite.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import type { SubjectRun } from './run-report.ts';

@@ -5,7 +5,8 @@
  * Units   real milliseconds.
  */
 import type { CaseResult } from '../../conformance/judging/result.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 
 /** The time for the fault under way, the last repair and the final read. */
 const finishingMs = 60_000;

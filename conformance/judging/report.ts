@@ -13,7 +13,7 @@ import type { OwnRequirements } from '../../spec/requirements/own.ts';
 import type { Consequence } from '../driver/checks/meaning.ts';
 import type { Cause } from '../driver/endings.ts';
 import type { Derivation } from '../driver/subject/apache-release.ts';
-import { type ClientFeature, clientFeatures } from '../testkit/emulated-clients/client-features.ts';
+import type { ClientFeature } from '../testkit/emulated-clients/client-features.ts';
 import type { Baseline } from './baseline.ts';
 import type { Harm } from './problem.ts';
 import type { CaseResult, Exchange, Verdict, Work } from './result.ts';
@@ -160,8 +160,6 @@ export interface Challenge {
   readonly evidence: readonly { readonly shows: string; readonly source: string; readonly sha256?: string }[];
   readonly ruling?: { readonly date: string; readonly outcome: string; readonly reason: string };
 }
-
-export { type ClientFeature, clientFeatures };
 
 /** How one feature of one client fares on the broker. */
 export interface ClientCell {

@@ -5,7 +5,7 @@
  * Shape   pure functions. Only clients and columns with a result are in the table.
  */
 
-import { hasFailed } from '../judging/attempts.ts';
+import { failedChecks, hasFailed } from '../judging/attempts.ts';
 import { showsWrongData } from '../judging/diagnosis/checks.ts';
 import type { ClientCell } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
@@ -73,7 +73,7 @@ function outcomeOf(result: CaseResult, feature: ClientFeature): Omit<ClientCell,
   if (hasFailed(result) && result.vacuity.got[unprepared] !== undefined)
     return { state: 'not tested', cause: `ktck could not prepare its topic: ${reason}` };
   if (!hasFailed(result)) return { state: 'not tested', cause: reason };
-  const failed = checks.filter((check) => check.verdict === 'fail');
+  const failed = failedChecks(result);
   const hasWorked = checks.some(
     ({ req, verdict }) => req === featureCases[feature].requirement && verdict === 'pass',
   );
@@ -110,11 +110,11 @@ export function cellsOf(results: readonly CaseResult[]): ClientCell[] | undefine
   const shown = clientFeatures.filter((feature) => cells.some((cell) => cell.feature === feature));
   return knownClients
     .filter(({ name }) => cells.some(({ client }) => client === name))
-    .flatMap((played) =>
+    .flatMap((emulated) =>
       shown.map(
         (feature) =>
-          cells.find((cell) => cell.client === played.name && cell.feature === feature) ??
-          untestedCell(played, feature),
+          cells.find((cell) => cell.client === emulated.name && cell.feature === feature) ??
+          untestedCell(emulated, feature),
       ),
     );
 }

@@ -8,6 +8,7 @@
 import { type FeatureId, isOfFeatures } from '../../spec/features/index.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { VersionRange } from '../driver/subject/ranges.ts';
+import type { ApiVersions } from '../judging/baseline.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
 import {
   type ClientFeature,
@@ -20,16 +21,13 @@ import { lacksText } from './causes.ts';
 import { lackingState, untestedCell } from './client-cells.ts';
 import { listed } from './phrases.ts';
 
-/** The versions of each API, such as `3-9`. */
-type Advertised = Readonly<Record<string, string>>;
-
 /** A client that cannot do one of these does not work with its default settings. */
 const basicWork: readonly ClientFeature[] = ['connect', 'produce', 'consume'];
 
 /**
  * Returns all cells of the table: those that tests have decided, and for the others what the client lacks.
  */
-function allCells(advertised: Advertised, tested: readonly ClientCell[]): ClientCell[] {
+function allCells(advertised: ApiVersions, tested: readonly ClientCell[]): ClientCell[] {
   const rangeOf = (api: string): VersionRange | undefined => {
     const [min, max] = advertised[api]?.split('-').map(Number) ?? [];
     return min === undefined ? undefined : { min, max: max! };
@@ -98,7 +96,7 @@ function whoText(cells: readonly ClientCell[]): string {
  * `undefined` if no client lacks one for the claimed features.
  */
 export function blockingApiText(
-  advertised: Advertised,
+  advertised: ApiVersions,
   claimed: readonly FeatureId[] | undefined,
   tested: readonly ClientCell[] = [],
 ): string | undefined {

@@ -11,9 +11,10 @@ import type { ReadBack } from '../judging/result.ts';
 import { checkedState } from '../judging/verdict/case-outcomes.ts';
 import { failsAsExpected } from '../judging/verdict/problems/problems.ts';
 import type { EntrySource } from './entries.ts';
-import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged, isLoss } from './failures.ts';
+import { type Failure, failuresOf, failuresOfCell, harmsAcknowledged } from './failures.ts';
 import { awaitsData } from './open-waits.ts';
 import { counted, listed, someOf } from './phrases.ts';
+import { isLoss } from './severity.ts';
 
 /** The requirements that records survive a restart, or the loss of a node or a disk. */
 const durability: readonly string[] = [

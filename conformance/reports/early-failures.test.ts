@@ -7,7 +7,7 @@ import { endedInTime } from '../runner/scheduling/run-outcome.ts';
 import { checked, ended } from '../runner/testing/made-results.ts';
 import { make, runOutcomeOf, withSkippedSleeps } from '../runner/testing/scheduled-cases.ts';
 import { EarlyFailures } from './early-failures.ts';
-import { Progress } from './terminal.ts';
+import { Progress } from './progress.ts';
 
 function printing(stamp = () => '', verbose = true) {
   const printed = [];

@@ -9,9 +9,11 @@ import type { Header, OpenWait } from '../judging/report.ts';
 import { type CaseResult, nameOf } from '../judging/result.ts';
 import { reasonOf } from './attempts-text.ts';
 import { entriesOf } from './entries.ts';
-import { failuresOf, isLoss } from './failures.ts';
+import { failuresOf } from './failures.ts';
 import { someOf } from './phrases.ts';
-import type { Progress, Screen } from './terminal.ts';
+import type { Progress } from './progress.ts';
+import { isLoss } from './severity.ts';
+import type { Screen } from './terminal.ts';
 import { unnumberedText } from './terminal-failures.ts';
 import { outcomeOf } from './verdict-words.ts';
 

@@ -29,10 +29,10 @@ const cutShort = (req, diagnosis, more) =>
 const crash = (id, more, exit) => ended({ kind: 'gone', how: 'crash', message: id, exit }, { id, ...more });
 const many = (each) => Array.from({ length: 12 }, (_, at) => ({ ...each, caseId: `a/${at}` }));
 
-const findings = (...cases) => entriesOf({ cases });
-const order = (...cases) => findings(...cases).map(({ requirement, title }) => requirement ?? title);
+const entriesFor = (...cases) => entriesOf({ cases });
+const order = (...cases) => entriesFor(...cases).map(({ requirement, title }) => requirement ?? title);
 const lines = (result) =>
-  Object.values(linesOf(findings(result)[0]))
+  Object.values(linesOf(entriesFor(result)[0]))
     .flat()
     .map(({ label, text }) => `${label}: ${text}`);
 
@@ -82,7 +82,7 @@ test.each([
   ['offset', differs('GOF-001', undefined, { offset: 5n })],
   ['code', otherCode],
 ])('the consequence is %s (%#)', (consequence, result) => {
-  expect(findings(result)[0].consequence).toBe(consequence);
+  expect(entriesFor(result)[0].consequence).toBe(consequence);
 });
 
 test('shows the worst check of a requirement, and where long lists differ', () => {
@@ -91,7 +91,7 @@ test('shows the worst check of a requirement, and where long lists differ', () =
     check('TXN-004', 0n, 'last stable offset').equals(2n);
     check('TXN-004', log.with(63, record(63, 'x')), 'committed records').equals(log);
   });
-  expect(findings(both)[0].found).toBe(
+  expect(entriesFor(both)[0].found).toBe(
     'committed records: 1 missing, 1 unexpected; value of record 63 is "x", expected "v63"',
   );
 });
@@ -116,7 +116,7 @@ test('says what differs, what was sent and came back, the rule and its reason', 
 });
 
 test('quotes the clause that failed, and all clauses if the check names none', () => {
-  const quoted = (req) => findings(refuses(req, 25, 'NONE'))[0].rule.match(/MUST (be removed|stay)/g);
+  const quoted = (req) => entriesFor(refuses(req, 25, 'NONE'))[0].rule.match(/MUST (be removed|stay)/g);
   expect(['GRP-007.2', 'GRP-007'].map(quoted)).toEqual([['MUST stay'], ['MUST be removed', 'MUST stay']]);
 });
 
@@ -128,7 +128,7 @@ test('lists a failure under the requirement that defines its wrong value, unless
   const [moved, lost] = [inLog('GUA-012', [[0n, 'a']]), inLog('GUA-012', [])];
   const baseOffset = differs('PRD-007', 0n, 3n);
   expect(order(moved, baseOffset).sort()).toEqual(['GUA-012', 'PRD-007']);
-  expect(findings(definedBy(moved), baseOffset)).toMatchObject([
+  expect(entriesFor(definedBy(moved), baseOffset)).toMatchObject([
     { requirement: 'PRD-007', followers: ['GUA-012'] },
   ]);
   expect(order(definedBy(lost), baseOffset)).toEqual(['GUA-012', 'PRD-007']);
@@ -147,7 +147,7 @@ test('each clause that a check names exists', () => {
 
 test('requests that are not answered are one cause for all requirements and versions', () => {
   const closed = (req, version) => cutShort(req, 'closed', exchange('Fetch', version));
-  expect(findings(closed('FET-001', 4), closed('FET-003', 5))).toMatchObject([
+  expect(entriesFor(closed('FET-001', 4), closed('FET-003', 5))).toMatchObject([
     {
       title: 'the connection was closed instead of answering Fetch',
       failures: 2,
@@ -158,7 +158,7 @@ test('requests that are not answered are one cause for all requirements and vers
 
 test('closed connections of different APIs have their own entries', () => {
   const closed = ['Fetch', 'DescribeConfigs'].map((api) => cutShort('PIPE-011', 'closed', exchange(api, 4)));
-  expect(findings(...closed).map(({ failures }) => failures)).toEqual([1, 1]);
+  expect(entriesFor(...closed).map(({ failures }) => failures)).toEqual([1, 1]);
 });
 
 test('a cause that blocks many cases is shown once, with the message of the broker', () => {
@@ -167,7 +167,7 @@ test('a cause that blocks many cases is shown once, with the message of the brok
     errorMessage: 'partitions must be positive',
   });
   const blocked = many(ended({ kind: 'inconclusive', cause: 'no-topic', reason: 'x' }, seen));
-  const text = entriesText(findings(silentMember, ...blocked), screen);
+  const text = entriesText(entriesFor(silentMember, ...blocked), screen);
   expect(text).toMatch(
     /^ 1\) GRP-007.* 2\) inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION.*partitions must be positive.*--topic.*and 11 more tests/s,
   );
@@ -194,12 +194,12 @@ test('what needs a rare or an invalid request comes after a duplicate that a ret
 
 test('a crash that no case causes alone needs a race', () => {
   const raced = afterSharedEnd(crash('a/b'), { cases: ['a/b'], likeliest: 'a/b', repetition: 'survived' });
-  expect([crash('a/b'), raced].map((each) => findings(each)[0].trigger)).toEqual(['ordinary', 'fault']);
+  expect([crash('a/b'), raced].map((each) => entriesFor(each)[0].trigger)).toEqual(['ordinary', 'fault']);
 });
 
 test('crashes with the same exit are one cause', () => {
   const exit = 'ended with code 2 (panic: no such key)';
-  expect(findings(crash('fetch/a', {}, exit), crash('produce/b', {}, exit))).toMatchObject([
+  expect(entriesFor(crash('fetch/a', {}, exit), crash('produce/b', {}, exit))).toMatchObject([
     { failures: 2, title: expect.stringContaining(exit) },
   ]);
 });
@@ -266,7 +266,7 @@ test.each([
     differs('ISR-022', 0n, -1n, 'detail', exchange('Produce', 7, { field: 'baseOffset: 0' })),
   ],
   [requirements['ISR-022'].title, refuses('ISR-022', 0, 'NOT_LEADER_OR_FOLLOWER', exchange('Produce', 7))],
-])('the heading says what was seen: %s', (title, result) => expect(findings(result)[0].title).toBe(title));
+])('the heading says what was seen: %s', (title, result) => expect(entriesFor(result)[0].title).toBe(title));
 
 test.each([
   [

@@ -28,12 +28,13 @@ import { brokenFeatures } from '../judging/verdict/first-tests.ts';
 import { failsAsExpected, unacceptedWaits } from '../judging/verdict/problems/problems.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { type Entry, entryOf, isRepeatable, type Unranked } from './entry.ts';
-import { type Failure, failuresOf, failuresOfCell, isLoss, isWrongData, severityOf } from './failures.ts';
+import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import { withListed } from './listed-failures.ts';
 import { withOpenWaits } from './open-waits.ts';
 import { byKeys } from './order.ts';
 import { representativesIn } from './same-contradiction.ts';
 import { sameRefusalsIn } from './same-error.ts';
+import { isLoss, isWrongData, severityOf } from './severity.ts';
 
 /** The parts of a report from which its entries are made. */
 export interface EntrySource {

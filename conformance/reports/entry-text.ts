@@ -117,7 +117,7 @@ function cellsText(cells: readonly ClientCell[]): string {
   for (const name of new Set(cells.map(({ client }) => client))) {
     const broken = cells.filter(({ client }) => client === name).map(({ feature }) => feature);
     const features = broken.includes('connect') ? 'everything' : listed(broken);
-    clients.set(features, [...(clients.get(features) ?? []), name]);
+    clients.getOrInsert(features, []).push(name);
   }
   return [...clients].map(([features, names]) => `${features} for ${listed(names)}`).join('; ');
 }

@@ -10,9 +10,10 @@ import type { ClientCell, Header, Suggestion } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { harms } from '../judging/verdict/problems/find-problems.ts';
 import { lacksText } from './causes.ts';
-import { type Failure, failuresOf, harmsAcknowledged, isLoss, isWrongData, severityOf } from './failures.ts';
+import { type Failure, failuresOf, harmsAcknowledged } from './failures.ts';
 import { signatureLines } from './known-bugs.ts';
 import { unreadKey } from './open-waits.ts';
+import { isLoss, isWrongData, severityOf } from './severity.ts';
 import { diagnose } from './suggestions/suggestion.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */

@@ -10,8 +10,8 @@
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
-import { type Consequence, consequences } from '../driver/checks/meaning.ts';
+import { isAboutData } from '../driver/checks/consequences.ts';
+import type { Consequence } from '../driver/checks/meaning.ts';
 import { wrongLog } from '../driver/responses/wrong-response.ts';
 import { unreadableKey } from '../judging/acknowledged/unreadable.ts';
 import { isGone } from '../judging/attempts.ts';
@@ -37,6 +37,7 @@ import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';
 import { cellOf } from './client-cells.ts';
 import { foundIn } from './found-text.ts';
 import { explainsFollowUp, ownCheckFor } from './same-cause.ts';
+import { isLoss, severityOf } from './severity.ts';
 
 export interface Failure {
   /** The requirement, or what the broker does in place of a response. */
@@ -325,22 +326,6 @@ function triggerOfAccepted(check: CheckResult): Trigger {
   return check.difference?.errors?.some((name) => fencingErrors.test(name)) ? 'fault' : 'invalid';
 }
 
-const tiers = { ordinary: 1, 'node-loss': 1, fault: 2, invalid: 3, undecided: 4, harmless: 5 } as const;
-
-type Rated = Pick<Failure, 'trigger' | 'consequence' | 'followUpOf'>;
-
-/** Whether a correct application loses acknowledged records. */
-export const isLoss = ({ trigger, consequence, followUpOf }: Rated): boolean =>
-  consequence === 'lost' && trigger !== 'invalid' && followUpOf === undefined;
-
-/** Whether a correct application can miss records or get wrong ones, with or without a fault. */
-export const isWrongData = (failure: Rated & Pick<Failure, 'requirement'>): boolean =>
-  failure.trigger !== 'invalid' &&
-  failure.followUpOf === undefined &&
-  (failure.consequence === 'lost' ||
-    failure.consequence === 'records' ||
-    (isAboutData(failure.consequence) && ofAcknowledgedData.some((id) => id === failure.requirement)));
-
 /**
  * Whether acknowledged data is lost, unreadable or replaced, or is served wrongly after the loss of a node.
  */
@@ -352,19 +337,5 @@ export function harmsAcknowledged(failure: Failure): boolean {
   const isOfData = ofAcknowledgedData.some((id) => id === requirement || alsoViolates.includes(id));
   return (
     isOfData || (isAfterFault === true && requirements[requirement as RequirementId]?.trigger === 'node-loss')
-  );
-}
-
-/**
- * Ranks a failure. Lower is worse: lost records, then by trigger and consequence, and last what harms no
- * application.
- */
-export function severityOf(rated: Rated): number {
-  const { trigger, consequence } = rated;
-  if (isLoss(rated)) return tiers[trigger];
-  if (consequence === undefined) return tiers.undecided * consequences.length;
-  return (
-    tiers[isHarmless(consequence) ? 'harmless' : trigger] * consequences.length +
-    consequences.indexOf(consequence)
   );
 }

@@ -8,9 +8,9 @@ import type { FeatureResult } from '../judging/verdict/assessment.ts';
 import { coreMechanisms } from '../judging/verdict/core-faults.ts';
 import { harmless } from '../wire/harmless.ts';
 import { assessmentOfReport } from './derived-facts.ts';
+import { hasEvidence, passedFaultsText, resultText } from './feature-text.ts';
 import { counted, someOf } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
-import { hasEvidence, passedFaultsText, resultText } from './verdict-words.ts';
 
 const isCore = ({ feature }: FeatureResult): boolean => !!feature && coreMechanisms.includes(feature.id);
 
@@ -63,9 +63,11 @@ function faultsText(result: FeatureResult): string {
   const isUntested = !isSelected || (state === 'not tested' && !isLeftOut);
   if (faults.length === 0 || isAbsent || (isUntested && !passedFaultsText(result))) return '';
 
-  const played = faults.filter((fault) => fault.state !== 'not run' && fault.state !== 'skipped');
-  const names = played.map((fault) => (fault.state === 'passed' ? fault.name : `${fault.name} (not passed)`));
-  if (played.length > 0) return `faults: ${names.join(', ')}`;
+  const injected = faults.filter((fault) => fault.state !== 'not run' && fault.state !== 'skipped');
+  const names = injected.map((fault) =>
+    fault.state === 'passed' ? fault.name : `${fault.name} (not passed)`,
+  );
+  if (injected.length > 0) return `faults: ${names.join(', ')}`;
 
   const open = faults.filter((fault) => fault.state === 'not run');
   if (!open[0]) return `faults skipped: ${faults.at(-1)!.reason}`;

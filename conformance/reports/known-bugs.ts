@@ -14,7 +14,7 @@ export const knownBugsIn = (results: readonly CaseResult[]): KnownBug[] => [
     results
       .filter(({ knownFault }) => knownFault)
       .flatMap(bugsShownBy)
-      .map((fault) => [fault.id, fault]),
+      .map((bug) => [bug.id, bug]),
   ).values(),
 ];
 

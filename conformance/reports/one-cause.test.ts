@@ -11,11 +11,11 @@ import { linesOf } from './entry-text.ts';
 const differs = (req, actual, expected, meaning?, more?) =>
   checked((check) => check(req, actual, 'x', meaning).equals(expected), more);
 const accepts = (req) => differs(req, 0, 2, 'error');
-const findings = (...cases) => entriesOf({ cases });
-const namesOf = (...cases) => findings(...cases).map(({ name }) => name);
+const entriesFor = (...cases) => entriesOf({ cases });
+const namesOf = (...cases) => entriesFor(...cases).map(({ name }) => name);
 const lines = (...cases) =>
   Object.fromEntries(
-    Object.values(linesOf(findings(...cases)[0]))
+    Object.values(linesOf(entriesFor(...cases)[0]))
       .flat()
       .map(({ label, text }) => [label, text]),
   );
@@ -24,7 +24,7 @@ const ordinary = differs('LOF-003', -1n, 2n, {}, { id: 'a/plain' });
 test('what also fails without a fault is shown without it, unless the fault makes it worse', () => {
   const afterFault = (consequence) => differs('LOF-003', 1, 2, { consequence, trigger: 'node-loss' });
   const shown = ['offset', 'records', 'lost'].map(
-    (each) => findings(afterFault(each), ordinary)[0].cases[0].id,
+    (each) => entriesFor(afterFault(each), ordinary)[0].cases[0].id,
   );
   expect(shown).toEqual(['a/plain', 'a/b', 'a/b']);
 });
@@ -38,7 +38,7 @@ test('a damaged batch that is accepted comes before an epoch that is not checked
 test('an equal error code joins no failures, and is not their title', () => {
   const exchange = { api: 'Heartbeat', version: 4, error: 'UNKNOWN_MEMBER_ID' };
   const refused = (req, name) => checked((check) => check(req, 25, 'x').isError(name), { exchange });
-  const entries = findings(refused('GRP-017', 'NONE'), refused('GRP-012', 'FENCED_INSTANCE_ID'));
+  const entries = entriesFor(refused('GRP-017', 'NONE'), refused('GRP-012', 'FENCED_INSTANCE_ID'));
   expect(entries.map(({ title }) => title)).toEqual(
     ['GRP-017', 'GRP-012'].map((id) => requirements[id].title),
   );
@@ -50,7 +50,7 @@ test('a request that fails only after a fault has another entry than one that ne
       { kind: 'unexpected', diagnosis: 'closed', message: 'x' },
       { isAfterFault, checks: ['PIPE-011'], exchange: { api: 'Fetch', version: 4 } },
     );
-  expect(findings(closed(true), closed(false)).map(({ title }) => title.endsWith('after a fault'))).toEqual(
+  expect(entriesFor(closed(true), closed(false)).map(({ title }) => title.endsWith('after a fault'))).toEqual(
     expect.arrayContaining([true, false]),
   );
 });
@@ -60,7 +60,7 @@ test('a later failure of a test has its own entry, which names the earlier one',
     for (const req of ['LOF-003', 'LOF-005']) check(req, -1n, 'x').equals(2n);
   });
   expect(both.checks.map(({ followUpOf }) => followUpOf)).toEqual([undefined, 'LOF-003']);
-  expect(findings(both)).toMatchObject([{ name: 'LOF-003' }, { name: 'LOF-005', comesAfter: 'LOF-003' }]);
+  expect(entriesFor(both)).toMatchObject([{ name: 'LOF-003' }, { name: 'LOF-005', comesAfter: 'LOF-003' }]);
 });
 
 test.each([
@@ -81,14 +81,18 @@ test.each([
     checks: [...own.checks, ...asDataChecks(aborted.checks)],
     evidence: [evidenceOf(req, place), evidenceOf('ACK-005', ['t', 1])],
   };
-  expect(findings(result)).toHaveLength(entries);
+  expect(entriesFor(result)).toHaveLength(entries);
 });
 
 test('only wrong data comes before an entry that ends cases before their faults', () => {
   const wait = { kind: 'unexpected', diagnosis: 'timed-out', message: 'x', requirement: 'GUA-064' };
   const blocked = ['a', 'b', 'c'].map((name) => ended(wait, { id: `a/${name}`, checks: ['GUA-016'] }));
   const others = [differs('TXN-004', ['x'], [], 'records'), differs('GUA-014', 0, 1, 'lost-records')];
-  expect(findings(...others, ...blocked).map(({ name }) => name)).toEqual(['GUA-014', 'TXN-004', 'GUA-064']);
+  expect(entriesFor(...others, ...blocked).map(({ name }) => name)).toEqual([
+    'GUA-014',
+    'TXN-004',
+    'GUA-064',
+  ]);
 });
 
 test('a follow-up is named only if its requirement has no entry of its own', () => {
@@ -97,8 +101,8 @@ test('a follow-up is named only if its requirement has no entry of its own', () 
   });
   const alone = differs('CMP-006', [1], [], 'lost-records');
 
-  expect(findings(both).map(({ followers }) => followers)).toEqual([['CMP-006']]);
-  expect(findings(both, alone).map(({ followers }) => followers)).toEqual([[], []]);
+  expect(entriesFor(both).map(({ followers }) => followers)).toEqual([['CMP-006']]);
+  expect(entriesFor(both, alone).map(({ followers }) => followers)).toEqual([[], []]);
 });
 
 test('unreadable records keep their entry beside replaced ones, in one test or in two', () => {
@@ -115,7 +119,7 @@ test('unreadable records keep their entry beside replaced ones, in one test or i
     [ofChecker('replaced', 'unreadable')],
     [ofChecker('replaced'), ofChecker('unreadable')],
   ])
-    expect(findings(...cases)).toMatchObject([
+    expect(entriesFor(...cases)).toMatchObject([
       { requirement: 'ACK-002', found: expect.stringContaining('replaced') },
       { requirement: 'ACK-002', found: expect.stringContaining('unreadable') },
     ]);
@@ -135,8 +139,8 @@ test.each([
   const read = differs('ACK-002', 0, 1, { key, consequence: 'lost' }, { exchange });
   const ofChecker = { ...read, checks: asDataChecks(read.checks) };
 
-  expect(findings(noFailover, ofChecker).map(({ name }) => name)).toEqual(names);
-  expect(findings(ordinary, noFailover, ofChecker)[0].harmsAcknowledged).toBe(true);
+  expect(entriesFor(noFailover, ofChecker).map(({ name }) => name)).toEqual(names);
+  expect(entriesFor(ordinary, noFailover, ofChecker)[0].harmsAcknowledged).toBe(true);
 });
 
 test('a panic of a background task comes first, under its own words', () => {
@@ -148,7 +152,7 @@ test('a panic of a background task comes first, under its own words', () => {
   };
   const crash = ended({ kind: 'gone', how: 'crash', message: 'DescribeGroups was not answered' });
   const raced = { ...crash, ending: { ...crash.ending, isRace: true }, evidence: [{ account }] };
-  expect(findings(ordinary, raced)[0].title).toBe(panic);
+  expect(entriesFor(ordinary, raced)[0].title).toBe(panic);
 });
 
 test('a crash is headed by the first exit, and not by one that follows from it', () => {
@@ -161,7 +165,7 @@ test('a crash is headed by the first exit, and not by one that follows from it',
     ...ended({ kind: 'gone', how: 'crash', message: 'x' }),
     evidence: [{ account: { reqs: [], about: 'the cluster', lines } }],
   }));
-  expect(findings(...crashes).map(({ title }) => title)).toEqual(['FATAL no such partition']);
+  expect(entriesFor(...crashes).map(({ title }) => title)).toEqual(['FATAL no such partition']);
 });
 
 test('an entry shows the timeline of its own check, if another partition has a milder failure', () => {
@@ -171,14 +175,14 @@ test('an entry shows the timeline of its own check, if another partition has a m
     const account = { reqs: ['ACK-002'], harms: [`ACK-002 ${consequence}`], about: consequence, lines };
     return { ...part, checks: asDataChecks(part.checks), evidence: [{ path: consequence, account }] };
   });
-  expect(findings(joinedRestart(parts))).toMatchObject([
+  expect(entriesFor(joinedRestart(parts))).toMatchObject([
     { found: expect.stringContaining('lost'), timeline: { about: 'lost' } },
   ]);
 });
 
 test('each entry names the result that shows it', () => {
   const at = (situation, req) => ({ ...differs(req, 1, 2), axes: { situation } });
-  const entries = findings(at('killed', 'LOF-003'), at('paused', 'GRP-007'));
+  const entries = entriesFor(at('killed', 'LOF-003'), at('paused', 'GRP-007'));
   expect(Object.fromEntries(entries.map(({ name, cases }) => [name, cases[0].axes.situation]))).toEqual({
     'LOF-003': 'killed',
     'GRP-007': 'paused',
@@ -200,7 +204,7 @@ test('a failure that the baseline lists comes last, and absorbs no new one', () 
     { failures: [{ requirement: 'FET-010', reason: 'known' }] },
     { ...accepts('FET-010'), whyUnread: 'no leader' },
   );
-  expect(findings(listed, accepts('LOF-011')).map(({ name }) => name)).toEqual(['LOF-011', 'FET-010']);
+  expect(entriesFor(listed, accepts('LOF-011')).map(({ name }) => name)).toEqual(['LOF-011', 'FET-010']);
 });
 
 test('an API that is absent on purpose comes after new failures', () => {

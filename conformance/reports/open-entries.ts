@@ -32,13 +32,13 @@ export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all'
   const isSettled = later ? settledBy(later, report, settling === 'all') : () => false;
   const closing: readonly ClientCell['state'][] =
     settling === 'all' ? ['works', 'breaks', 'not offered'] : ['works'];
-  const isPlayed = (cell: ClientCell): boolean =>
+  const hasRunAgain = (cell: ClientCell): boolean =>
     (later?.summary.clients ?? []).some((each) => isSameCell(cell, each) && closing.includes(each.state));
   const cases = report.cases
     .filter((each) => !failsAsExpected(each) && failuresOf(each).some((failure) => !isSettled(failure, each)))
     .map((each) => ({ ...each, evidence: each.evidence.filter(({ account }) => account) }));
   const clients = (report.summary.clients ?? []).filter(
-    (cell) => cell.state === 'breaks' && !cell.case && !isPlayed(cell),
+    (cell) => cell.state === 'breaks' && !cell.case && !hasRunAgain(cell),
   );
   const summary = { ...report.summary, requirements: [], clients };
   return cases.length + clients.length > 0 ? [{ ...report, cases, summary }] : [];

@@ -1,8 +1,8 @@
 /** Goal: a run says by time how far it is, and counts only failures as failed. Method: a fake clock. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { checked } from '../runner/testing/made-results.ts';
+import { Progress } from './progress.ts';
 import { Tally } from './tally.ts';
-import { Progress } from './terminal.ts';
 
 afterEach(() => void vi.useRealTimers());
 

@@ -20,8 +20,7 @@ export function recheckText(results: readonly CaseResult[], left: ReadonlyMap<st
         `  ${caseName(caseId, axes)}: ${verdictBefore} before, ${verdict} now`,
     );
   const more = changed.length > shownChanges ? [`  … and ${changed.length - shownChanges} more`] : [];
-  const reasons = new Map<string, string[]>();
-  for (const [name, reason] of left) reasons.set(reason, [...(reasons.get(reason) ?? []), name]);
+  const reasons = Map.groupBy(left.keys(), (name) => left.get(name)!);
   const notJudged = [...reasons].map(([reason, names]) => {
     const rest = names.length > shownCases ? ` and ${names.length - shownCases} more` : '';
     return `  ${reason}: ${names.slice(0, shownCases).join(', ')}${rest}`;

@@ -29,10 +29,10 @@ const isSameExchange = ({ exchange: one }: CheckResult, { exchange: other }: Che
  * Finds the failed check of the case itself that shows what the checker of acknowledged data has found. Each
  * has its verdict, and reports show them as one failure.
  */
-export const ownCheckFor = (entry: CheckResult, result: CaseResult): CheckResult | undefined =>
-  isOfChecker(entry)
+export const ownCheckFor = (ofChecker: CheckResult, result: CaseResult): CheckResult | undefined =>
+  isOfChecker(ofChecker)
     ? result.checks.find(
-        (own) => !isOfChecker(own) && !own.followUpOf && showsWrongData(own) && shows(own, entry, result),
+        (own) => !isOfChecker(own) && !own.followUpOf && showsWrongData(own) && shows(own, ofChecker, result),
       )
     : undefined;
 
@@ -40,18 +40,18 @@ export const ownCheckFor = (entry: CheckResult, result: CaseResult): CheckResult
  * Whether a check of the case is at least as severe as an entry of the checker, and has seen the same
  * response or contradiction, or a loss in the same partition or group.
  */
-function shows(own: CheckResult, entry: CheckResult, result: CaseResult): boolean {
-  if (isAnswerKey(entry.key)) return own.req === entry.req;
+function shows(own: CheckResult, ofChecker: CheckResult, result: CaseResult): boolean {
+  if (isAnswerKey(ofChecker.key)) return own.req === ofChecker.req;
   // A lost topic explains what the case has seen.
-  if (entry.key === 'topic' || entry.key === 'disputed') return false;
-  if (rankOf(own) > rankOf(entry)) return false;
-  if (isSameExchange(own, entry)) return true;
+  if (ofChecker.key === 'topic' || ofChecker.key === 'disputed') return false;
+  if (rankOf(own) > rankOf(ofChecker)) return false;
+  if (isSameExchange(own, ofChecker)) return true;
 
-  const [one, other] = [own, entry].map((check) =>
+  const [one, other] = [own, ofChecker].map((check) =>
     accountOf(result, check.req, undefined, consequenceOfCheck(check)),
   );
   // Published results and those of early releases have no timelines.
-  if (other === undefined) return own.consequence === entry.consequence || own.consequence === 'lost';
+  if (other === undefined) return own.consequence === ofChecker.consequence || own.consequence === 'lost';
   if (one?.about !== other.about) return false;
   const [oneMs, otherMs] = [one, other].map(
     ({ lines }) => lines.find(({ mark }) => mark === 'contradiction')?.atMs,

@@ -104,12 +104,12 @@ function coreFaultLines({ coreFaults }: Assessment, { header, summary }: Report)
 
 /** Counts the rounds of faults that were completed. A result has only those of the attempt that it shows. */
 function roundsText(cases: readonly CaseResult[]): string | undefined {
-  const played = cases.filter(({ isDrawn, vacuity }) => isDrawn && vacuity.got.rounds);
-  const count = played.reduce((sum, { vacuity }) => sum + vacuity.got.rounds!, 0);
+  const withRounds = cases.filter(({ isDrawn, vacuity }) => isDrawn && vacuity.got.rounds);
+  const count = withRounds.reduce((sum, { vacuity }) => sum + vacuity.got.rounds!, 0);
   if (count === 0) return undefined;
 
-  const hasOthers = played.flatMap(attemptsOf).some(({ firstRound }) => firstRound !== undefined);
-  const isTooShort = count === 1 && played[0]!.verdict === 'pass';
+  const hasOthers = withRounds.flatMap(attemptsOf).some(({ firstRound }) => firstRound !== undefined);
+  const isTooShort = count === 1 && withRounds[0]!.verdict === 'pass';
   const remark = isTooShort ? ', although most bugs need several in a row' : '';
   return `random faults under load: ${hasOthers ? 'at least ' : ''}${count}${remark}`;
 }

@@ -114,13 +114,7 @@ export class Tally {
 
   /** Returns the counters of a case, and creates them on first use. */
   #countOf(caseId: string): Count {
-    const count = this.#cases.get(caseId) ?? {
-      ms: 0,
-      planned: 0,
-      done: 0,
-    };
-    this.#cases.set(caseId, count);
-    return count;
+    return this.#cases.getOrInsert(caseId, { ms: 0, planned: 0, done: 0 });
   }
 }
 

@@ -156,8 +156,8 @@ test.each([
   { times: [75_000, 120_000, 50_000], verified: [75_000, 50_000] },
   { times: [40_000, 30_000, 5_000], verified: [40_000, 5_000] },
 ])('the default budget includes the first entry: $times', ({ times, verified }) => {
-  const findings = times.map((durationMs) => ({ sample: { result: { durationMs } } }));
-  const entries = entriesWithin(findings, defaultBudgetMs(findings));
+  const all = times.map((durationMs) => ({ sample: { result: { durationMs } } }));
+  const entries = entriesWithin(all, defaultBudgetMs(all));
   expect(entries.map(({ sample }) => sample.result.durationMs)).toEqual(verified);
 });
 

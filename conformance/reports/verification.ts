@@ -27,9 +27,10 @@ import { replacedCases } from '../runner/replaced-cases.ts';
 import { accountLines } from './account-text.ts';
 import type { EntrySource } from './entries.ts';
 import type { Entry } from './entry.ts';
-import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
+import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import { idOfFailure } from './listed-failures.ts';
 import { someOf } from './phrases.ts';
+import { isLoss } from './severity.ts';
 
 /** What a verifying run says about one requirement, outcome or client of an entry. */
 export interface Part {

@@ -19,7 +19,7 @@ import { type FormatName, formats } from '../../conformance/reports/formats/form
 import { documentOf, md } from '../../conformance/reports/formats/markdown-text.ts';
 import { testRowsOf } from '../../conformance/reports/formats/test-rows.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import type { Tree, Value } from '../../conformance/wire/tree.ts';
 import { allProfiles } from '../support/sim-run.ts';
 

@@ -13,7 +13,8 @@ import { parseArgs } from 'node:util';
 import { continuedRun, settledVerdicts } from '../../cli/run/continued-run.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { clientVerdictsPath } from '../../conformance/reports/traceability/collect.ts';
 import { currentCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import {

@@ -19,8 +19,8 @@ import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts
 import { withNumbers, withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
 import { statesOfLines } from '../../conformance/reports/traceability/case-line.ts';
 import { committedVerdicts } from '../../conformance/reports/traceability/verdict-file.ts';
 import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';

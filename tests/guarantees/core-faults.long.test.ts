@@ -13,7 +13,7 @@ import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import lostControllers from '../../conformance/suites/guarantees/lost-controllers.case.ts';
 import links from '../../conformance/suites/situations/links.case.ts';
 import { NONE, TOPIC_ALREADY_EXISTS } from '../../spec/protocol/generated/error-codes.ts';

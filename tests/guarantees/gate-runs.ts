@@ -10,7 +10,7 @@ import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { brokerWith, type SwitchableBug } from './switchable-bugs.ts';
 

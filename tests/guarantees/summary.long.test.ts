@@ -22,7 +22,7 @@ import { changed } from '../../conformance/reports/baseline/changed-baseline.ts'
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { headlineOf } from '../../conformance/reports/headline.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims } from '../support/equal-nodes.ts';

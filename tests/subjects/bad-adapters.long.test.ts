@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-adapters-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -11,7 +11,8 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { type Ended, end, endAll, type Running, start, startReference } from '../support/children.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-subjects-'));

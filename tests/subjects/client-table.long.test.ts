@@ -14,7 +14,7 @@ import { entriesOf } from '../../conformance/reports/entries.ts';
 import { renderMarkdown } from '../../conformance/reports/formats/markdown.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import { merged } from '../../conformance/reports/merge/merge.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';

@@ -13,7 +13,7 @@ import {
   isErrorOrOutage,
 } from '../../conformance/other-subjects/client-cases/fuzz/fault-table.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';

@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { imageFiles, imageReleases, images } from '../../conformance/inspect/archive.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-directory-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -11,7 +11,8 @@ import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
 import type { Control } from '../../adapters/launch/launch-options.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-exec-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -19,8 +19,8 @@ import { featureLine, featureTable } from '../../conformance/reports/feature-tab
 import { renderMarkdown } from '../../conformance/reports/formats/markdown.ts';
 import { renderStatement } from '../../conformance/reports/formats/markdown-statement.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { countsOf, statementOf } from '../../conformance/reports/statement.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { featureOf } from '../../spec/features/index.ts';

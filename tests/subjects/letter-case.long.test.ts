@@ -11,7 +11,7 @@ import { ignoresLetterCase } from '../../adapters/common/letter-case.ts';
 import { ownCommand } from '../../adapters/common/own-command.ts';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { nodeDisk } from '../../reference/hosts/node/ports/node-disk.ts';
 import { at, logConfig, openLog, startManager } from '../../reference/testing/disk-log.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import { startCluster } from '../../index.ts';
 

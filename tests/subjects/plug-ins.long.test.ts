@@ -11,7 +11,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
 import { exitCodeOfError, sentenceOf } from '../../cli/exit.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { endAll, start, startReference } from '../support/children.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-plug-ins-'));

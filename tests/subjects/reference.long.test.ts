@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { refusalOf } from '../../conformance/runner/case-needs.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { allProfiles, everyNth, isInSample, isThorough, limits, seed } from '../support/sim-run.ts';

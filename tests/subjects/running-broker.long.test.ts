@@ -15,7 +15,7 @@ import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { advertisedVersions } from '../../spec/protocol/api-keys.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-running-'));

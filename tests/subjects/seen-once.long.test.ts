@@ -11,7 +11,7 @@ import { referenceProcessAdapter } from '../../adapters/reference/reference-proc
 import { readReport } from '../../cli/io/read-report.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { withFaults } from '../support/faulty-broker.ts';

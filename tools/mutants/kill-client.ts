@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
 import type { Mutant } from '../../conformance/mutants/source/format.ts';
-import { Progress } from '../../conformance/reports/terminal.ts';
+import { Progress } from '../../conformance/reports/progress.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';
 import { lineOf } from '../../tests/support/sim-run.ts';
 import type { Kill } from './kill-result.ts';

@@ -114,10 +114,10 @@ test.each([
   ['a skipped record', ['GUA-014'], (s) => s.serves(2, 't', 1, 'b')],
   ['a high watermark that lags', [], (s) => [s.serves(2, 't', 0), s.acknowledges(2, 't', 1, 'b')]],
   ['an offset that a lost record explains', [], (s) => [s.lists(2, 't', 0), s.acknowledges(2, 't', 0, 'b')]],
-])('%s violates %j', async (_, violated, play) => {
+])('%s violates %j', async (_, violated, run) => {
   const script = begun();
   await script.kills(1);
-  play(script);
+  run(script);
   script.commits(2, 8);
   expect(violatedIn(script)).toEqual(violated);
 });
@@ -155,10 +155,10 @@ test.each([
   ['the node stays in the ISR', false, (s) => s.leads(2, '__consumer_offsets', 0, [1, 2, 3])],
   ['the offsets topic has no leader', false, (s) => s.leads(-1, '__consumer_offsets', 1, [], 2)],
   ['no node takes over', false, () => undefined],
-])('if %s, a commit must survive a power loss: %s', async (_, isRequired, play) => {
+])('if %s, a commit must survive a power loss: %s', async (_, isRequired, run) => {
   const script = begun();
   await script.kills(1, { powerLoss: 'cut' });
-  play(script);
+  run(script);
   await script.call('node.start', { node: 1 });
   expect([dataOf(script).groups.length > 0, dataOf(script).hasExcusedCommits()]).toEqual([
     isRequired,

@@ -6,7 +6,6 @@
  */
 
 import type { Observation } from '../../driver/checks/expectations.ts';
-import { entryOf } from '../../driver/map-entries.ts';
 import type { AcknowledgedData, Violation } from './acknowledged-data.ts';
 import type { CaseData } from './case-data.ts';
 import { reachedLimitIn } from './reached-limit.ts';
@@ -89,7 +88,7 @@ export function dataVerdict({
   for (const violation of acknowledged.violations) {
     const lastFault = lastFaultBefore(violation, journal.calls);
     const kind = `${violation.violates} ${violation.isLoss && lastFault}`;
-    entryOf(byKind, kind, () => ({ ...observationOf(violation), lastFault }));
+    byKind.getOrInsertComputed(kind, () => ({ ...observationOf(violation), lastFault }));
   }
   const answers = acknowledged.answers?.() ?? [];
   const failed = [...byKind.values(), ...answers.filter(({ passed }) => !passed)];

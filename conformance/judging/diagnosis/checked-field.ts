@@ -87,8 +87,7 @@ const fieldsOf = (frame: TranscriptFrame | undefined): TraceNode[] =>
 const decoded = new WeakMap<TranscriptFrame, TraceNode[]>();
 
 export function allFieldsOf(frame: TranscriptFrame): TraceNode[] {
-  if (!decoded.has(frame)) decoded.set(frame, withChildren(traceFrame(frame)?.nodes ?? []));
-  return decoded.get(frame)!;
+  return decoded.getOrInsertComputed(frame, () => withChildren(traceFrame(frame)?.nodes ?? []));
 }
 
 const withChildren = (nodes: readonly TraceNode[]): TraceNode[] =>

@@ -145,11 +145,6 @@ export class HistoryChecker {
   }
 
   #partition(name: string): PartitionRecords {
-    let partition = this.#partitions.get(name);
-    if (partition === undefined) {
-      partition = new PartitionRecords(name, this.#report);
-      this.#partitions.set(name, partition);
-    }
-    return partition;
+    return this.#partitions.getOrInsertComputed(name, () => new PartitionRecords(name, this.#report));
   }
 }

@@ -26,8 +26,7 @@ export class Groups {
   owned(own: Own, line: number): void {
     const { group, generation, process } = own;
     const key = `${group} ${generation} ${placeOf(own)}`;
-    const owner = this.#owners.get(key) ?? process;
-    this.#owners.set(key, owner);
+    const owner = this.#owners.getOrInsert(key, process);
     if (owner !== process)
       this.#report(
         'two-owners',
@@ -39,8 +38,7 @@ export class Groups {
   commit(commit: Commit, line: number): void {
     const { group, process, offset, result } = commit;
     const key = `${group} ${placeOf(commit)}`;
-    const known: Commits = this.#commits.get(key) ?? { process, unknown: new Set(), isShared: false };
-    this.#commits.set(key, known);
+    const known = this.#commits.getOrInsert(key, { process, unknown: new Set(), isShared: false });
     known.isShared ||= known.process !== process;
 
     if (result === 'unknown') known.unknown.add(offset);

@@ -24,7 +24,7 @@ interface KnownRecord {
 }
 
 /** Offsets that a process has read past. */
-interface Gap extends OffsetRange {
+interface PassedRange extends OffsetRange {
   readonly line: number;
 }
 
@@ -37,7 +37,7 @@ export class PartitionRecords {
   readonly #report: Report;
   readonly #byValue = new Map<string, KnownRecord>();
   readonly #byOffset = new Map<number, KnownRecord>();
-  readonly #gaps = { read_committed: [] as Gap[], read_uncommitted: [] as Gap[] };
+  readonly #passed = { read_committed: [] as PassedRange[], read_uncommitted: [] as PassedRange[] };
   readonly #covered: OffsetRange[] = [];
   readonly #sendsByProcess = new Map<string, Acknowledged[]>();
   /** The values at several offsets. Whether that is allowed depends on a send that may complete later. */
@@ -58,9 +58,7 @@ export class PartitionRecords {
       if (isDurable(send) && send.offset !== undefined) this.#isAt(known, send.offset + at, line);
     });
     if (send.result !== 'ok') return;
-    const sends = this.#sendsByProcess.get(send.process) ?? [];
-    this.#sendsByProcess.set(send.process, sends);
-    sends.push({ send, line });
+    this.#sendsByProcess.getOrInsert(send.process, []).push({ send, line });
   }
 
   read({ records, isolation = 'read_uncommitted' }: Poll, { covered, passed }: Progress, line: number): void {
@@ -70,7 +68,7 @@ export class PartitionRecords {
       if (isolation === 'read_committed') known.committedReadLine ||= line;
       this.#isAt(known, offset, line);
     }
-    for (const { from, to } of passed) this.#gaps[isolation].push({ from, to, line });
+    for (const { from, to } of passed) this.#passed[isolation].push({ from, to, line });
     if (covered !== undefined) this.#covered.push(covered);
     if (covered?.to === Number.POSITIVE_INFINITY) this.#finalLine = line;
   }
@@ -97,7 +95,7 @@ export class PartitionRecords {
     const sorted = [...this.#byOffset.keys()].sort((one, other) => one - other);
     const missing = new Set<number>();
     for (const isolation of ['read_uncommitted', 'read_committed'] as const)
-      this.#checkGaps(sorted, isolation, missing, endOf);
+      this.#checkPassed(sorted, isolation, missing, endOf);
   }
 
   /** Whether a process has read the partition to its end after all faults. */
@@ -125,20 +123,15 @@ export class PartitionRecords {
   }
 
   #of(value: string): KnownRecord {
-    let known = this.#byValue.get(value);
-    if (known === undefined) {
-      known = {
-        value,
-        offset: undefined,
-        send: undefined,
-        readLine: 0,
-        committedReadLine: 0,
-        sendLine: 0,
-        isMissing: false,
-      };
-      this.#byValue.set(value, known);
-    }
-    return known;
+    return this.#byValue.getOrInsertComputed(value, () => ({
+      value,
+      offset: undefined,
+      send: undefined,
+      readLine: 0,
+      committedReadLine: 0,
+      sendLine: 0,
+      isMissing: false,
+    }));
   }
 
   #isAt(known: KnownRecord, offset: number, line: number): void {
@@ -196,15 +189,15 @@ export class PartitionRecords {
       );
   }
 
-  /** Goes through gaps and offsets side by side, so that each record is looked at once. */
-  #checkGaps(
+  /** Goes through passed and offsets side by side, so that each record is looked at once. */
+  #checkPassed(
     sorted: readonly number[],
     isolation: 'read_committed' | 'read_uncommitted',
     missing: Set<number>,
     endOf: EndOf,
   ): void {
     let at = 0;
-    for (const { from, to, line } of this.#gaps[isolation].sort((one, other) => one.from - other.from)) {
+    for (const { from, to, line } of this.#passed[isolation].sort((one, other) => one.from - other.from)) {
       while (at < sorted.length && sorted[at]! < from) at++;
       for (; at < sorted.length && sorted[at]! < to; at++) {
         const offset = sorted[at]!;

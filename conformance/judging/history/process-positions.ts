@@ -57,12 +57,7 @@ export class ProcessPositions {
 
   #of(operation: Poll | Seek): Position {
     const key = `${operation.process} ${placeOf(operation)}`;
-    let position = this.#read.get(key);
-    if (position === undefined) {
-      position = { next: undefined, leaderEpoch: -1, highWatermark: 0 };
-      this.#read.set(key, position);
-    }
-    return position;
+    return this.#read.getOrInsert(key, { next: undefined, leaderEpoch: -1, highWatermark: 0 });
   }
 
   #checkWatermarks(poll: Poll, position: Position, line: number): void {

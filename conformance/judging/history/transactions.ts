@@ -49,9 +49,7 @@ export class Transactions {
     }
     if (!this.#firstReads.has(writer)) this.#firstReads.set(writer, read);
     if (reader === undefined) return;
-    const sources = this.#sources.get(reader) ?? new Map<string, number>();
-    this.#sources.set(reader, sources);
-    if (!sources.has(writer)) sources.set(writer, line);
+    this.#sources.getOrInsert(reader, new Map()).getOrInsert(writer, line);
   }
 
   end(): void {
@@ -75,10 +73,7 @@ export class Transactions {
     const open = new Map<string, number>();
     for (const [reader, sources] of this.#sources) {
       open.set(reader, sources.size);
-      for (const writer of sources.keys()) {
-        if (!readers.has(writer)) readers.set(writer, []);
-        readers.get(writer)!.push(reader);
-      }
+      for (const writer of sources.keys()) readers.getOrInsert(writer, []).push(reader);
     }
     const done = [...readers.keys()].filter((writer) => !open.has(writer));
     for (let writer = done.pop(); writer !== undefined; writer = done.pop())

@@ -6,9 +6,9 @@
  */
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import { byTime, condensed, type EventKind, type TimelineEvent } from '../acknowledged/state/events.ts';
-import type { FaultEvent } from '../acknowledged/state/faults.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { Facts } from './facts.ts';
+import type { FaultEvent } from './fault-events.ts';
 import type { Focus } from './focus.ts';
 
 export type Mark = 'contradicted' | 'contradiction' | 'noticed';

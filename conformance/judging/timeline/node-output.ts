@@ -16,9 +16,9 @@ import {
 } from '../../driver/subject/subject.ts';
 import { asText } from '../../wire/harmless.ts';
 import { byTime, type TimelineEvent } from '../acknowledged/state/events.ts';
-import type { FaultEvent } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { type AccountLine, type MarkedEvent, secondsText } from './account.ts';
+import type { FaultEvent } from './fault-events.ts';
 
 /** A process that has closed its port may take so long to print why, and to end. */
 const [exitMs, exitPollMs] = [5_000, 100];

@@ -4,7 +4,8 @@
  * Units   milliseconds since the case began.
  */
 import type { ControlCall } from '../acknowledged/state/cluster-watch.ts';
-import { type FaultEvent, faultEvents, lastingFaults } from '../acknowledged/state/faults.ts';
+import { lastingFaults } from '../acknowledged/state/faults.ts';
+import { type FaultEvent, faultEvents } from './fault-events.ts';
 
 type Node = FaultEvent['node'];
 

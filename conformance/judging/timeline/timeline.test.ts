@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { keepSecret } from '../../driver/security/secrets.ts';
 import { ScriptedCluster } from '../acknowledged/scripted-cluster.ts';
-import { faultEvents } from '../acknowledged/state/faults.ts';
 import { accountText } from './account.ts';
+import { faultEvents } from './fault-events.ts';
 import type { Suspicion } from './focus.ts';
 import { exitEvents, outputText } from './node-output.ts';
 import { timelineOf } from './timeline.ts';
@@ -157,10 +157,10 @@ test.each<[string, boolean, (script: Script) => unknown]>([
     (s) => [s.exchange(1, 'DeleteTopics', { topics: [{ name: 't' }] }, {}), s.serves(2, 't', 0)],
   ],
   ['a huge high watermark', false, (s) => s.serves(2, 't', 2 ** 53)],
-])('%s contradicts an acknowledgement: %s', (_, isContradiction, play) => {
+])('%s contradicts an acknowledgement: %s', (_, isContradiction, run) => {
   const script = new Script();
   script.acknowledges(1, 't', 0, 'a');
-  play(script);
+  run(script);
   expect(script.account().join().includes('first contradiction')).toBe(isContradiction);
 });
 

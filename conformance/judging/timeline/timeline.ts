@@ -10,7 +10,6 @@ import type { Session } from '../../driver/subject/session.ts';
 import type { NodeOutput } from '../../driver/subject/subject.ts';
 import { conditionsOf } from '../acknowledged/acknowledged-data.ts';
 import type { TimelineEvent } from '../acknowledged/state/events.ts';
-import { type FaultEvent, faultEvents } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import {
@@ -22,6 +21,7 @@ import {
   markedEvents,
 } from './account.ts';
 import { type Facts, factNames, factsOf, type Recorded } from './facts.ts';
+import { type FaultEvent, faultEvents } from './fault-events.ts';
 import { type Focus, focusOf, type Suspicion } from './focus.ts';
 import { exitEvents, outputsOf, outputText, printedErrors } from './node-output.ts';
 import { NodeStates } from './node-states.ts';

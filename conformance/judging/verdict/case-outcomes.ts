@@ -6,7 +6,7 @@
 import type { Fault } from '../../../spec/requirements/faults.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { countBy } from '../../driver/count-by.ts';
-import { failedChecks, hasRequiredGap, isFollowUp } from '../attempts.ts';
+import { failedChecks, hasRequiredGap, hasVerdict, isFollowUp } from '../attempts.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { RequirementState } from '../report.ts';
 import type { CaseResult } from '../result.ts';
@@ -60,9 +60,7 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
   if (mine.some((result) => result.checks.some((check) => check.req === id && isFollowUp(check, result))))
     return 'undecided';
 
-  const ended = mine.filter(
-    (result) => ['pass', 'warn', 'fail'].includes(result.verdict) && (!result.endedEarly || result.isDrawn),
-  );
+  const ended = mine.filter((result) => hasVerdict(result) && (!result.endedEarly || result.isDrawn));
   if (has('pass', ended)) return 'covered-pass';
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
 }

@@ -152,7 +152,7 @@ function hasHeldBesideBugs(id: string, before: CaseResult | undefined, now: Case
 
 /** Names what the test has lacked of the faults and the data with which it had failed. */
 function otherConditions(id: string, before: CaseResult, now: CaseResult): string | undefined {
-  if (roundsBegun(now) < roundsBegun(before)) return 'the test played fewer rounds of faults';
+  if (roundsBegun(now) < roundsBegun(before)) return 'the test ran fewer rounds of faults';
   if (before.writers && !before.writers.some((name) => now.writers?.includes(name)))
     return 'the restart had the data of other tests';
 

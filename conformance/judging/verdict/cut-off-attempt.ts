@@ -54,7 +54,7 @@ export function resultAtCutOff(result: CaseResult, { awaited, isLate }: CutOffFa
     return withVerdict(result, 'inconclusive', { ending: { cause: 'dismissed' }, reason });
   if (rounds && isLate)
     return withVerdict(result, 'inconclusive', { ending: { cause: 'time-limit' }, reason });
-  const played = withVerdict(unended, hasWarning ? 'warn' : 'pass', { endedEarly: true });
+  const partial = withVerdict(unended, hasWarning ? 'warn' : 'pass', { endedEarly: true });
   const text = `the rest of the case, because ${reason}`;
-  return withGaps(played, [{ cause: 'time', text, requirements: reqs }]);
+  return withGaps(partial, [{ cause: 'time', text, requirements: reqs }]);
 }

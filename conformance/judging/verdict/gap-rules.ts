@@ -10,33 +10,33 @@ interface GapRule {
    */
   readonly state: 'untestable' | 'disputed';
   /** Whether a feature can conform while such a requirement is not met. */
-  readonly allowsTick: boolean;
+  readonly allowsConforming: boolean;
 }
 
 export const gapRules: Readonly<Record<GapCause, GapRule>> = {
   'not-offered': {
     meaning: 'The broker lacks an API or a setting, or ktck cannot cause a fault on it.',
     state: 'untestable',
-    allowsTick: true,
+    allowsConforming: true,
   },
   'known-bug': {
     meaning: 'The test has avoided a known bug of Apache Kafka, which the summary names.',
     state: 'untestable',
-    allowsTick: false,
+    allowsConforming: false,
   },
   time: {
     meaning: 'The time has ended.',
     state: 'untestable',
-    allowsTick: false,
+    allowsConforming: false,
   },
   'not-occurred': {
     meaning: 'The situation that the test wanted to create did not occur.',
     state: 'untestable',
-    allowsTick: false,
+    allowsConforming: false,
   },
   undecided: {
     meaning: 'The test has seen a wrong answer, and could not decide whether it is a violation.',
     state: 'disputed',
-    allowsTick: false,
+    allowsConforming: false,
   },
 };

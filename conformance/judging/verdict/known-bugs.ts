@@ -15,7 +15,7 @@ import { harmsData } from './data-rule.ts';
 
 export const knownBugs: readonly KnownBug[] = recorded;
 
-type Faults = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
+type BugFields = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
 
 /**
  * Returns the known bugs, of any release, whose signature is among the failed checks of a case. A bug is
@@ -29,9 +29,8 @@ export function bugsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'ch
     ({ req, verdict }) => verdict === 'fail' && !ofAcknowledgedData.some((id) => id === req),
   );
   return knownBugs.filter(
-    (fault) =>
-      [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
-      identifying.some((check) => causes(fault, check)),
+    (bug) =>
+      [bug.case, ...(bug.alsoIn ?? [])].includes(caseId) && identifying.some((check) => causes(bug, check)),
   );
 }
 
@@ -45,7 +44,7 @@ export function recognisedBugs(
   { caseId, verdict, checks }: Pick<CaseResult, 'caseId' | 'verdict' | 'checks'>,
   address: string,
   basis: Derivation['basis'] = 'stated',
-): Faults {
+): BugFields {
   const release = releaseAt(address);
   if (verdict !== 'fail' || release === undefined) return {};
 
@@ -56,28 +55,28 @@ export function recognisedBugs(
   const [knownFault] = shownFaults;
   if (knownFault === undefined) return {};
 
-  const isExplained = failed.every((check) => shownFaults.some((fault) => causes(fault, check)));
+  const isExplained = failed.every((check) => shownFaults.some((bug) => causes(bug, check)));
   if (!isExplained || (basis !== 'stated' && failed.some(harmsData))) return { shownFaults };
   return shownFaults.length === 1 ? { knownFault } : { knownFault, shownFaults };
 }
 
 /** Returns the known bugs that a result shows, even if it has other failures too. */
-export const bugsShownBy = ({ knownFault, shownFaults }: Faults): readonly KnownBug[] =>
+export const bugsShownBy = ({ knownFault, shownFaults }: BugFields): readonly KnownBug[] =>
   shownFaults ?? (knownFault ? [knownFault] : []);
 
 /** Finds the one of these bugs that has the signature of a failed check. */
-export const bugCausing = (check: CheckResult, faults: readonly KnownBug[]): KnownBug | undefined =>
-  faults.find((fault) => causes(fault, check));
+export const bugCausing = (check: CheckResult, bugs: readonly KnownBug[]): KnownBug | undefined =>
+  bugs.find((bug) => causes(bug, check));
 
 /** Returns the bug that explains a failed check of a result, if the whole failure of the result is known. */
-export const bugBehind = (check: CheckResult, result: Faults): KnownBug | undefined =>
+export const bugBehind = (check: CheckResult, result: BugFields): KnownBug | undefined =>
   result.knownFault && bugCausing(check, bugsShownBy(result));
 
 /** The result with the faults that explain it, which may have been recorded after the run. */
 export function withKnownBugs(result: CaseResult, address: string, basis?: Derivation['basis']): CaseResult {
-  const faults = recognisedBugs(result, address, basis);
-  if (faults.knownFault) return { ...result, ...faults };
-  return faults.shownFaults && !result.knownFault ? { ...result, ...faults } : result;
+  const bugs = recognisedBugs(result, address, basis);
+  if (bugs.knownFault) return { ...result, ...bugs };
+  return bugs.shownFaults && !result.knownFault ? { ...result, ...bugs } : result;
 }
 
 /**

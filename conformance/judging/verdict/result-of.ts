@@ -147,13 +147,13 @@ const failureKeysOf = (result: CaseResult): string[] =>
 
 /**
  * Chooses the attempt that stands for the case, and attaches the others. That is the worst failure that
- * counts, else an attempt that no pass can clear, else the last. The failure of `settled` always counts. A
+ * counts, else an attempt that no pass can clear, else the last. The failure of `confirmed` always counts. A
  * chosen failure that does not count becomes inconclusive.
  */
 function combineAttempts(
   attempts: readonly CaseResult[],
   factsOf: (attempt: CaseResult) => Pick<AttemptFacts, 'mayDiffer' | 'isListed'>,
-  settled?: CaseResult,
+  confirmed?: CaseResult,
 ): CaseResult {
   const telling = attempts.filter((each) => !isVoid(each));
   const last =
@@ -168,7 +168,7 @@ function combineAttempts(
     );
   const counted = failed.filter(
     (each) =>
-      each === settled ||
+      each === confirmed ||
       !isTransient(each) ||
       (!hasPassed && (isGone(each) || !factsOf(each).mayDiffer || listed.includes(each) || isRepeated(each))),
   );

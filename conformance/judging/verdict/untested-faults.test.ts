@@ -30,7 +30,7 @@ test.each([
   expect(standing(id, deciding(id, after(tooFew))).state).toBe('undecided');
 });
 
-test('another case can play the missing fault, but only if the requirement has held there', () => {
+test('another case can inject the missing fault, but only if the requirement has held there', () => {
   const restarted = deciding('ACK-002', after(['restart']));
   const killed = passed('ACK-002', 'a/killed', after(['kill']));
   expect(standing('ACK-002', [...restarted, killed]).state).toBe('covered-pass');

@@ -15,7 +15,7 @@ type Status = 'passed' | 'failed' | 'skipped' | 'pending' | 'other';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout'];
 
-/** Maps the outcome of an entry to a CTRF status. */
+/** Maps the outcome of a row to a CTRF status. */
 const statusOf = ({ outcome, verdict }: TestRow): Status => {
   if (outcome === 'passed' || outcome === 'skipped') return outcome;
   return failed.includes(verdict) ? 'failed' : 'other';
@@ -24,8 +24,8 @@ const statusOf = ({ outcome, verdict }: TestRow): Status => {
 /** The report as one JSON document. */
 export function renderCtrf(report: Report): string {
   const { header, footer } = report;
-  const entries = testRowsOf(report);
-  const count = (status: Status): number => entries.filter((entry) => statusOf(entry) === status).length;
+  const rows = testRowsOf(report);
+  const count = (status: Status): number => rows.filter((row) => statusOf(row) === status).length;
   return jsonDocument({
     reportFormat: 'CTRF',
     specVersion: '0.0.0',
@@ -34,7 +34,7 @@ export function renderCtrf(report: Report): string {
     results: {
       tool: { name: 'ktck', version: header.tool.version },
       summary: {
-        tests: entries.length,
+        tests: rows.length,
         passed: count('passed'),
         failed: count('failed'),
         skipped: count('skipped'),
@@ -44,17 +44,17 @@ export function renderCtrf(report: Report): string {
         stop: Date.parse(footer.finishedAt),
       },
       environment: { appName: header.subject.name, appVersion: header.subject.version },
-      tests: entries.map(testOf),
+      tests: rows.map(testOf),
     },
   });
 }
 
-/** Converts an entry into a CTRF test. */
-function testOf(entry: TestRow): object {
-  const { name, mechanism, verdict, durationMs, requirements, message, details } = entry;
+/** Converts a row into a CTRF test. */
+function testOf(row: TestRow): object {
+  const { name, mechanism, verdict, durationMs, requirements, message, details } = row;
   return {
     name,
-    status: statusOf(entry),
+    status: statusOf(row),
     rawStatus: verdict,
     duration: durationMs,
     suite: [mechanism],

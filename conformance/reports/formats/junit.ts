@@ -9,7 +9,7 @@
 
 import type { Report } from '../../judging/report.ts';
 import { type Markup, templateWith } from './markup.ts';
-import { byMechanism, countsOf, type TestRow, testRowsOf } from './test-rows.ts';
+import { countsOf, type TestRow, testRowsOf } from './test-rows.ts';
 import { escapeXml } from './xml.ts';
 
 const xml = templateWith(escapeXml);
@@ -17,35 +17,35 @@ const xml = templateWith(escapeXml);
 /** The report as one XML document. */
 export function renderJunit(report: Report): string {
   const { subject, startedAt } = report.header;
-  const entries = testRowsOf(report);
-  const suites = byMechanism(entries);
+  const rows = testRowsOf(report);
+  const suites = Map.groupBy(rows, ({ mechanism }) => mechanism);
   const name = `${subject.name} ${subject.version}`.trim();
   const timestamp = startedAt.replace(/(\.\d+)?Z$/, '');
   return xml`<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="${name}"${totals(entries)}>
+<testsuites name="${name}"${totals(rows)}>
 ${[...suites].map(([slug, mine]) => suiteOf(slug, mine, timestamp))}</testsuites>
 `.source;
 }
 
-/** Renders the entries of one mechanism as a `testsuite` element. */
-function suiteOf(slug: string, entries: readonly TestRow[], timestamp: string): Markup {
-  const skipped = countsOf(entries).skipped;
-  const attributes = xml`${totals(entries)} skipped="${skipped}" timestamp="${timestamp}"`;
-  return xml`  <testsuite name="${slug}"${attributes}>\n${entries.map(testcaseOf)}  </testsuite>\n`;
+/** Renders the rows of one mechanism as a `testsuite` element. */
+function suiteOf(slug: string, rows: readonly TestRow[], timestamp: string): Markup {
+  const skipped = countsOf(rows).skipped;
+  const attributes = xml`${totals(rows)} skipped="${skipped}" timestamp="${timestamp}"`;
+  return xml`  <testsuite name="${slug}"${attributes}>\n${rows.map(testcaseOf)}  </testsuite>\n`;
 }
 
 /** Renders the XML attributes that count tests, failures, errors and time. */
-function totals(entries: readonly TestRow[]): Markup {
-  const { failed, error } = countsOf(entries);
-  const time = entries.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  return xml` tests="${entries.length}" failures="${failed}" errors="${error}" time="${seconds(time)}"`;
+function totals(rows: readonly TestRow[]): Markup {
+  const { failed, error } = countsOf(rows);
+  const time = rows.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  return xml` tests="${rows.length}" failures="${failed}" errors="${error}" time="${seconds(time)}"`;
 }
 
-/** Renders an entry as a `testcase` element. */
-function testcaseOf(entry: TestRow): Markup {
-  const { name, mechanism, durationMs } = entry;
+/** Renders a row as a `testcase` element. */
+function testcaseOf(row: TestRow): Markup {
+  const { name, mechanism, durationMs } = row;
   const head = xml`    <testcase name="${name}" classname="${mechanism}" time="${seconds(durationMs)}"`;
-  const body = bodyOf(entry);
+  const body = bodyOf(row);
   return body ? xml`${head}>\n      ${body}\n    </testcase>\n` : xml`${head}/>\n`;
 }
 

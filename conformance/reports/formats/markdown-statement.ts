@@ -4,6 +4,7 @@
  */
 
 import type { Report } from '../../judging/report.ts';
+import { isUntouched, resultWithFaults } from '../feature-text.ts';
 import { headlineOf } from '../headline.ts';
 import {
   clientHeads,
@@ -16,7 +17,6 @@ import {
   statementOf,
   statementTitle,
 } from '../statement.ts';
-import { isUntouched, resultWithFaults } from '../verdict-words.ts';
 import { code, documentOf, linkOrText, md, table } from './markdown-text.ts';
 import type { Content } from './markup.ts';
 

@@ -64,9 +64,9 @@ function repeatedOf({ cases }: Report): Content[] {
 
 /** Renders the list of the known bugs that the run has shown. */
 function knownBugSection({ cases }: Report): Content[] {
-  const items = knownBugsIn(cases).flatMap((fault) => [
-    md`- ${code(bugTitle(fault))} violates ${code(violatedBy(fault).join(', '))}; see ${code(fault.case)}`,
-    ...evidenceLines(fault).map((line) => md`  - ${code(line)}`),
+  const items = knownBugsIn(cases).flatMap((bug) => [
+    md`- ${code(bugTitle(bug))} violates ${code(violatedBy(bug).join(', '))}; see ${code(bug.case)}`,
+    ...evidenceLines(bug).map((line) => md`  - ${code(line)}`),
   ]);
   return items.length === 0 ? [] : [md`### Known bugs of this release`, '', ...items, ''];
 }

@@ -1,7 +1,7 @@
 /**
  * TAP, for `prove`, `tap` and everything else that reads the Test Anything Protocol.
  *
- * Shape   one test point for each entry; verdict, message and details follow as YAML. The document is valid
+ * Shape   one test point for each row; verdict, message and details follow as YAML. The document is valid
  *         TAP 14, but says version 13: `prove` before 3.48 fails on any other.
  * Source  https://testanything.org/tap-version-14-specification.html
  */
@@ -20,14 +20,14 @@ const knownFailure = 'TODO';
 
 /** The report as one TAP document. */
 export function renderTap(report: Report): string {
-  const entries = testRowsOf(report);
-  const points = entries.map((entry, i) => pointOf(entry, i + 1));
-  return tap`TAP version 13\n1..${entries.length}\n${points}`.source;
+  const rows = testRowsOf(report);
+  const points = rows.map((row, i) => pointOf(row, i + 1));
+  return tap`TAP version 13\n1..${rows.length}\n${points}`.source;
 }
 
-/** Renders an entry as a TAP test point, with its details in YAML. */
-function pointOf(entry: TestRow, number: number): Markup {
-  const { name, outcome, verdict, message, details, isKnown } = entry;
+/** Renders a row as a TAP test point, with its details in YAML. */
+function pointOf(row: TestRow, number: number): Markup {
+  const { name, outcome, verdict, message, details, isKnown } = row;
   const isOk = outcome === 'passed' || (outcome === 'skipped' && !isKnown);
   const word = isKnown ? knownFailure : 'SKIP';
   const directive = outcome === 'skipped' ? tap` # ${word} ${message ?? verdict}` : '';

@@ -1,7 +1,7 @@
 /**
  * The results of a run in the terms that test reports share: passed, failed, error, skipped.
  *
- * Shape   one entry for each result, and one for the whole run if it is undecided although no entry failed: a
+ * Shape   one row for each result, and one for the whole run if it is undecided although no row failed: a
  *         report has a failure or an error exactly if the exit code says so.
  */
 
@@ -44,20 +44,20 @@ function outcomeIn(result: CaseResult): Outcome {
   const kinds = openProblemsOf(result).map(({ kind }) => kind);
   if (kinds.includes('crash')) return 'error';
   if (kinds.includes('data') || kinds.includes('violation')) return 'failed';
-  // The tests of its requirement report a wrong answer, or else the entry of the whole run does.
+  // The tests of its requirement report a wrong answer, or else the row of the whole run does.
   if (kinds.some((kind) => kind !== 'wrong-answer')) return 'error';
   return outcomeOf(result) === 'passed' ? 'passed' : 'skipped';
 }
 
-/** The entries of a report, in the order in which the cases ended. */
+/** The rows of a report, in the order in which the cases ended. */
 export function testRowsOf({ cases, summary, header }: Report): TestRow[] {
-  const entries = cases.map((result) => testRowOf(result, header, summary.challenges));
-  const isRed = entries.some(({ outcome }) => outcome === 'failed' || outcome === 'error');
+  const rows = cases.map((result) => testRowOf(result, header, summary.challenges));
+  const isRed = rows.some(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const undecided = summary.notRun !== undefined || (summary.exitCode !== 0 && !isRed);
-  return [...entries, ...leftOut(summary), ...(undecided ? [wholeRun(summary)] : [])];
+  return [...rows, ...leftOut(summary), ...(undecided ? [wholeRun(summary)] : [])];
 }
 
-/** Returns a skipped entry for the cases that a time limit has left out. They are no failure. */
+/** Returns a skipped row for the cases that a time limit has left out. They are no failure. */
 function leftOut(summary: Summary): TestRow[] {
   const message = leftOutText(summary);
   return message === undefined
@@ -65,7 +65,7 @@ function leftOut(summary: Summary): TestRow[] {
     : [{ ...ofRun, name: 'the run ended in time', outcome: 'skipped', message }];
 }
 
-/** An entry about the whole run. */
+/** A row about the whole run. */
 const ofRun = {
   mechanism: 'run',
   verdict: 'inconclusive',
@@ -75,25 +75,14 @@ const ofRun = {
   details: [],
 } as const;
 
-/** How many entries have each outcome. */
-export function countsOf(entries: readonly TestRow[]): Readonly<Record<Outcome, number>> {
+/** How many rows have each outcome. */
+export function countsOf(rows: readonly TestRow[]): Readonly<Record<Outcome, number>> {
   const counts = { passed: 0, failed: 0, error: 0, skipped: 0 };
-  for (const { outcome } of entries) counts[outcome]++;
+  for (const { outcome } of rows) counts[outcome]++;
   return counts;
 }
 
-/** The entries of each mechanism, in their order. */
-export function byMechanism(entries: readonly TestRow[]): ReadonlyMap<string, readonly TestRow[]> {
-  const groups = new Map<string, TestRow[]>();
-  for (const entry of entries) {
-    const group = groups.get(entry.mechanism);
-    if (group) group.push(entry);
-    else groups.set(entry.mechanism, [entry]);
-  }
-  return groups;
-}
-
-/** Converts a result into the entry that all formats for CI show. */
+/** Converts a result into the row that all formats for CI show. */
 function testRowOf(result: CaseResult, header: Header, challenges: readonly Challenge[] = []): TestRow {
   const { caseId, axes, verdict, durationMs, reqs, checks, reason, repro } = result;
   const broken = checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');

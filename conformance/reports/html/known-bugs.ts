@@ -5,18 +5,18 @@ import { bugTitle, evidenceLines, violatedBy } from '../known-bugs.ts';
 import { h } from './element.ts';
 import { caseLink, requirementLink } from './parts.ts';
 
-export const knownBugView = (fault: KnownBug): VNode =>
+export const knownBugView = (bug: KnownBug): VNode =>
   h('div', { class: 'notice' }, [
-    h('p', {}, [h('b', {}, 'Known bug '), `${bugTitle(fault)}.`]),
+    h('p', {}, [h('b', {}, 'Known bug '), `${bugTitle(bug)}.`]),
     h('p', {}, [
-      caseLink(fault.case),
+      caseLink(bug.case),
       ' shows that it violates',
-      ...violatedBy(fault).flatMap((id) => [' ', requirementLink(id)]),
+      ...violatedBy(bug).flatMap((id) => [' ', requirementLink(id)]),
       '. It does not count for the exit code.',
     ]),
     h(
       'ul',
       {},
-      evidenceLines(fault).map((line) => h('li', {}, line)),
+      evidenceLines(bug).map((line) => h('li', {}, line)),
     ),
   ]);

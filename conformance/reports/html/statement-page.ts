@@ -2,6 +2,7 @@
 
 import type { VNode } from 'preact';
 import type { Report } from '../../judging/report.ts';
+import { isUntouched, resultWithFaults } from '../feature-text.ts';
 import { counted } from '../phrases.ts';
 import {
   clientHeads,
@@ -14,7 +15,6 @@ import {
   statementOf,
   statementTitle,
 } from '../statement.ts';
-import { isUntouched, resultWithFaults } from '../verdict-words.ts';
 import { h } from './element.ts';
 import { command, headlineView, page, requirementLink, row, table } from './parts.ts';
 import { featureKey } from './requirement-pages.ts';

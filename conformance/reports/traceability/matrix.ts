@@ -51,15 +51,15 @@ export const isReference = ({ file }: Product): boolean => file.startsWith('refe
 const isTestDouble = (product: Product): boolean => setupOf(product).kind === 'test double';
 
 /** Whether it is the release of Apache Kafka that the specification follows. Each table begins with it. */
-const isYardstick = ({ file }: Product): boolean => file === `apache-kafka-${newestRelease}`;
+const isSpecifiedRelease = ({ file }: Product): boolean => file === `apache-kafka-${newestRelease}`;
 
-/** The yardstick first, then other brokers and proxies, the reference, test doubles and other releases. */
+/** The specified first, then other brokers and proxies, the reference, test doubles and other releases. */
 const inColumnOrder = ({ products }: Ledger): Product[] => [
-  ...products.filter(isYardstick),
+  ...products.filter(isSpecifiedRelease),
   ...products.filter((product) => !isApacheKafka(product) && !isReference(product) && !isTestDouble(product)),
   ...products.filter(isReference).sort((a, b) => a.file.localeCompare(b.file)),
   ...products.filter(isTestDouble),
-  ...products.filter((product) => isApacheKafka(product) && !isYardstick(product)),
+  ...products.filter((product) => isApacheKafka(product) && !isSpecifiedRelease(product)),
 ];
 
 function markOf(ledger: Ledger, product: Product, id: string): string {
@@ -226,7 +226,7 @@ function overviewTable(ledger: Ledger, products: readonly Product[], address: Ad
 /** All but the tables of requirements. */
 export function matrixOverview(ledger: Ledger, address: Address): string {
   const products = inColumnOrder(ledger);
-  const yardstick = products.filter(isYardstick);
+  const specified = products.filter(isSpecifiedRelease);
   const brokers = products.filter((product) => !isApacheKafka(product) && !isTestDouble(product));
   const doubles = products.filter(isTestDouble);
 
@@ -234,18 +234,18 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
     '# Matrix',
     '## Brokers and proxies',
     'A cell shows how many requirements of a feature the product **met, of those that were checked**. Each column has the dates of its results.',
-    overviewTable(ledger, [...yardstick, ...brokers], address),
+    overviewTable(ledger, [...specified, ...brokers], address),
     legend,
     'A cell opens its requirements. They include errors and rare sequences, and one bug can violate many of them, so a feature can [work for clients](#what-clients-can-do) and still have a low count. [Client libraries](clients.md) have their own page.',
     'ZK marks a whole run in ZooKeeper mode. The column "reference" runs each case in KRaft mode, or in ZooKeeper mode if the case needs it.',
     '## Test doubles',
     'A test double is a fake broker for the tests of clients. It may omit a behaviour on purpose.',
-    overviewTable(ledger, [...yardstick, ...doubles], address),
+    overviewTable(ledger, [...specified, ...doubles], address),
     '## Apache Kafka',
     overviewTable(ledger, products.filter(isApacheKafka), address),
     '## What clients can do',
     'A cell says for how many of the tested client libraries a feature works. The runner replays their recorded requests, and counts a library only if all its uses of the feature work. [The tables below](#what-works-for-which-client) name each library and cause.',
-    clientSummary([...yardstick, ...brokers]),
+    clientSummary([...specified, ...brokers]),
     'A feature works **in part** if its simplest use works, and a further one breaks. The simplest uses are acknowledged writes (`produce`), one member that reads and commits (`groups`), and creating and deleting a topic (`admin`). The further ones are acks=0, a second member in both orders of SyncGroup, and the other requests of admin clients.',
     'The results hold for this version and storage engine only. These are the test doubles:',
     clientSummary(doubles),

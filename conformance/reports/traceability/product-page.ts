@@ -165,9 +165,7 @@ function failureList(ledger: Ledger, { verdicts }: Product): string {
       .join('');
   const parts = features.flatMap((feature) => {
     const affecting = failures.filter(({ requirement }) => featureOf(requirement) === feature);
-    const causes = new Map<string, CommittedFailure[]>();
-    for (const failure of affecting)
-      causes.set(keyOf(failure), [...(causes.get(keyOf(failure)) ?? []), failure]);
+    const causes = Map.groupBy(affecting, keyOf);
     if (causes.size === 0) return [];
     return [
       `### ${feature.title}`,
@@ -193,18 +191,18 @@ function undecidedList(ledger: Ledger, { verdicts }: Product): string[] {
 const keyOf = ({ knownFault, action, requirement }: CommittedFailure): string =>
   knownFault ?? (action || requirement);
 
-function knownBugText(ledger: Ledger, fault: KnownBug): string {
-  const links = violatedBy(fault).map((id) => requirementLink(ledger, id, toRoot));
+function knownBugText(ledger: Ledger, bug: KnownBug): string {
+  const links = violatedBy(bug).map((id) => requirementLink(ledger, id, toRoot));
   return [
-    `**Known bug ${flowed(bugTitle(fault))}.** \`${fault.case}\` shows that it violates ${links.join(', ')}.`,
-    ...evidenceLines(fault).map((line) => `- ${flowed(line)}`),
+    `**Known bug ${flowed(bugTitle(bug))}.** \`${bug.case}\` shows that it violates ${links.join(', ')}.`,
+    ...evidenceLines(bug).map((line) => `- ${flowed(line)}`),
   ].join('\n');
 }
 
 function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
   const { action = '', verdict, example, knownFault } = cause[0]!;
-  const fault = knownBugs.find(({ id }) => id === knownFault);
-  if (fault) return `${knownBugText(ledger, fault)}${exampleText(example)}`;
+  const bug = knownBugs.find(({ id }) => id === knownFault);
+  if (bug) return `${knownBugText(ledger, bug)}${exampleText(example)}`;
   const kinds: Readonly<Record<string, string>> = {
     crash: 'Crash. ',
     timeout: 'Timeout. ',

@@ -17,17 +17,8 @@ export function placesOfRule({ marks, mutants, source }: Ledger, id: string): Pl
     const mutant = mutants.find(({ requirement, file }) => requirement === id && file === path);
     const changedAt = mutant && !atLines.some((mark) => mark.path === path) ? text.indexOf(mutant.from) : -1;
     if (changedAt >= 0) return [{ path, line: text.slice(0, changedAt).split('\n').length }];
-    return [
-      {
-        path,
-        line:
-          line +
-          text
-            .split('\n')
-            .slice(line - 1)
-            .findIndex((each) => !isComment(each)),
-      },
-    ];
+    const following = text.split('\n').slice(line - 1);
+    return [{ path, line: line + following.findIndex((each) => !isComment(each)) }];
   });
   const all = [...atLines, ...declared];
   return [...new Map(all.map(({ path, line }) => [`${path}:${line}`, { path, line }])).values()];

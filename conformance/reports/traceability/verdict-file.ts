@@ -93,14 +93,13 @@ export function committedVerdicts(
   originOf?: (caseId: string) => CaseOrigin,
 ): CommittedVerdicts {
   const { name, version, address, claims } = header.subject;
-  const results = cases;
   const stateIn = (some: readonly CaseResult[], id: string, state: string): [string, string] => [
     id,
     state === 'covered-fail' && isViolatedByKnownBugs(id, some) ? 'known-fault' : state,
   ];
   const states = new Map(assess({ header, cases }).requirements.map(({ id, state }) => [id, state]));
-  const byCase = Map.groupBy(results, ({ caseId }) => caseId);
-  const ofSuite = results.filter(({ caseId }) => caseId !== restartTest);
+  const byCase = Map.groupBy(cases, ({ caseId }) => caseId);
+  const ofSuite = cases.filter(({ caseId }) => caseId !== restartTest);
   const lines = [...caseOutcomes(originOf ? ofSuite : [], claims)].map(([id, outcome]) => {
     const own = Object.entries(outcome.states).map((each) => stateIn(byCase.get(id)!, ...each));
     return [id, caseLine({ ...originOf!(id), ...outcome, states: Object.fromEntries(own) }, id)];
@@ -115,9 +114,9 @@ export function committedVerdicts(
       summary.requirements
         .filter(({ id }) => !summary.leftOut?.requirements.includes(id))
         .filter(({ profile }) => (profile === 'client') === (header.subject.kind === 'client'))
-        .map(({ id }) => stateIn(results, id, states.get(id)!)),
+        .map(({ id }) => stateIn(cases, id, states.get(id)!)),
     ),
-    failures: failuresOf(results),
+    failures: failuresOf(cases),
     ...(originOf && { cases: Object.fromEntries(lines) }),
     ...(summary.clients && { clients: summary.clients.map(committedCell) }),
   };

@@ -13,7 +13,8 @@ import { asList } from '../../../conformance/driver/client/destinations.ts';
 import { hasRequiredGap } from '../../../conformance/judging/attempts.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { caseName } from '../../../conformance/judging/result.ts';
-import { Progress, standardScreen } from '../../../conformance/reports/terminal.ts';
+import { Progress } from '../../../conformance/reports/progress.ts';
+import { standardScreen } from '../../../conformance/reports/terminal.ts';
 import { eventually } from '../../support/logins.ts';
 import type { Secured } from './apache.ts';
 

@@ -2,9 +2,12 @@
 import { loadMutants } from '../../../adapters/reference/mutant-adapter.ts';
 import { adapterFor } from '../../../cli/subjects/subjects.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
-import { type ClientFeature, clientFeatures } from '../../../conformance/judging/report.ts';
 import { drawLimitations } from '../../../conformance/mutants/messages/catalogue.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
+import {
+  type ClientFeature,
+  clientFeatures,
+} from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { knownClients } from '../../../conformance/testkit/emulated-clients/clients.ts';
 import { features } from '../../../conformance/testkit/emulated-clients/features.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

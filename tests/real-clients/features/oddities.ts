@@ -5,8 +5,8 @@
 
 import { asList } from '../../../conformance/driver/client/destinations.ts';
 import { zeroTopicId } from '../../../conformance/driver/topics/topics.ts';
-import type { ClientFeature } from '../../../conformance/judging/report.ts';
 import type { StructChange } from '../../../conformance/mutants/messages/struct-changes.ts';
+import type { ClientFeature } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { errorsIn } from '../../../conformance/testkit/emulated-clients/emulator.ts';
 import {
   type BatchSpec,

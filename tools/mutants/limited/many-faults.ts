@@ -17,7 +17,7 @@ import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
 import { entriesOf } from '../../../conformance/reports/entries.ts';
 import type { Entry } from '../../../conformance/reports/entry.ts';
-import { isLoss } from '../../../conformance/reports/failures.ts';
+import { isLoss } from '../../../conformance/reports/severity.ts';
 import { outcomeOf as outcomeOfTest } from '../../../conformance/reports/verdict-words.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
 import { briefly, type LimitedBroker, runLimited } from './limited-run.ts';

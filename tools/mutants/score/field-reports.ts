@@ -9,7 +9,7 @@ import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { cellsOf } from '../../../conformance/reports/client-cells.ts';
 import { entriesOf } from '../../../conformance/reports/entries.ts';
 import type { Entry } from '../../../conformance/reports/entry.ts';
-import { isLoss } from '../../../conformance/reports/failures.ts';
+import { isLoss } from '../../../conformance/reports/severity.ts';
 import { clientFeatureCase } from '../../../conformance/testkit/emulated-clients/client-feature-case.ts';
 import { clientFeatures } from '../../../conformance/testkit/emulated-clients/client-features.ts';
 import { knownClients } from '../../../conformance/testkit/emulated-clients/clients.ts';

@@ -1,6 +1,5 @@
 /** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
 import type { KeyType } from '../../../driver/client/destinations.ts';
-import { entryOf } from '../../../driver/map-entries.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
 import type { TimelineEvent } from './events.ts';
@@ -40,7 +39,10 @@ export class CoordinatedScope extends Scope {
 
   /** Returns the commits of this group for a partition, creating the entry on first use. */
   offsetOf(topic: string, partition: number): CommittedOffset {
-    return entryOf(this.#offsets, `${topic}-${partition}`, () => new CommittedOffset(topic, partition));
+    return this.#offsets.getOrInsertComputed(
+      `${topic}-${partition}`,
+      () => new CommittedOffset(topic, partition),
+    );
   }
 
   get mustKeepOffsets(): boolean {

@@ -6,7 +6,6 @@
  *         show none.
  */
 import { asList } from '../../../driver/client/destinations.ts';
-import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
@@ -72,7 +71,7 @@ export class Disturbances {
     }
     if (api !== 'Metadata') return;
     const ids = asList(response.brokers).map(({ nodeId }) => Number(nodeId));
-    entryOf(this.#brokerLists, ids.join(), () => ({
+    this.#brokerLists.getOrInsertComputed(ids.join(), () => ({
       ids,
       sinceMs: sinceLastSighting(this.#brokerSightings),
     }));
@@ -118,7 +117,7 @@ export class Disturbances {
     this.#holders.set(`${scope.name} ${node}`, holder);
     if (before >= 0 && before !== holder)
       this.#noteChange('move', before, scope, `the ${role} of ${scope.name} moved away from node ${before}`);
-    entryOf(this.#sightings, scope, (): Sightings => new Map()).set(node, sentMs);
+    this.#sightings.getOrInsertComputed(scope, (): Sightings => new Map()).set(node, sentMs);
   }
 
   /**
@@ -141,6 +140,6 @@ export class Disturbances {
   }
 
   #noteIfFirst(sign: Sign): void {
-    entryOf(this.#signs, `${sign.kind} ${sign.node} ${sign.scope?.name}`, () => sign);
+    this.#signs.getOrInsertComputed(`${sign.kind} ${sign.node} ${sign.scope?.name}`, () => sign);
   }
 }

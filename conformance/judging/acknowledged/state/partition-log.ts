@@ -399,8 +399,7 @@ export class PartitionLog {
   #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): boolean {
     const { offset, value } = record;
     this.#noteKey(record);
-    const copies = this.#copies.get(value) ?? [];
-    this.#copies.set(value, copies);
+    const copies = this.#copies.getOrInsert(value, []);
     const most = this.sent.mostCopiesOf(value, !this.mayHaveGaps);
     if (slot.served === undefined || !copies.includes(slot)) copies.push(slot);
     if (copies.length <= most) return false;

@@ -400,8 +400,7 @@ export class PartitionScope extends Scope {
     stored: { event: TimelineEvent; offset: number; value: string },
   ): boolean {
     if (sequence === undefined) return false;
-    const original = this.#batches.get(sequence) ?? stored;
-    this.#batches.set(sequence, original);
+    const original = this.#batches.getOrInsert(sequence, stored);
     if (this.#batches.size > mostBatches) this.#batches.delete(this.#batches.keys().next().value);
     if (original.offset === stored.offset) return false;
     const text = `acknowledges the batch of offset ${original.offset} again, at offset ${stored.offset}`;

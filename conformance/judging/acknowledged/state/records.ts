@@ -3,7 +3,6 @@
  * others.
  */
 import { asList } from '../../../driver/client/destinations.ts';
-import { entryOf } from '../../../driver/map-entries.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
 import { type ParsedBatch, type ParsedRecord, readBatches } from '../../../wire/batch.ts';
 import { crc32c } from '../../../wire/crc32c.ts';
@@ -79,7 +78,7 @@ export function servedRecords({ records, abortedTransactions }: Tree): ServedRec
   // For each producer, the first offsets of its aborted transactions that have not ended, the lowest last.
   const aborted = new Map<Value | undefined, number[]>();
   for (const { producerId, firstOffset } of asList(abortedTransactions))
-    entryOf(aborted, producerId, () => []).push(Number(firstOffset));
+    aborted.getOrInsertComputed(producerId, () => []).push(Number(firstOffset));
   for (const firstOffsets of aborted.values()) firstOffsets.sort((a, b) => b - a);
 
   return batchesOf(records).flatMap((batch) => {

@@ -7,7 +7,6 @@
 import { GROUP_ID_NOT_FOUND } from '../../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../../driver/client/destinations.ts';
 import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
-import { entryOf } from '../../../driver/map-entries.ts';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
 import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { decodeRequest, decodeResponse, writtenVersion } from '../../../wire/request.ts';
@@ -363,12 +362,14 @@ export class Scopes {
   }
 
   #groupScope(id: Value | undefined): CoordinatedScope {
-    return entryOf(this.#coordinated, `group ${id}`, () => new CoordinatedScope('group', String(id)));
+    return this.#coordinated.getOrInsertComputed(
+      `group ${id}`,
+      () => new CoordinatedScope('group', String(id)),
+    );
   }
 
   #transactionalScope(id: Value | undefined): CoordinatedScope {
-    return entryOf(
-      this.#coordinated,
+    return this.#coordinated.getOrInsertComputed(
       `transactional id ${id}`,
       () => new CoordinatedScope('transactional id', String(id)),
     );

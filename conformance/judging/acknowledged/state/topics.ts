@@ -7,7 +7,6 @@ import {
 } from '../../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../../driver/client/destinations.ts';
 import { limits } from '../../../driver/limits.ts';
-import { entryOf } from '../../../driver/map-entries.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import { PartitionScope } from './partition-scope.ts';
 import type { DecodedExchange, Request } from './scope.ts';
@@ -38,9 +37,8 @@ export class Topics {
 
   /** Returns the scope of a partition, creating it on first use. */
   partition(topic: string, index: number): PartitionScope {
-    const partitions = entryOf(this.#partitions, topic, () => new Map<number, PartitionScope>());
-    return entryOf(
-      partitions,
+    const partitions = this.#partitions.getOrInsertComputed(topic, () => new Map<number, PartitionScope>());
+    return partitions.getOrInsertComputed(
       index,
       () => new PartitionScope(this.#state(topic), index, this.defaults, this.mostOffsets),
     );
@@ -131,7 +129,7 @@ export class Topics {
   }
 
   #state(name: string): TopicState {
-    return entryOf(this.states, name, () => new TopicState(name));
+    return this.states.getOrInsertComputed(name, () => new TopicState(name));
   }
 }
 

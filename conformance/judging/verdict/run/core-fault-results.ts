@@ -1,6 +1,7 @@
 /** What a run has shown about the core faults. */
+
 import { featureOf } from '../../../../spec/features/index.ts';
-import { failedChecks, hasRequiredGap, isGone } from '../../attempts.ts';
+import { failedChecks, hasRequiredGap, hasVerdict, isGone } from '../../attempts.ts';
 import type { CaseResult } from '../../result.ts';
 import type { CaseOutcomes } from '../case-outcomes.ts';
 import { type CoreFault, coreFaults, injectsFault, missingEffects } from '../core-faults.ts';
@@ -26,13 +27,13 @@ const precedence: readonly CoreFaultResult['state'][] = ['failed', 'passed', 'no
  * Decides the state of a fault by one result. A failure of an unrelated feature does not count against it.
  */
 function standingIn(result: CaseResult, { tests, shows }: CoreFault): Standing {
-  const { verdict, reason, endedEarly, shown = [], readBack } = result;
+  const { reason, endedEarly, shown = [], readBack } = result;
   const isHarmed = failedChecks(result).some(
     ({ req, consequence }) => consequence === 'lost' || tests.some((id) => id === featureOf(req)?.id),
   );
   if (isHarmed || isGone(result)) return { state: 'failed' };
   if (isSkipped(result)) return { state: hasRequiredGap(result) ? 'not shown' : 'skipped', reason };
-  if (endedEarly || !['pass', 'warn', 'fail'].includes(verdict))
+  if (endedEarly || !hasVerdict(result))
     return { state: 'not shown', reason: reason ?? 'its test has ended early' };
 
   const idle = readBack?.withoutEffect?.find((kind) => shows.faults?.includes(kind));

@@ -7,6 +7,7 @@
 import { type Feature, featureOf, features } from '../../../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
 import { failedChecks, isGone } from '../../attempts.ts';
+import type { ApiVersions } from '../../baseline.ts';
 import { isEnforced } from '../../claims.ts';
 import type { RequirementState, Summary } from '../../report.ts';
 import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
@@ -17,7 +18,7 @@ import { gapRules } from '../gap-rules.ts';
 import { failsAsExpected } from '../problems/problems.ts';
 import type { CoreFaultResult } from './core-fault-results.ts';
 import { type NpmStartOutcome, npmStartText } from './npm-start.ts';
-import { type Advertised, cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
+import { cutsOf, hasMutants, type RunFacts, stopOf } from './run-facts.ts';
 
 export interface FeatureResult {
   /** Absent for the requirements of `--cases`. */
@@ -63,7 +64,7 @@ export const ownTitle = 'Own requirements';
 /**
  * Returns the API versions that the subject advertises, or `undefined` if there are none, as for a library.
  */
-export function advertisedBy({ header }: RunFacts): Advertised | undefined {
+export function advertisedBy({ header }: RunFacts): ApiVersions | undefined {
   const { apiVersions = {} } = header?.subject.identity ?? {};
   return Object.keys(apiVersions).length > 0 ? apiVersions : undefined;
 }
@@ -152,7 +153,7 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
 
   const own = [...new Set([...(feature && hasMutants(run) ? casesOfFeature(feature.id) : []), ...ran])];
   const fault = faultsOf(feature, run).find(({ state }) => state !== 'passed' && state !== 'skipped');
-  const gap = gapAgainstTick(run);
+  const gap = gapAgainstConforming(run);
   const reason = [
     unfinished[0] && extentText(own, begun, unfinished, run),
     undecided[0] && `${undecided[0]}${undecided[1] ? ` and ${undecided.length - 1} more` : ''} did not pass`,
@@ -171,7 +172,7 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
 /**
  * Returns the text of a gap that has kept one of these requirements from being met, and prevents the tick.
  */
-function gapAgainstTick(run: Run): string | undefined {
+function gapAgainstConforming(run: Run): string | undefined {
   const open = run.requirements.filter(
     ({ id, state }) => !state.startsWith('covered') && isDemanded(id, run),
   );
@@ -179,7 +180,7 @@ function gapAgainstTick(run: Run): string | undefined {
     .flatMap(({ gaps = [] }) => gaps)
     .find(
       ({ cause, requirements: ids, isRequired }) =>
-        !isRequired && !gapRules[cause].allowsTick && open.some(({ id }) => ids.includes(id)),
+        !isRequired && !gapRules[cause].allowsConforming && open.some(({ id }) => ids.includes(id)),
     )?.text;
 }
 
@@ -263,7 +264,7 @@ function absenceOf(feature: Feature, run: Run): Standing | undefined {
 }
 
 /** Returns the essential APIs of the feature that the broker lacks, or else those of its prerequisites. */
-function lackingApis({ apis = {}, needs }: Feature, advertised: Advertised): string[] {
+function lackingApis({ apis = {}, needs }: Feature, advertised: ApiVersions): string[] {
   const own = Object.keys(apis).filter((api) => !(api in advertised));
   const needed = features.filter(({ id }) => needs.includes(id));
   return own.length > 0 ? own : needed.flatMap((feature) => lackingApis(feature, advertised));
@@ -273,7 +274,7 @@ function lackingApis({ apis = {}, needs }: Feature, advertised: Advertised): str
  * Returns the APIs of these features that the broker lacks in the version that clients need, such as `Fetch
  * v7`.
  */
-export function lackingVersions(some: readonly Feature[], advertised: Advertised): string[] {
+export function lackingVersions(some: readonly Feature[], advertised: ApiVersions): string[] {
   const needed = some.flatMap(({ apis, furtherApis }) => Object.entries({ ...apis, ...furtherApis }));
   const highest = (api: string): number => Number(/^\d+-(\d+)$/.exec(advertised[api] ?? '')?.[1] ?? -1);
   return [

@@ -9,10 +9,11 @@
 import { type Feature, features } from '../../../../spec/features/index.ts';
 import { nextStageText, type Stage, stages } from '../../../../spec/features/stages.ts';
 import { hasFailed } from '../../attempts.ts';
+import type { ApiVersions } from '../../baseline.ts';
 import { featureOfResult, firstResultsOf, isFirstTest, isSkipped } from '../first-tests.ts';
 import { failsAsExpected } from '../problems/problems.ts';
 import { advertisedBy, lackingVersions } from './features.ts';
-import type { Advertised, RunFacts } from './run-facts.ts';
+import type { RunFacts } from './run-facts.ts';
 
 export interface NextStage {
   /** One or two sentences. */
@@ -89,7 +90,7 @@ function featuresOf(stage: Stage, claimed: readonly string[] = []): Feature[] {
 }
 
 /** Whether the feature has essential APIs, and the broker advertises all of them. */
-const isBegun = ({ apis = {} }: Feature, advertised: Advertised): boolean =>
+const isBegun = ({ apis = {} }: Feature, advertised: ApiVersions): boolean =>
   Object.keys(apis).length > 0 && Object.keys(apis).every((api) => api in advertised);
 
 /** Returns the ids of the cases of these features that have a new failure, with first tests first. */

@@ -1,13 +1,12 @@
 /** The part of a report from which everything else follows. */
+import type { ApiVersions } from '../../baseline.ts';
 import type { Claims } from '../../claims.ts';
 import type { Footer, Header, Summary } from '../../report.ts';
 import type { CaseResult } from '../../result.ts';
 
-export type Advertised = Readonly<Record<string, string>>;
-
 interface Described extends Pick<Header['subject'], 'untestableFeatures' | 'derivedFrom'> {
   readonly claims: Claims;
-  readonly identity?: { readonly apiVersions: Advertised };
+  readonly identity?: { readonly apiVersions: ApiVersions };
 }
 
 export interface RunFacts {
