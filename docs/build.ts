@@ -15,7 +15,7 @@ import { stringify } from 'yaml';
 import type { Ledger } from '../conformance/reports/traceability/model.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { publishedLedger } from '../tools/products/published-ledger.ts';
-import { faultsOfApiPage, faultsOfNames } from './builder/api-checks.ts';
+import { mistakesOfApiPage, mistakesOfNames } from './builder/api-checks.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite, unlinkedNames } from './builder/crawl.ts';
 import { completed } from './builder/head.ts';
@@ -203,15 +203,15 @@ const urls = pages.map(({ slug }) => `${slug}.html`);
 const isName = (code: string): boolean => sourceNamed(code, named) !== undefined;
 const dead = [...crawlSite(out), ...unlinkedNames(out, urls, isName)];
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
-const faults = [
+const mistakes = [
   ...globSync(`${apiSlug}/**/*.html`, { cwd: out }).flatMap((url) =>
-    faultsOfApiPage(url, readFileSync(join(out, url), 'utf8')),
+    mistakesOfApiPage(url, readFileSync(join(out, url), 'utf8')),
   ),
-  ...faultsOfNames(names, exported.names, [...sourcesOfTests(ledger).keys()]),
+  ...mistakesOfNames(names, exported.names, [...sourcesOfTests(ledger).keys()]),
 ];
-for (const fault of faults) say(fault);
+for (const mistake of mistakes) say(mistake);
 say(`docs/site/index.html: ${pages.length} pages, ${listed.size} listings, ${dead.length} dead links.`);
-process.exitCode = dead.length + faults.length === 0 ? 0 : 1;
+process.exitCode = dead.length + mistakes.length === 0 ? 0 : 1;
 if (asked.serve) {
   const { url } = await serveSite(out, port).catch((error: Error) =>
     refuse(help, `${error.message}: choose another --port.`),

@@ -1,7 +1,7 @@
 /**
  * Checks that the pages of the package's exports are short, and that the search finds exports and tests.
  *
- * Shape   each function returns one sentence for each fault, with which the build fails.
+ * Shape   each function returns one sentence for each mistake, with which the build fails.
  */
 import { type NamedPage, namedHits } from './page-names.ts';
 
@@ -10,18 +10,18 @@ const MOST_QUOTED_IDS = 10;
 /** Without markup. The page of the largest class has about half as many. */
 const MOST_CHARACTERS = 40_000;
 
-export function faultsOfApiPage(url: string, html: string): string[] {
+export function mistakesOfApiPage(url: string, html: string): string[] {
   const text = html.replace(/<[^>]+>/g, '');
   const ids = text.match(/(?<="|&quot;)[A-Z]{3,5}-\d{3}(?="|&quot;)/g)?.length ?? 0;
   return [
     ids > MOST_QUOTED_IDS && `${url}: it prints ${ids} ids of requirements, and not the name of their type`,
     text.length > MOST_CHARACTERS &&
       `${url}: it has ${text.length} characters, and may have ${MOST_CHARACTERS}`,
-  ].filter((fault) => fault !== false);
+  ].filter((mistake) => mistake !== false);
 }
 
 /** Asks the search for each export by its name, and for each test by the last part of its id. */
-export function faultsOfNames(
+export function mistakesOfNames(
   names: readonly NamedPage[],
   exported: readonly string[],
   testIds: readonly string[],

@@ -39,7 +39,7 @@ const withQuestionHeadings = (text: string): string => text.replace(/^\*\*([^*\n
 export const withCounterexamples = (text: string): string =>
   text.replace(
     /^!\[.*\/counterexamples\/([\w-]+)\.svg\)$/gm,
-    '$&\n\n<details class="counterexample"><summary>Step through this run, with and without the rule</summary><div data-scenario="$1">The scenario needs JavaScript.</div></details>',
+    '$&\n\n<details class="counterexample"><summary>Step through this run, with and without the rule</summary><div data-scenario="$1">The example needs JavaScript.</div></details>',
   );
 
 function withScenarios(text: string, chapter: string): string {
@@ -49,7 +49,7 @@ function withScenarios(text: string, chapter: string): string {
   const heading = text.lastIndexOf('\n## ', firstRule === -1 ? text.length : firstRule) + 1;
   // An anchor above the heading belongs to that section.
   const at = text.slice(0, heading).replace(/<a id="[^"]+"><\/a>\s*$/, '').length;
-  const players = own.map(({ id }) => `<div data-scenario="${id}">The scenario needs JavaScript.</div>`);
+  const players = own.map(({ id }) => `<div data-scenario="${id}">The example needs JavaScript.</div>`);
   const lead =
     'This is the reference broker, running in the page. [How to read the picture](../../docs/simulator.md#what-you-see).';
   return `${text.slice(0, at)}## Try it\n${lead}\n\n${players.join('\n\n')}\n\n${text.slice(at)}`;

@@ -68,7 +68,7 @@ Only cases without a broker check it, so no other product has a verdict.`;
 export function requirementPageForSite(ledger: Ledger, path: string, text: string): string {
   if (!path.startsWith('docs/generated/requirements/')) return text;
   const id = basename(path, '.md');
-  const played = scenarioLinks(id).map((link) => `- Scenario: ${link}\n`);
-  const page = text.replace('\n## Cases\n', (heading) => `${played.join('')}${heading}`);
+  const examples = scenarioLinks(id).map((link) => `- Example: ${link}\n`);
+  const page = text.replace('\n## Cases\n', (heading) => `${examples.join('')}${heading}`);
   return `${page}\n## Last verdicts\n${verdictsText(ledger, id)}\n`;
 }

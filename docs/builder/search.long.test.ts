@@ -3,7 +3,7 @@
  * browser.
  */
 import { expect, test } from 'vitest';
-import { faultsOfApiPage, faultsOfNames } from './api-checks.ts';
+import { mistakesOfApiPage, mistakesOfNames } from './api-checks.ts';
 import { keywordsOf } from './keywords.ts';
 import { namedHits, pagesAskedFor } from './page-names.ts';
 import { sectionSearch } from './section-search.ts';
@@ -55,8 +55,8 @@ test.each([
 );
 
 test('the build fails for an export or a test that the search does not find', () => {
-  expect(faultsOfNames(withIdentifiers, ['errorCodes'], ['isr/slow-follower'])).toEqual([]);
-  expect(faultsOfNames(withIdentifiers, ['defineCase'], ['log/slow-follower'])).toHaveLength(2);
+  expect(mistakesOfNames(withIdentifiers, ['errorCodes'], ['isr/slow-follower'])).toEqual([]);
+  expect(mistakesOfNames(withIdentifiers, ['defineCase'], ['log/slow-follower'])).toHaveLength(2);
 });
 
 test.each([
@@ -64,7 +64,7 @@ test.each([
   ['a union of ids', '<span>&quot;PRD-002&quot;</span> | '.repeat(11), 1],
   ['a long text', 'word '.repeat(10_000), 1],
 ])('the build checks the page of an export with %s', (_, html, count) =>
-  expect(faultsOfApiPage('api/a.html', html)).toHaveLength(count),
+  expect(mistakesOfApiPage('api/a.html', html)).toHaveLength(count),
 );
 
 test('a chapter is divided at its headings, without empty sections and without the sidebar', () => {

@@ -23,7 +23,7 @@ interface Definition extends ConfigDefinition {
   readonly release: string;
 }
 
-/** Of the newest release that has the setting. */
+/** Finds the definitions of a setting in the newest release that has it. */
 function definitionsOf(name: string): Definition[] {
   for (const release of [newestRelease, '3.9.2'] as const) {
     const server = configDefinition(release, 'topic', name)?.server;

@@ -77,7 +77,7 @@ export async function faultsOfSteps(page: Page): Promise<string[]> {
 /** Chooses a scenario and a step, and expects both again after Back and after a reload. */
 export async function faultsOfAddress(page: Page): Promise<string[]> {
   await page.goto('simulator.html');
-  await page.getByLabel('Scenario').first().waitFor();
+  await page.getByLabel('Example').first().waitFor();
   await page.locator('.chooser select').selectOption({ label: 'The zombie controller' });
   await page.getByRole('button', { name: /^3\. / }).press('Enter');
   const atStep = page.locator('.player[aria-label$="zombie controller"] .guide[data-steps="3"]');

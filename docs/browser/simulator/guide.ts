@@ -11,7 +11,7 @@ export function guide({ steps, result, rule }: Scenario, view: SessionView, run:
   const outcomes = {
     result: result.text,
     'without rule': rule?.without.text,
-    other: 'Your own actions changed the result of the scenario.',
+    other: 'Your own actions changed the result of the example.',
   };
   const item = ({ title }: { readonly title: string }, at: number): VNode =>
     h(

@@ -68,7 +68,7 @@ export function Player({ fixed, isPreview }: PlayerProps): VNode {
   const act = (action: Action): void => void run.send({ do: 'act', action }).then(() => run.play('on'));
   return h(
     'section',
-    { class: 'player', 'aria-label': `Scenario: ${scenario.title}`, 'data-trace': view?.traceHash },
+    { class: 'player', 'aria-label': `Example: ${scenario.title}`, 'data-trace': view?.traceHash },
     [
       h('div', { class: 'bar' }, [
         fixed ? h('b', {}, scenario.title) : chooser(scenario),
@@ -99,7 +99,7 @@ type SetStart = (start: Start) => void;
 /** Each choice is an entry in the history of the browser, so that Back returns to the former run. */
 const chooser = (chosen: Scenario): VNode =>
   h('label', { class: 'chooser' }, [
-    'Scenario ',
+    'Example ',
     h(
       'select',
       {

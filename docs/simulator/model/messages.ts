@@ -11,7 +11,7 @@ import { CLIENT, type MessageView } from './view.ts';
 import { ZooKeeperMessages } from './zookeeper-messages.ts';
 
 const LENGTH_BYTES = 4;
-/** Of each kind, routine or not, so many are kept. */
+/** The number of messages that are kept, separately for routine messages and for the others. */
 const MOST_KEPT = 150;
 
 export class Messages {

@@ -27,7 +27,7 @@ export const TOPIC = 'orders';
 /** Each message takes this long, so that the reader sees it on its way. */
 export const LATENCY_MS = 40;
 
-/** Of a consumer. */
+/** The session timeout of a consumer. */
 export const SESSION_MS = 3_000;
 
 /** Sessions and lags end after seconds, so that the reader does not wait. */

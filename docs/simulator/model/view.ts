@@ -8,10 +8,10 @@ export interface RecordView {
   readonly offset: number;
   readonly leaderEpoch: number;
   readonly key: string | undefined;
-  /** Of a marker: `ABORT` or `COMMIT`. */
+  /** The value of a record, or `ABORT` or `COMMIT` for a marker. */
   readonly value: string;
   readonly kind: 'plain' | 'transactional' | 'marker';
-  /** Of its batch, in bytes from the start of the segment or the response. */
+  /** The position of its batch, in bytes from the start of the segment or the response. */
   readonly position: number;
 }
 
@@ -57,7 +57,7 @@ export interface NodeView {
   readonly isActiveController: boolean;
   /** The highest one that the broker has accepted in a request; only if the probe for epochs runs. */
   readonly controllerEpoch: number | undefined;
-  /** Of a broker that is down: as it was last. */
+  /** The broker's replica. While the broker is down, this is its last state. */
   readonly replica: ReplicaView | undefined;
   readonly voter: VoterView | undefined;
 }
@@ -115,7 +115,7 @@ export interface ClientView {
   readonly writes: readonly WriteView[];
   readonly isWaiting: boolean;
   readonly namedController: number | undefined;
-  /** Of the last read. */
+  /** The values that the last read has returned. */
   readonly readValues: readonly string[] | undefined;
 }
 
@@ -141,7 +141,7 @@ export interface EpochCheck {
 export interface Findings {
   /** The last one in an offset index. */
   readonly lookup?: { readonly baseOffset: number; readonly target: number; readonly position: number };
-  /** Of the last cleaning. */
+  /** The offset map of the last cleaning. */
   readonly offsetMap?: Readonly<Record<string, number>>;
   /** The last one of each broker, and the last one of a request with an old epoch. */
   readonly epochChecks?: Readonly<Record<number, EpochCheck>>;
