@@ -49,7 +49,7 @@ test.each([
 const cutTail = { steps: [{ do: 'cut-tail', bytes: 1 }] };
 
 test.each(['0.seg', '0.log', 'data'])(
-  'the test of the README finds a torn tail in a buffered %s',
+  'the regression test of the guide finds a torn tail in a buffered %s',
   async (file) => {
     const failing = checkModel(oneFileLog({ file, keepsTornTail: true }), 'log-with-faults', cutTail);
     await expect(failing).rejects.toThrow(/The model log-with-faults failed.*RCV-00/s);

@@ -1,6 +1,6 @@
 /**
- * `spec/features.json`, and the facts in the guide "Build a broker": each block between `<!-- stage N -->` or
- * `<!-- further features -->` and `<!-- end -->` is generated.
+ * `spec/features.json`, and the facts in the guide "Build a broker": each block between `<!-- stage N -->`
+ * and `<!-- end -->` is generated.
  */
 import type { Chapter } from '../conformance/reports/traceability/model.ts';
 import type { ApiVersions } from '../spec/features/define.ts';
@@ -17,24 +17,18 @@ export const featuresJson = (): string =>
 export const buildGuidePath = 'docs/guides/build-a-broker.md';
 
 export function withStageFacts(guide: string, chapters: readonly Chapter[]): string {
-  const further = features.filter(
-    ({ id, firstTest }) => firstTest && !stages.some((stage) => stage.features.includes(id)),
-  );
-  const blocks = [
-    ...stages.map((stage, at) => [`stage ${at + 1}`, stageBlock(stage, at + 1, chapters)] as const),
-    ['further features', featureTable(further, chapters)] as const,
-  ];
-  return blocks.reduce((text, [name, block]) => {
+  return stages.reduce((text, stage, at) => {
+    const name = `stage ${at + 1}`;
     const place = new RegExp(`(?<=<!-- ${name} -->\\n)[^]*?(?=<!-- end -->)`);
     if (!place.test(text))
       throw new Error(`${buildGuidePath} lacks the lines <!-- ${name} --> and <!-- end -->.`);
-    return text.replace(place, () => `${block}\n`);
+    return text.replace(place, () => `${stageBlock(stage, at + 1, chapters)}\n`);
   }, guide);
 }
 
 function stageBlock(stage: Stage, number: number, chapters: readonly Chapter[]): string {
   const own = features.filter(({ id }) => stage.features.includes(id));
-  return `## ${number}. ${stage.title}\n\n${featureTable(own, chapters)}\n\`\`\`sh\nktck run ${selectFlags(stage)}\n\`\`\``;
+  return `## ${number}. ${stage.title}\n\n${featureList(own, chapters)}\n\`\`\`sh\nktck run ${selectFlags(stage)}\n\`\`\``;
 }
 
 const apiList = (apis: ApiVersions): string =>
@@ -42,12 +36,14 @@ const apiList = (apis: ApiVersions): string =>
     .map(([api, version]) => `${api}&nbsp;v${version}`)
     .join(', ');
 
-function featureTable(some: readonly Feature[], all: readonly Chapter[]): string {
-  const rows = some.map(({ id, summary, apis, furtherApis, chapters }) => {
+/** Lists features, each with its summary, its APIs and its chapters. */
+function featureList(some: readonly Feature[], all: readonly Chapter[]): string {
+  const items = some.map(({ id, summary, apis, furtherApis, chapters }) => {
+    const needed = apiList({ ...apis, ...furtherApis });
     const links = chapters
       .flatMap((slug) => all.filter((chapter) => chapter.slug === slug))
       .map(({ title, path }) => `[${title}](../../${path})`);
-    return `| \`${id}\` | ${summary} | ${apiList({ ...apis, ...furtherApis })} | ${links.join(', ')} |\n`;
+    return `- \`${id}\`: ${summary}${needed && ` APIs: ${needed}.`} See ${links.join(', ')}.\n`;
   });
-  return `| feature | meaning | APIs | chapters |\n|---|---|---|---|\n${rows.join('')}`;
+  return items.join('');
 }

@@ -154,8 +154,8 @@ export async function sitePages(root: string, ledger: Ledger): Promise<SitePage[
   const pages = [
     { ...landing, title: 'Overview', text: withReadmeSections(landing.text, readme) },
     { ...reader.page('docs/tutorial.md', 'Start'), names: ['tutorial', 'install', 'getting started'] },
-    ...reader.pages('Start', ['docs/kafka-in-ten-minutes.md', 'docs/misconceptions.md']),
-    { ...reader.page('docs/simulator.md', 'Start'), names: ['simulator', 'scenario'] },
+    reader.page('docs/kafka-in-ten-minutes.md', 'Start'),
+    { ...reader.page('docs/simulator.md', 'Start'), names: ['simulator', 'example'] },
     reader.page('docs/glossary.md', 'Start'),
 
     reader.page('spec/text/README.md', 'Specification'),

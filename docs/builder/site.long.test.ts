@@ -118,7 +118,7 @@ describe('the navigation', async () => {
     expect(pages.slice(0, 2).map(({ slug }) => slug)).toEqual(['index', 'tutorial']);
     expect(pages.map(({ path }) => path)).not.toContain('README.md');
     expect(pages[0].text).toMatch(
-      /^## Limits\n.*\]\(guides\/run-the-reference\.md#.*\]\(\.\.\/spec\/text\//ms,
+      /^## Limits\n.*\]\(\.\.\/SECURITY\.md.*\]\(guides\/run-the-reference\.md#/ms,
     );
   });
 

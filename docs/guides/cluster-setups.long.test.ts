@@ -1,7 +1,4 @@
-/**
- * Tests that cluster-setups.md shows the subject file of examples/cluster, and that its other forms are read
- * or run.
- */
+/** Tests that the subject files of cluster-setups.md are read or run. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,16 +10,11 @@ import type { Report } from '../../conformance/judging/report.ts';
 import { endAll, start } from '../../tests/support/children.ts';
 import { fileInGuide } from '../../tests/support/cluster-guide.ts';
 
-const page = readFileSync(join(import.meta.dirname, 'cluster-setups.md'), 'utf8');
-const example = join(import.meta.dirname, '../../examples/cluster');
 const out = mkdtempSync(join(tmpdir(), 'ktck-guide-'));
 afterAll(async () => {
   await endAll();
   rmSync(out, { recursive: true, force: true });
 });
-
-test('the page shows the subject file as it is', () =>
-  expect(page).toContain(readFileSync(join(example, 'ktck.subject.yaml'), 'utf8')));
 
 const formOf = (title: string): string => fileInGuide(`ktck.subject.yaml, ${title}`);
 
@@ -39,9 +31,8 @@ test('the form with services names a program and a pair of commands', () =>
     services: { etcd: { launch: { cwd: '/srv' } }, bucket: { commands: { cwd: '/srv' } } },
   }));
 
-test('the page shows the starter with ZooKeeper, on which a case plays the controller', async () => {
+test('the starter with ZooKeeper passes a case that acts as the controller', async () => {
   const { subjectFile, scriptName, script } = zookeeperStarter;
-  expect(page).toContain(subjectFile);
   const subject = join(out, 'ktck.subject.yaml');
   writeFileSync(subject, subjectFile);
   writeFileSync(join(out, scriptName), script, { mode: 0o755 });

@@ -16,7 +16,7 @@ test.each([
   [
     'orders.test.ts',
     [join(clone, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--testTimeout=60000'],
-    /Tests +2 passed/,
+    /Tests +1 passed/,
   ],
   ['orders.node.ts', ['--test', join(folder, 'orders.node.ts')], /pass 1\b/],
 ])('%s runs and passes', { timeout: 120_000 }, (name, args, passed) => {

@@ -29,7 +29,7 @@ import { isrClaims } from '../support/equal-nodes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-summary-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const guides = ['tutorial.md', 'guides/read-a-report.md']
+const guides = ['tutorial.md', 'verdicts.md']
   .map((path) => readFileSync(join(import.meta.dirname, '../../docs', path), 'utf8'))
   .join();
 let runs = 0;

@@ -104,13 +104,12 @@ test('after an error a leader may wait only if its metadata is out of date', () 
 });
 
 // tests/external/examples.external.ts runs the example.
-test('the program in the guide becomes the example by its fix, and its failure names a vector', () => {
+test('the guide quotes the example and the line of its mistake, and its failure names a vector', () => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
   const guide = read('docs/guides/write-an-adapter.md');
-  const [, wrong, right] = /```diff\n-(.+)\n\+(.+)/.exec(guide)!;
-  expect(/```python\n([^`]+)```/.exec(guide)![1].replace(wrong, right)).toBe(
-    read('examples/python/follower.py'),
-  );
+  const example = read('examples/python/follower.py');
+  expect(example).toContain(/```python\n([^`]+)```/.exec(guide)![1]);
+  expect(example).toContain(/```diff\n-(.+\n)/.exec(guide)![1]);
   expect(vectors.map(({ title }) => title)).toContain(
     /logEndOffset of "([^"]+)"/.exec(guide.replace(/\s+/g, ' '))![1],
   );

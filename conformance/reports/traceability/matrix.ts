@@ -202,7 +202,7 @@ function clientTables(ledger: Ledger): string[] {
     return [`<details><summary>${name}</summary>\n\n${clientFeatureTable(clients)}\n\n</details>`];
   });
   const lead =
-    'The runner replays the requests of known clients against each product; see [Read a report](../guides/read-a-report.md).';
+    'The runner replays the requests of known clients against each product; see [Reports and verdicts](../verdicts.md#what-works-for-which-client).';
   return tables.length === 0 ? [] : ['## What works for which client', lead, ...tables];
 }
 

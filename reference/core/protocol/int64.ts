@@ -6,7 +6,6 @@
  *         converts a value once, when it receives it.
  * Units   positions are bytes; the caller has checked the bounds.
  * Errors  writing a fractional or too large number is a broken invariant.
- * Source  docs/architecture.md, "64-bit numbers".
  */
 import { assert, InvariantBroken } from '../base/assert.ts';
 

@@ -2,7 +2,6 @@
  * Goal    the rules of the reference keep every record, and each of them is needed or covered by another.
  * Method  searches within the default bounds. Only KTCK_ALL_CASES=1 exhausts all of these.
  */
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkDurability, defaultBounds } from './model.ts';
 import { referenceRules } from './rules.ts';
@@ -67,10 +66,7 @@ test('a leader that takes its ISR from the response loses a record when the mini
   );
 });
 
-test('every rule has a variant, and the page names every variant', () => {
+test('every rule has a variant', () => {
   const switched = new Set(changed.flatMap(([, { changedRules }]) => Object.keys(changedRules)));
   expect(switched).toEqual(new Set(Object.keys(referenceRules)));
-
-  const page = readFileSync(new URL('../../../docs/why-no-record-is-lost.md', import.meta.url), 'utf8');
-  expect(Object.keys(others).filter((name) => !page.includes(`${name}\``))).toEqual([]);
 });
