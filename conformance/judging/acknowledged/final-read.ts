@@ -157,7 +157,7 @@ export class FinalRead {
    */
   async writeEverywhere(value: string): Promise<void> {
     const { topics } = this.pass.journal.scopes();
-    if (!this.pass.hasDescribed) await this.#describeTopics();
+    if (this.pass.reader.leaders.size === 0) await this.#describeTopics();
 
     const all = this.#data.topics.flatMap(({ name }) => topics.partitionsOf(name));
     const refused = await this.#writeTo(
@@ -208,7 +208,7 @@ export class FinalRead {
     return refused;
   }
 
-  /** Asks every running broker for the topics, and notes which undecided partitions have no leader. */
+  /** Asks the brokers for the topics, and notes which undecided partitions have no leader. */
   async #describeTopics(): Promise<void> {
     const { responses, tookMs } = await this.pass.describe(this.#data.topics.map(({ name }) => name));
     this.#leaderless.note(this.open.partitions, responses, tookMs);

@@ -45,6 +45,8 @@ export function withoutResult(error: unknown): undefined {
 export class Reader extends FailoverClient {
   declare readonly client: KafkaClient;
   readonly session: Session;
+  /** The leader of each partition that Metadata has named last, by topic and index. */
+  readonly leaders = new Map<string, number>();
   /** The Fetch at which the last scan has ended, if that has failed. */
   failedFetch: FailedFetch | undefined;
   /** Why the response of each node to its last request was not read, if it was beyond a limit. */
