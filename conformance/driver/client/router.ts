@@ -2,8 +2,9 @@
  * Sends each request of a case to the broker that serves it (destinations.ts), so that a case holds on any
  * number of brokers.
  *
- * Shape   a request about partitions without a leader goes to the first running broker. While the case has
- *         changed nothing in the cluster, the leader of a partition is kept until it refuses a request.
+ * Shape   a request about partitions without a leader goes to the first running broker. The leader of a
+ *         partition is kept until it refuses a request, or a node is stopped or started. A case that has
+ *         chosen the replicas may move the leader, so its leaders are kept only while it has changed nothing.
  * Errors  the case is untestable if one request, fetch session or connection needs partitions that the
  *         subject has put on different brokers by its own choice.
  */
@@ -18,7 +19,7 @@ import { untestable } from '../endings.ts';
 import { firstErrorOf } from '../responses/wrong-response.ts';
 import { versionUpTo } from '../subject/ranges.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
-import { runningLeadersOf } from '../topics/leaders.ts';
+import { type DescribedTopic, runningLeadersOf } from '../topics/leaders.ts';
 import type { Reply } from './client.ts';
 import type { Connections } from './connections.ts';
 import { Coordinators, type Exchange } from './coordinators.ts';
@@ -131,6 +132,14 @@ export class Router {
     this.#nodeOfSessions = undefined;
   }
 
+  /** Sends the next request about each partition of a new topic to the leader that Metadata has just named. */
+  noteDescribed(topic: string, partitions: DescribedTopic['partitions']): void {
+    for (const { partitionIndex: partition, leaderId } of partitions) {
+      const leader = runningNodes(this.#session).find(({ id }) => id === leaderId)?.id;
+      this.#serving.set(keyOfPartition({ topic, partition, isId: false }), leader);
+    }
+  }
+
   /**
    * Remembers where the subject has put a topic whose replicas the case did not choose. The case is
    * untestable if a leader is not the first broker despite `mustBeOnFirst`, or not the broker of the topic's
@@ -139,8 +148,14 @@ export class Router {
   async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     // Where several nodes can lead it, a further topic joins the first one.
-    this.#keptLeaders.keep(named, this.#firstLeaders.size > 0 ? [this.usualNode] : []);
-    const leaders = await this.#leadersOf(named);
+    const wanted = this.#firstLeaders.size > 0 ? this.usualNode : undefined;
+    const served = named.map((each) => this.#serving.get(keyOfPartition(each)));
+    // The wait for the topic has just shown who serves it, unless the subject lacks ListOffsets.
+    const isKnown =
+      this.#session.common('ListOffsets') !== undefined &&
+      served.every((node) => node !== undefined && node === (wanted ?? served[0]));
+    this.#keptLeaders.keep(named, isKnown ? served : [wanted]);
+    const leaders = isKnown ? served : await this.#leadersOf(named);
     for (const [at, each] of named.entries()) this.#serving.set(keyOfPartition(each), leaders[at]);
     this.#firstLeaders.set(topic, leaders);
     if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
@@ -229,7 +244,9 @@ export class Router {
     if (!only) return await exchange(await this.leaderOf(partitions), body);
 
     const key = keyOfPartition(only);
-    const kept = this.#isSteady() ? this.#serving.get(key) : undefined;
+    const isPlacedBySubject = this.#firstLeaders.has(only.topic) && !this.placedByCase.has(only.topic);
+    const mayKeep = this.#isSteady() || isPlacedBySubject;
+    const kept = mayKeep ? this.#serving.get(key) : undefined;
     const leader = kept ?? (await this.leaderOf(partitions));
     const reply = await exchange(leader, body);
     const isServed = reply.kind === 'answer' && !firstErrorOf(reply.body);

@@ -14,7 +14,7 @@ import { runningNodes, type Session } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
 import { deleteTopic } from './delete-topics.ts';
 import { requireEmpty } from './existing-topic.ts';
-import { describeTopics } from './leaders.ts';
+import { type DescribedTopic, describeTopics } from './leaders.ts';
 import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
 import { settingsInEffect } from './topic-settings.ts';
 import { type Creation, createTopic, isOnOneNode, noTopic, zeroTopicId } from './topics.ts';
@@ -62,7 +62,8 @@ export class CaseTopics {
    */
   async #discard(name: string): Promise<boolean> {
     if (!(await deleteTopic(this.#session, this.#client, name))) return false;
-    return await this.#untilEverywhere(name, 'unknown');
+    const described = await this.#untilEverywhere(name, 'unknown');
+    return described.every((topic) => topic?.errorCode !== NONE);
   }
 
   /**
@@ -134,23 +135,22 @@ export class CaseTopics {
 
   /**
    * Waits for a limited time until the topic is in this state in the Metadata of each running broker, and
-   * returns whether it is. A single broker can lag too (GUA-002).
+   * returns how each of them has described it last. A single broker can lag too (GUA-002).
    */
-  async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<boolean> {
+  async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<(DescribedTopic | undefined)[]> {
     // Asked for by name, some brokers would create a deleted topic again.
     const names = state === 'known' ? [topic] : null;
     const isDone = (found?: { readonly errorCode: number }): boolean =>
       found === undefined || (found.errorCode === NONE) === (state === 'known');
-    let isEverywhere = true;
+    const described = [];
     for (const { id } of runningNodes(this.#session)) {
       const read = async () => {
         const topics = await describeTopics(this.#session, await this.#connections.shared(id), names);
         return names === null ? topics.find(({ name }) => name === topic) : topics[0];
       };
-      if (!isDone(await this.#client.within(thresholds.metadataMs, read, isDone, { intervalMs })))
-        isEverywhere = false;
+      described.push(await this.#client.within(thresholds.metadataMs, read, isDone, { intervalMs }));
     }
-    return isEverywhere;
+    return described;
   }
 
   /**
@@ -159,11 +159,14 @@ export class CaseTopics {
    */
   async #untilPlaced(topic: NewTopic): Promise<boolean> {
     const { name, partitions = 1, replicas } = topic;
-    await this.#untilServed(name, 0, 1);
     // A coordinator refuses offsets and transactions for a topic until its own broker has the metadata.
-    await this.#untilEverywhere(name, 'known');
-    const factor = await requirePlacement(this.#session, this.#client, topic);
+    const [described] = await this.#untilEverywhere(name, 'known');
+    const rows = described?.partitions ?? [];
+    this.#router.noteDescribed(name, rows);
+    await this.#untilServed(name, 0, 1);
+    const factor = await requirePlacement(this.#session, this.#client, topic, rows);
     if (factor === undefined) return false;
+
     await this.#untilServed(name, 1, partitions);
     if (!replicas) {
       this.#connections.restrictions.hasUnaskedReplicas ||= factor > 1;

@@ -107,12 +107,14 @@ async function leadersOf(
   });
 }
 
+export type DescribedTopic = ResponseOf<'Metadata'>['topics'][number];
+
 /** The topics in one Metadata response, for these names or for all; creates none from version 4 on. */
 export async function describeTopics(
   session: Session,
   connection: Requester,
   names: readonly string[] | null,
-): Promise<ResponseOf<'Metadata'>['topics']> {
+): Promise<readonly DescribedTopic[]> {
   const range = session.common('Metadata');
   if (!range) return [];
   const version = versionUpTo(range, names === null ? 12 : 9);

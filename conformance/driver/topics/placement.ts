@@ -8,7 +8,7 @@
 import type { Client, TopicOptions } from '../client/client.ts';
 import { CaseEnded, untestable } from '../endings.ts';
 import type { Session } from '../subject/session.ts';
-import { describeTopics } from './leaders.ts';
+import { type DescribedTopic, describeTopics } from './leaders.ts';
 import { type Creation, noTopic } from './topics.ts';
 
 /** A broker may list the partitions of a new topic one after the other. */
@@ -25,21 +25,21 @@ export interface NewTopic extends TopicOptions, Creation {
 /**
  * Compares a new topic's partitions and replicas with those that the case asked for, and starts the case
  * again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong
- * brokers. It returns 0 if Metadata lists no partition.
+ * brokers. It returns 0 if Metadata lists no partition. It asks only if `described` lacks a partition or a leader.
  */
 export async function requirePlacement(
   session: Session,
   client: Client,
   topic: NewTopic,
+  described: DescribedTopic['partitions'],
 ): Promise<number | undefined> {
   const { name, partitions = 1, isAssigned, isFirst, accepted = {} } = topic;
   const wanted = topic.mayBeElsewhere ? undefined : topic.replicas;
   const { preconditions } = client;
-  const rows = await client.within(
-    partitionsWithinMs,
-    async () => (await describeTopics(session, client, [name]))[0]?.partitions ?? [],
-    (found) => found.length >= partitions,
-  );
+  const read = async () => (await describeTopics(session, client, [name]))[0]?.partitions ?? [];
+  const isWhole = (found: typeof described): boolean => found.length >= partitions;
+  const isLed = isWhole(described) && described.every(({ leaderId }) => leaderId >= 0);
+  const rows = isLed ? described : await client.within(partitionsWithinMs, read, isWhole);
   if (rows.length === 0) return 0;
 
   const placed = rows.map(({ leaderId, replicaNodes }) => {
