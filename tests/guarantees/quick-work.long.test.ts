@@ -9,8 +9,8 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { limits, lineOf, simRun } from '../support/sim-run.ts';
 
-/** 2 to 3 % above the counts with the seed 1, on three equal nodes in the simulator. */
-const ceiling = { requests: 81_000, connections: 8_350, nodeStarts: 325 };
+/** Just above the counts with the seed 1, on three equal nodes in the simulator. */
+const ceiling = { requests: 71_000, connections: 7_200, nodeStarts: 325 };
 
 test('the quick tests pass, and stay below the ceiling of their work', limits, async () => {
   const cases = quickCases(await loadSuite(), isrClaims);

@@ -105,7 +105,7 @@ test.each(['produce/acks-zero-many', 'produce/known-clients'])(
     const dropping = {
       apis: ['Produce'],
       request: (sent) =>
-        sent.body.acks === 0 && ++requests > 256 ? { ...sent, body: { ...sent.body, topicData: [] } } : sent,
+        sent.body.acks === 0 && ++requests > 8 ? { ...sent, body: { ...sent.body, topicData: [] } } : sent,
     };
     const subject = withChangedMessages(await openSimulated(claims), [dropping]);
     const [{ checks }] = await resultsOn(

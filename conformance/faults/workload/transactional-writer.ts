@@ -41,6 +41,8 @@ export class TransactionalWriter extends Writer {
   readonly #producer: TransactionalProducer;
   readonly #check: Check;
   readonly #rules: () => Rules;
+  /** The broker that has last served a request as each coordinator. */
+  readonly #serving = new Map<Coordinator, number>();
   #needsEpoch = true;
   #pendingOffset: bigint | undefined;
   #lastOffset = 0n;
@@ -214,14 +216,20 @@ export class TransactionalWriter extends Writer {
   }
 
   /**
-   * Sends a request to the current coordinator until a response has no error of a failover, and returns it.
+   * Sends a request to the coordinator until a response has no error of a failover, and returns it. It keeps
+   * the coordinator while all brokers run, and until that refuses a request.
    */
   async #ask<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<ResponseOf<Name>> {
     const attempt = async (): Promise<ResponseOf<Name> | undefined> => {
-      const node = await coordinator.find();
+      const kept = this.brokers.isWhole ? this.#serving.get(coordinator) : undefined;
+      this.#serving.delete(coordinator);
+      const node = kept ?? (await coordinator.find());
       if (node === undefined) return undefined;
+
       const response = await this.brokers.ask(node, ...request);
       this.hasLostRequest ||= response === undefined;
+      if (response && errorCodeOf(request[0], response) === errorCodes.NONE)
+        this.#serving.set(coordinator, node);
       return response;
     };
     return await this.brokers.waitFor(

@@ -49,20 +49,23 @@ export default defineCase({
       const what = `error code of ${api} during a fault`;
       expect('GUA-094', errorCode, what, { api, key: api }).isOneOfErrors(permitted);
     };
+    /** By broker, the connections whose last request was answered. */
+    const idle = new Map(brokers.running.map((broker) => [broker, [] as Connection[]]));
     /** Sends each request to each broker at once. */
     const askAll = async (requests: readonly ValidRequest[], take = check): Promise<void> => {
-      const sent: (readonly [ValidRequest[0], Connection])[] = [];
+      const sent = [];
       for (const broker of brokers.running)
         for (const request of requests) {
-          const connection = await brokers.connect(broker);
+          const connection = idle.get(broker)!.pop() ?? (await brokers.connect(broker));
           await connection?.send(...request);
-          if (connection) sent.push([request[0], connection]);
+          if (connection) sent.push({ broker, api: request[0], connection });
         }
       await client.sleep(roundMs);
-      for (const [api, connection] of sent) {
+      for (const { broker, api, connection } of sent) {
         const response = await brokers.answerOn(connection, roundMs);
-        if (response) take(api, firstErrorOf(response) || NONE);
-        await connection.close();
+        if (response === undefined) continue;
+        take(api, firstErrorOf(response) || NONE);
+        idle.get(broker)!.push(connection);
       }
     };
     let rounds = 0;
@@ -82,6 +85,7 @@ export default defineCase({
         checked.add(`${api} ${errorCode}`);
     });
     await brokers.kill(node);
+    idle.set(node, []);
     await askUntil(async () => await roles.led.led());
     await brokers.start(node);
     await askUntil(async () => {

@@ -27,8 +27,13 @@ const rounds: readonly (readonly (readonly string[])[])[] = [
   [['g'], ['h'], ['i', 'j']],
   [['large'.padEnd(200_000, '.')]],
 ];
-/** More than the 256 requests that some proxies keep open on a connection. */
-const valuesWithoutAcks = Array.from({ length: 300 }, (_, number) => `acks0-${number}`);
+
+/**
+ * Returns the values that the client sends with acks=0. That is the default of kafka-go's `Writer`, which
+ * therefore sends more than the 256 requests that some proxies keep open on a connection.
+ */
+const valuesWithoutAcks = ({ facts }: Emulator): string[] =>
+  Array.from({ length: facts.key === 'kafka-go' ? 300 : 10 }, (_, number) => `acks0-${number}`);
 
 const isIdempotentByDefault = (emulator: Emulator): boolean =>
   !!emulator.facts.producerId && emulator.version('InitProducerId') !== undefined;
@@ -130,7 +135,7 @@ export async function produce(emulator: Emulator, name: string): Promise<void> {
 
   const producer = new Producer(emulator, topic);
   const connection = await emulator.client.connect(await emulator.client.leaderOf(name));
-  await storeInPortions(emulator.client, valuesWithoutAcks, async (values) => {
+  await storeInPortions(emulator.client, valuesWithoutAcks(emulator), async (values) => {
     await producer.sendWithoutAcks(connection, 0, values);
     await requireStored(emulator, topic, producer.written, { lost: 'PRD-001.3', isUnacknowledged: true });
   });

@@ -15,6 +15,15 @@ import { changedClient } from './changed-client.ts';
 
 /** The first version with which a consumer may read from a follower. */
 const firstVersion = 11;
+/** A Fetch that only asks for the high watermark and the last stable offset. */
+const offsetsOnly = { isolationLevel: 1, maxWaitMs: 0, partitionMaxBytes: 1 };
+
+interface Followed {
+  readonly topic: string;
+  readonly partition: number;
+  /** The leader's offsets when the follower was last seen to know them. */
+  known?: { readonly highWatermark: bigint; readonly lastStableOffset: bigint };
+}
 
 /** Derives the case whose `client.fetch` and `client.call('Fetch', …)` go to a follower. */
 export function atFollower(original: CaseDefinition): CaseDefinition {
@@ -33,9 +42,10 @@ export function atFollower(original: CaseDefinition): CaseDefinition {
 /** Returns a client whose topics are on all brokers, and which fetches from the last one. */
 async function followerClient({ client, cluster }: CaseContext): Promise<Client> {
   const connection = await client.connect(cluster.nodes.at(-1));
-  const partitions: [topic: string, partition: number][] = [];
+  const partitions: Followed[] = [];
   const caughtUp = async (): Promise<Connection> => {
-    for (const [topic, partition] of partitions) await untilCaughtUp(client, connection, topic, partition);
+    for (const each of partitions)
+      if (!(await isUnchanged(client, each))) await untilCaughtUp(client, connection, each);
     return connection;
   };
 
@@ -43,7 +53,8 @@ async function followerClient({ client, cluster }: CaseContext): Promise<Client>
     async createTopic(name, options = {}) {
       const created = await client.createTopic(name, { ...options, replicas: cluster.nodes });
       await untilInSync(client, name, cluster.nodes);
-      for (let index = 0; index < (options.partitions ?? 1); index++) partitions.push([name, index]);
+      for (let partition = 0; partition < (options.partitions ?? 1); partition++)
+        partitions.push({ topic: name, partition });
       return created;
     },
 
@@ -55,20 +66,22 @@ async function followerClient({ client, cluster }: CaseContext): Promise<Client>
   });
 }
 
+/** Whether the leader still has the offsets that the follower knows. */
+async function isUnchanged(client: Client, { topic, partition, known }: Followed): Promise<boolean> {
+  if (known === undefined) return false;
+  const found = await client.fetch(topic, partition, known.highWatermark, offsetsOnly);
+  return found.highWatermark === known.highWatermark && found.lastStableOffset === known.lastStableOffset;
+}
+
 /** Waits until the follower knows the high watermark and the last stable offset of the leader. */
-async function untilCaughtUp(
-  client: Client,
-  connection: Connection,
-  topic: string,
-  partition: number,
-): Promise<void> {
+async function untilCaughtUp(client: Client, connection: Connection, followed: Followed): Promise<void> {
+  const { topic, partition } = followed;
   const offset = await offsetAt(client, topic, partition, 'latest');
-  const options = { isolationLevel: 1, maxWaitMs: 0, partitionMaxBytes: 1 };
-  const { lastStableOffset } = await client.fetch(topic, partition, offset, options);
+  const { lastStableOffset } = await client.fetch(topic, partition, offset, offsetsOnly);
 
   const known = await client.waitFor(
     preparation(`the high watermark ${offset} of ${topic}-${partition} at a follower`),
-    async () => await client.fetch(topic, partition, offset, { ...options, connection }),
+    async () => await client.fetch(topic, partition, offset, { ...offsetsOnly, connection }),
     (found) =>
       found.errorCode === NOT_LEADER_OR_FOLLOWER ||
       (found.errorCode === NONE &&
@@ -76,4 +89,5 @@ async function untilCaughtUp(
         found.lastStableOffset >= lastStableOffset),
   );
   if (known.errorCode === NOT_LEADER_OR_FOLLOWER) withoutFollowerReads();
+  followed.known = { highWatermark: offset, lastStableOffset };
 }
