@@ -1,7 +1,9 @@
 /** The states and questions on a subject without failover, around two restarts. */
+
 import type { Fallback } from '../case.ts';
 import { untestable } from '../driver/endings.ts';
 import { flushesOnRequest } from '../testkit/records/flushing.ts';
+import { auditLogs } from './questions/ask.ts';
 import type { SituationDefinition } from './situation.ts';
 import { brokerChecks, runOnNewTopics, situationFacts } from './situation-cases.ts';
 import { situations } from './situation-table.ts';
@@ -19,7 +21,7 @@ const afterMoreWrites = ({ needs, inject }: SituationDefinition): SituationDefin
   async inject(situation) {
     const { workload } = situation;
     const busy = workload.intact.filter(({ state }) => !state.isIdle);
-    await situation.audit(workload.intact);
+    await auditLogs(situation, workload.intact);
     await advance(workload, busy, true);
     await writeLargeBatches(workload, busy);
     await openTransactions(workload);

@@ -8,8 +8,9 @@ import { compaction } from './models/compaction.ts';
 import { majorities } from './models/fault-rounds.ts';
 import { replicatedCoordinators } from './models/replicated-coordinators.ts';
 import type { Model } from './scenarios/model.ts';
-import { drawnCase, drawnCaseWithFaults, roundsCase } from './scenarios/model-case.ts';
+import { drawnCase, drawnCaseWithFaults } from './scenarios/model-case.ts';
 import { models } from './scenarios/models.ts';
+import { roundsCase } from './scenarios/rounds-case.ts';
 import { situationPairs } from './situation-pairs.ts';
 
 /** By model, how many scenarios its case without faults draws, unless that is the default. */

@@ -8,7 +8,7 @@ import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { CaseContext, CaseDefinition } from '../case.ts';
 import type { Operation } from '../judging/history/operations.ts';
 import { faultRounds } from '../properties/models/fault-rounds.ts';
-import { roundsCase } from '../properties/scenarios/model-case.ts';
+import { roundsCase } from '../properties/scenarios/rounds-case.ts';
 import { partitionApis } from '../testkit/cluster/partition-requests.ts';
 import { fewestForFailover, type Load, loadConfig, type Outage, underLoad } from './load.ts';
 

@@ -2,11 +2,13 @@
 import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { drawRoundGroups, outdatedVoter, roundValues } from '../../conformance/faults/rounds/round.ts';
+import { drawRoundGroups, outdatedVoter } from '../../conformance/faults/rounds/draw-rounds.ts';
+import { roundValues } from '../../conformance/faults/rounds/round.ts';
 import { faultsText } from '../../conformance/judging/timeline/fault-counts.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { faultRounds, majorities } from '../../conformance/properties/models/fault-rounds.ts';
-import { roundsCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { roundsCase } from '../../conformance/properties/scenarios/rounds-case.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { NOT_LEADER_OR_FOLLOWER } from '../../spec/protocol/generated/error-codes.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { comparisonsOf } from '../../conformance/faults/workload/comparisons.ts';
 import { argsOf } from '../../conformance/other-subjects/library-cases/cases/compaction-cases.ts';
 import { expectRound, roundOf } from '../../conformance/properties/library/cleaning-rules.ts';
-import { comparing } from '../../conformance/properties/scenarios/run-steps.ts';
+import { comparing } from '../../conformance/properties/scenarios/failure.ts';
 import { specJson } from '../../conformance/wire/fixtures.ts';
 
 const rows = ['compaction', 'compaction-drawn'].flatMap(

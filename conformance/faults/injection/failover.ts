@@ -7,8 +7,8 @@
 
 import { preparation, promised } from '../../driver/waits.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
+import { ask } from '../questions/ask.ts';
 import type { Situation } from '../situation.ts';
-import { advance, causeCleanings, openTransactions, writeLargeBatches } from '../workload/client-work.ts';
 import { committedOffset } from '../workload/group.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { describe, type Logs, logsWhere } from '../workload/requests.ts';
@@ -74,7 +74,7 @@ export async function untilFailedOver(situation: Situation): Promise<void> {
     ? preparation(`leaders${after}`)
     : promised(brokers.isWhole ? 'GUA-003' : 'GUA-013', `leaders${after}`);
   await workload.untilNone(leaders, async () => await leaderless(situation, durableLogs(situation)));
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
   await untilShrunk(situation, after);
   if (!brokers.isWhole && situation.coordinatorsFailOver) await probeCoordinators(situation);
 }
@@ -111,32 +111,6 @@ async function probeCoordinators(situation: Situation): Promise<void> {
       'groups and transactions during a failover, for lack of coordinators',
       [],
     );
-}
-
-/**
- * Holds the fault: waits for the failover, lets the clients go on, and asks the questions. A cluster that
- * stalls meanwhile is still asked afterwards. A short scene only writes one batch after the failover. It does
- * nothing when it is called within another held situation.
- */
-export async function holdFault(situation: Situation): Promise<void> {
-  const { workload, options } = situation;
-  if (situation.isOverlapping) return;
-  await workload.attempt('failover', async () => {
-    await untilFailedOver(situation);
-    if ((await situation.overlap()) && !(await mayHold(situation))) return;
-    const { available } = workload;
-    await situation.askAroundFirstWrite(available.filter((log) => situation.formerlyLed.includes(log)));
-    situation.formerlyLed = [];
-
-    const busy = available.filter(({ state }) => !state.isIdle);
-    await workload.fill(busy, 1);
-    if (options.isShort) return;
-    await advance(workload, busy, situation.hasCoordinators);
-    await writeLargeBatches(workload, busy);
-    await causeCleanings(workload, busy);
-    if (situation.hasCoordinators) await openTransactions(workload);
-    await situation.askSettled();
-  });
 }
 
 /**

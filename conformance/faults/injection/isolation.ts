@@ -1,9 +1,11 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { describedMs } from '../../testkit/cluster/broker-timers.ts';
+import { ask } from '../questions/ask.ts';
+import { holdFault } from '../run-situation.ts';
 import type { Situation } from '../situation.ts';
 import { describe, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
 import { isDurable } from '../workload/state.ts';
-import { holdFault, mayHold } from './failover.ts';
+import { mayHold } from './failover.ts';
 import { effectiveCut } from './node-faults.ts';
 import { leaveWaitingWrites, writeOnce, writeUnreplicated } from './unreplicated.ts';
 
@@ -47,7 +49,7 @@ export async function isolate(situation: Situation): Promise<void> {
   else for (let count = 0; count < 3; count++) await writeOnce(situation);
 
   if (!situation.missed) await keepWriting(situation, logs, beganMs + cutMsOf(situation, lagMs, failoverMs));
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
 
   const unsequenced = logs.filter((log) => workload.writerFor(log, 1) === workload.plain);
   await writeUnreplicated(situation, victim, unsequenced, 'GUA-016');

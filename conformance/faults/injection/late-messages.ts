@@ -8,6 +8,7 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { describe as describeDirectories, move } from '../../testkit/admin/log-dirs.ts';
+import { ask } from '../questions/ask.ts';
 import type { Situation } from '../situation.ts';
 import { topicPartitionsOf } from '../workload/requests.ts';
 import { areCutsEffective, effectiveCut } from './node-faults.ts';
@@ -47,7 +48,7 @@ export async function holdDuring(situation: Situation, direction: Direction, eve
     await event(situation);
     await client.sleep(reactionMs);
     await writeOnce(situation);
-    await situation.ask('anyTime');
+    await ask(situation, 'anyTime');
   } finally {
     for (const link of links) await cluster.mend(...link);
   }

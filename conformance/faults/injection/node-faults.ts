@@ -6,12 +6,14 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
+import { ask } from '../questions/ask.ts';
+import { holdFault } from '../run-situation.ts';
 import type { Situation } from '../situation.ts';
 import { addBurstLog, noteMissedCatchUp, writeBurst } from '../workload/burst.ts';
 import { describe, type Logs, ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
 import { awayMs, changeController, controllerAmong } from './controllers.ts';
-import { areLedSoon, durableLogs, expectHandOver, holdFault, mayHold } from './failover.ts';
+import { areLedSoon, durableLogs, expectHandOver, mayHold } from './failover.ts';
 import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, pauseFollowersAndWrite, writeOnce } from './unreplicated.ts';
 
@@ -30,7 +32,7 @@ export const effectiveCut =
 export async function moveAllLeaders(situation: Situation): Promise<void> {
   const moved = await moveLeaders(situation.workload, toNext);
   if (moved.length === 0) situation.miss('the move of leaders, which the cluster did not make');
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
   await holdFault(situation);
 }
 
@@ -180,7 +182,7 @@ export async function returnAsLastReplica(situation: Situation): Promise<void> {
   await situation.context.client.sleep(lateMs);
   await electWhereLeaderless(situation.workload);
   await writeOnce(situation);
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
 }
 
 /**
@@ -249,7 +251,7 @@ export async function disturbLink(situation: Situation, how: 'slow' | 'cut'): Pr
   await situation.overlap();
   await context.client.sleep(awayMs);
   await writeOnce(situation);
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
 }
 
 /** Stops the nodes that are only controllers, runs `meanwhile`, and starts them again. */
@@ -274,10 +276,10 @@ export async function loseController(situation: Situation): Promise<void> {
   const { context, brokers, victim } = situation;
   const meanwhile = async (): Promise<void> => {
     situation.lacksController = true;
-    await situation.ask('anyTime');
+    await ask(situation, 'anyTime');
     await writeOnce(situation);
     await context.client.sleep(awayMs);
-    await situation.ask('anyTime');
+    await ask(situation, 'anyTime');
     situation.lacksController = false;
   };
 
@@ -339,7 +341,7 @@ export async function delayMetadata(situation: Situation): Promise<void> {
 
   await situation.brokers.bringBack([victim]);
   await writeOnce(situation);
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
   await situation.repair();
   await holdFault(situation);
 }

@@ -4,12 +4,14 @@
  * Shape   no response is due. What is acknowledged or read must stay true.
  * Units   milliseconds.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import type { Loss } from '../../testkit/cluster/away-nodes.ts';
 import type { Api, Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { ask } from '../questions/ask.ts';
 import type { Situation } from '../situation.ts';
 import type { KnownLog, SentBatch } from '../workload/known-log.ts';
 import {
@@ -142,7 +144,7 @@ export async function pauseFollowersAndWrite(
   );
   await expectLeftIsr(situation, 'ISR-020', 'acks=−1 succeeds', leader, acknowledged);
   await expectLeftIsr(situation, 'ISR-004', 'consumers get new records', leader, visible);
-  await situation.ask('anyTime');
+  await ask(situation, 'anyTime');
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Questions that go to each broker, whichever role it has. */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
@@ -14,6 +15,7 @@ import {
   mapped,
 } from '../workload/requests.ts';
 import { errorsOf } from '../workload/writers.ts';
+import { expectSoon } from './ask.ts';
 
 /**
  * Returns the logs that another running broker leads, according to this node. `hasReplica` selects those with
@@ -140,9 +142,15 @@ export function followers(situation: Situation): Moments {
               (highWatermark >= log.end && logStartOffset >= log.startAtLeast),
           );
 
-        await situation.expectSoon('FET-033', `the error of a Fetch at the follower ${node}`, errors, 'NONE');
+        await expectSoon(
+          situation,
+          'FET-033',
+          `the error of a Fetch at the follower ${node}`,
+          errors,
+          'NONE',
+        );
         const what = `whether the follower ${node} has the high watermark and the log start offset`;
-        await situation.expectSoon('REP-012', what, knowsOffsets, true);
+        await expectSoon(situation, 'REP-012', what, knowsOffsets, true);
       }
     },
   };
@@ -176,7 +184,7 @@ export function nonLeaders(situation: Situation): Moments {
           ['ISR-023', 'a Produce to broker', produce(false)],
           ['ISR-026.1', 'ListOffsets at the follower', list],
         ] as const)
-          await situation.expectSoon(requirement, `the error of ${request} ${node}`, send, refusal);
+          await expectSoon(situation, requirement, `the error of ${request} ${node}`, send, refusal);
       }
     },
   };

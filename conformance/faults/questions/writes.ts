@@ -1,10 +1,12 @@
 /** Each kind of write, also those that a leader must refuse. */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Moments, Situation } from '../situation.ts';
 import { loweredLimit } from '../workload/client-work.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { type ByLog, describe, fetchAll, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
 import { errorsOf, type Writer } from '../workload/writers.ts';
+import { expectSoon } from './ask.ts';
 
 const mostTruncatedRecords = 32;
 
@@ -72,7 +74,7 @@ async function sendFlawed(situation: Situation, writer: Writer, logs: Logs): Pro
           log.check(requirement, `${what} in ${log.name}`, 'NONE', expected);
         return errors;
       };
-      await situation.expectSoon(requirement, what, write, expected, 0);
+      await expectSoon(situation, requirement, what, write, expected, 0);
     }
 }
 
@@ -119,7 +121,7 @@ export function sizeLimit(situation: Situation): Moments {
         };
         isApplied ||= [...(await write()).values()].includes('MESSAGE_TOO_LARGE');
         const what = `the error of a batch above the changed max.message.bytes at broker ${node}`;
-        if (isApplied) await situation.expectSoon('CFG-014', what, write, 'MESSAGE_TOO_LARGE');
+        if (isApplied) await expectSoon(situation, 'CFG-014', what, write, 'MESSAGE_TOO_LARGE');
       }
     },
   };
@@ -154,13 +156,14 @@ export function belowMinimum(situation: Situation): Moments {
         };
 
         const below = 'below min.insync.replicas';
-        await situation.expectSoon(
+        await expectSoon(
+          situation,
           'ISR-021.1',
           `the error of acks=−1 ${below}`,
           write(-1),
           'NOT_ENOUGH_REPLICAS',
         );
-        await situation.expectSoon('ISR-021.2', `the error of acks=1 ${below}`, write(1), 'NONE');
+        await expectSoon(situation, 'ISR-021.2', `the error of acks=1 ${below}`, write(1), 'NONE');
 
         for (const [log, row] of await fetchAll(node, await led(), ({ nearEnd }) => nearEnd)) {
           if (row.errorCode !== errorCodes.NONE) continue;

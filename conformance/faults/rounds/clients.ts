@@ -13,8 +13,8 @@ import { type ClientState, clientTable, type RoundClient, scriptTable, works } f
 import { Consumers } from './consumers.ts';
 import { LogStates } from './log-states.ts';
 import { Producers } from './producers.ts';
+import type { WarmUps } from './scripts/script.ts';
 import { StaggeredClients } from './scripts/staggered-clients.ts';
-import type { WarmUps } from './scripts/trial.ts';
 import { type RoundSession, secondTopicLimitBytes } from './session.ts';
 import { SmallPartitions } from './small-partitions.ts';
 import { oldSetting, Topics } from './topics.ts';

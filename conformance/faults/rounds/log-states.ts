@@ -6,9 +6,11 @@
  *         repaired cluster, on which a situation can also be played. A requirement that is violated before
  *         the first fault is reported once, and is not judged after it.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause } from '../../../spec/requirements/clauses.ts';
 import { moveLeaders } from '../injection/moves.ts';
+import { auditLogs } from '../questions/ask.ts';
 import { singleBatches, timestampLookups } from '../questions/reads.ts';
 import { type Questions, runSituation, throwFirstEnding } from '../run-situation.ts';
 import { Situation, type SituationDefinition } from '../situation.ts';
@@ -83,7 +85,7 @@ export class LogStates {
     const workload = this.#workload;
     for (const log of workload.logs) log.wasAsked = false;
     const situation = new Situation(workload, { victim: workload.brokers.running[0]! });
-    await this.#judging(() => situation.audit(workload.intact, lookups));
+    await this.#judging(() => auditLogs(situation, workload.intact, lookups));
   }
 
   /**

@@ -8,12 +8,11 @@ import { type BoundaryName, boundaryRow, offeredBoundaryRows } from './boundary-
 import {
   drawRoundGroups,
   formerController,
-  mostRounds,
   outdatedVoter,
   overlappingFaults,
-  type Round,
   returningController,
-} from './round.ts';
+} from './draw-rounds.ts';
+import { mostRounds, type Round } from './round.ts';
 
 export type Random = (bound: number) => number;
 type Subject = Pick<WorkloadContext, 'cluster' | 'offers'>;

@@ -69,7 +69,7 @@ export class RoundSession extends ConcurrentClient {
   /**
    * Earlier faults have hit this cluster, so that it may still be recovering before the first one of these.
    */
-  followsFaults = false;
+  readonly followsFaults: boolean;
   /** The topics with records that no fault may lose. */
   readonly durableTopics: string[] = [];
   /** False once a fault may have removed the only copy of the state of a coordinator. */
@@ -84,8 +84,8 @@ export class RoundSession extends ConcurrentClient {
   consumerSessionMs: number | undefined;
   /** The comparisons of this round. They wait, because lost records would explain them. */
   readonly pending: Parameters<WorkloadContext['advise']>[] = [];
-  readonly #findings: () => number;
-  #findingsBeforeFaults = Infinity;
+  readonly #countViolations: () => number;
+  #violationsBeforeFaults = Infinity;
   readonly #producerIds = new Set<bigint>();
   /** The nodes that have just refused a connection. */
   readonly #refusing = new Set<number>();
@@ -97,15 +97,16 @@ export class RoundSession extends ConcurrentClient {
   /** The errors of each API before the first fault, which are no effect of faults. */
   readonly #usualErrors = new Set<string>();
 
-  /** `findings` counts the violations of acknowledged data in the journal. */
-  constructor(context: WorkloadContext, findings: () => number) {
+  /** `countViolations` says how often the runner has found acknowledged data lost or changed. */
+  constructor(context: WorkloadContext, countViolations: () => number, followsFaults = false) {
     super(context.client);
+    this.followsFaults = followsFaults;
     this.context = context;
     this.partition = new Partition(new Brokers(context), context.topicName('rounds'));
     this.log = this.newLog(this.partition, targetState);
     this.brokers = new RoundBrokers(context, this);
     this.replicationFactor = Math.min(3, context.cluster.nodes.length);
-    this.#findings = findings;
+    this.#countViolations = countViolations;
     this.secondTopic = context.topicName('rounds-2');
     this.onResponse = (node, api, response) => {
       this.changes.noteResponse(node);
@@ -117,14 +118,14 @@ export class RoundSession extends ConcurrentClient {
    * Whether acknowledged data has gone wrong since the first fault. These topics then get no further round.
    */
   get hasWrongData(): boolean {
-    return this.#findings() > this.#findingsBeforeFaults;
+    return this.#countViolations() > this.#violationsBeforeFaults;
   }
 
   /**
    * Notes that the faults begin. Data that has gone wrong before fails the case, but does not end the rounds.
    */
   beginFaults(): void {
-    this.#findingsBeforeFaults = this.#findings();
+    this.#violationsBeforeFaults = this.#countViolations();
   }
 
   /** Whether the subject has a version of each API up to this one. */

@@ -12,11 +12,11 @@ import {
   outdatedLeader,
   outdatedVoter,
   overlappingFaults,
-  type Round,
   returningController,
   roundDrawer,
   withDependentRound,
-} from './round.ts';
+} from './draw-rounds.ts';
+import type { Round } from './round.ts';
 import { type AnyRound, boundariesOf, boundaryRounds, groupsPerBoundary, type Random } from './sequence.ts';
 
 interface Opening {

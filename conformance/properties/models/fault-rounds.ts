@@ -7,7 +7,8 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { boundaryNames } from '../../faults/rounds/boundary-table.ts';
 import { afterFailover, afterRestart, beforeFaults } from '../../faults/rounds/requirements.ts';
 import { possibleValues, type Round, simplestRound } from '../../faults/rounds/round.ts';
-import type { Rounds } from '../../faults/rounds/rounds.ts';
+import type { RoundState } from '../../faults/rounds/round-state.ts';
+import { restartAll, runBoundaryRound, runRound, runSituationRound } from '../../faults/rounds/rounds.ts';
 import { boundaryChoices, boundaryTargets, roundSituations } from '../../faults/rounds/sequence.ts';
 import { brokerChecks, faultChecks, workloadChecks } from '../../faults/situation-cases.ts';
 import { partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -54,22 +55,22 @@ function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Mo
 /** Makes a kind of step that plays one round of the series. */
 const roundKind = <Of extends Fields>(
   stepFields: Of,
-  run: (rounds: Rounds, step: ValuesOf<Of>) => Promise<void>,
+  run: (rounds: RoundState, step: ValuesOf<Of>) => Promise<void>,
 ): StepKind<RoundSeries> =>
   stepKind(1, stepFields, (series: RoundSeries, step) => series.run((rounds) => run(rounds, step)));
 
-const round = { ...roundKind(fields, (rounds, step) => rounds.run(step)), showsRequests: true };
+const round = { ...roundKind(fields, runRound), showsRequests: true };
 const boundaryFields = {
   fault: oneOf(...boundaryNames),
   at: oneOf(...boundaryTargets),
   choice: between(0, boundaryChoices - 1),
 };
 const boundary = {
-  ...roundKind(boundaryFields, (rounds, step) => rounds.runAtBoundary(step)),
+  ...roundKind(boundaryFields, runBoundaryRound),
   showsRequests: true,
 };
 const situation = {
-  ...roundKind({ situation: oneOf(...roundSituations) }, (rounds, step) => rounds.runSituation(step)),
+  ...roundKind({ situation: oneOf(...roundSituations) }, runSituationRound),
   showsRequests: true,
 };
 const { busy, hasBurst } = fields;
@@ -78,7 +79,7 @@ export const faultRounds: readonly Model<RoundSeries>[] = [
   modelOf('fault-rounds', 3, { round, boundary, situation }),
   modelOf('fault-rounds-on-five-brokers', 5, { round, boundary, situation }),
   modelOf('fault-rounds-on-one-broker', 1, {
-    kill: roundKind({ busy, hasBurst }, (rounds, step) => rounds.restartAll(step)),
+    kill: roundKind({ busy, hasBurst }, restartAll),
     boundary,
   }),
 ];
@@ -88,7 +89,7 @@ const how = oneOf('kill', 'pause');
 /** @deprecated It only replays the scenarios that `properties/majorities` has saved. */
 export const majorities: Model<RoundSeries> = modelOf('majorities', 3, {
   'leave-controller': roundKind({ how }, (rounds, step) =>
-    rounds.run({
+    runRound(rounds, {
       ...simplestRound,
       ...step,
       out: 'controller',
@@ -98,6 +99,6 @@ export const majorities: Model<RoundSeries> = modelOf('majorities', 3, {
     }),
   ),
   'leave-two': roundKind({ how, without: oneOf('controller', 'next', 'last') }, (rounds, step) =>
-    rounds.run({ ...simplestRound, ...step, out: step.without, until: 'clients' }),
+    runRound(rounds, { ...simplestRound, ...step, out: step.without, until: 'clients' }),
   ),
 });

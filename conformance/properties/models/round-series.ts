@@ -6,10 +6,11 @@
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
-import { Rounds } from '../../faults/rounds/rounds.ts';
-import type { WarmUps } from '../../faults/rounds/scripts/trial.ts';
+import { RoundState } from '../../faults/rounds/round-state.ts';
+import type { WarmUps } from '../../faults/rounds/scripts/script.ts';
+import { RoundSession } from '../../faults/rounds/session.ts';
+import { Violation } from '../scenarios/failure.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
-import { Violation } from '../scenarios/run-steps.ts';
 
 /** Each start leaves about twenty topics behind. */
 const mostNewStarts = { real: 8, virtual: 2 };
@@ -20,7 +21,7 @@ export class RoundSeries {
   readonly #context: ScenarioContext;
   readonly #hasFailover: boolean;
   readonly #warmUps: WarmUps = new Map();
-  #rounds: Rounds;
+  #rounds: RoundState;
   #newStarts = 0;
   #hasStalled = false;
 
@@ -36,7 +37,7 @@ export class RoundSeries {
   }
 
   /** Plays one round, on new topics if the round before has failed. */
-  async run(round: (rounds: Rounds) => Promise<void>): Promise<void> {
+  async run(round: (rounds: RoundState) => Promise<void>): Promise<void> {
     await this.#attempt(async () => {
       if (this.#hasFailed) await this.#startAgain();
       await round(this.#rounds);
@@ -103,7 +104,7 @@ export class RoundSeries {
   }
 
   /** Makes rounds with names of their own, which know the time that is left and report to the stage. */
-  #newRounds(): Rounds {
+  #newRounds(): RoundState {
     const context = this.#context;
     const { openEnded } = context;
     const start = this.#newStarts;
@@ -114,12 +115,12 @@ export class RoundSeries {
         capability !== 'wipe' && capability !== 'powerLoss' && context.offers(capability),
     };
 
-    const rounds = new Rounds(
+    const session = new RoundSession(
       start === 0 ? context : later,
       () => openEnded?.findings() ?? 0,
-      this.#warmUps,
       start > 0,
     );
+    const rounds = new RoundState(session, this.#warmUps);
     rounds.progress.leftMs = () => openEnded?.leftMs?.() ?? openEnded?.runLeftMs() ?? Infinity;
     rounds.progress.isShortOfTime = () => (openEnded?.leftMs?.() ?? Infinity) < 3 * thresholds.recoveryMs;
     rounds.onRound = (how, { out, restarted }) =>

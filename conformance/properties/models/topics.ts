@@ -6,16 +6,14 @@
  *         it compares both topics.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
 import { aTopic, deleteByName } from '../../testkit/admin/topics.ts';
-import { topicNamed, withoutCreation } from '../../testkit/cluster/metadata.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { askAtOnce, type Request } from '../scenarios/concurrent-requests.ts';
@@ -23,11 +21,16 @@ import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../sc
 import { type Interruption, interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 import { serves, servesStep } from '../scenarios/served-steps.ts';
-
-const names = ['retention.ms', 'retention.bytes', 'delete.retention.ms'] as const;
-/** Valid for each of these settings, the default of none, and too large to make a record expire. */
-const values = ['2000000001', '2000000002'] as const;
-const invalid = 'no-number';
+import {
+  expectRecords,
+  invalid,
+  names,
+  type Settings,
+  type State,
+  setAll,
+  values,
+  verify,
+} from './known-topics.ts';
 
 const topic = between(0, 1);
 const validateOnly = oneOf(false, false, false, true);
@@ -50,41 +53,6 @@ const growth = { topic, count: between(1, 4), validateOnly, version: between(0, 
 const place = { topic, partition: between(0, 3) };
 type Creation = ValuesOf<typeof creation>;
 type Changing = ValuesOf<typeof changing>;
-type Settings = Record<string, string>;
-
-interface Topic {
-  /** The number of records in each partition. */
-  readonly records: number[];
-  settings: Settings;
-  /** Once Metadata has named it. */
-  id?: unknown;
-}
-
-/** A name, and the topics that have had it. */
-interface Slot {
-  readonly name: string;
-  topic?: Topic | undefined;
-  readonly formerIds: Set<unknown>;
-  /** The settings that any of its topics has had, and those that a deleted one has had. */
-  readonly everSet: Set<string>;
-  readonly ofDeleted: Set<string>;
-  /**
-   * Apache Kafka brings the settings of a deleted topic back at a restart (FAULT-36). `config/deleted-topic`
-   * is about that.
-   */
-  readonly mayReturn: Set<string>;
-}
-
-interface State {
-  readonly context: ScenarioContext;
-  readonly slots: readonly Slot[];
-  /** Whether the subject accepts and describes the settings of the model. */
-  readonly hasSettings: boolean;
-}
-
-const absent = 'no such topic';
-
-type Shape = typeof absent | { readonly partitions: number; readonly settings: Settings };
 
 /** Whether the subject describes topic settings, and accepts those of the model. A refusal is a gap. */
 async function offersSettings(context: ScenarioContext): Promise<boolean> {
@@ -105,81 +73,6 @@ async function offersSettings(context: ScenarioContext): Promise<boolean> {
 /** Whether the subject describes and changes topic settings. */
 const canConfigure = ({ context, hasSettings }: State): boolean =>
   hasSettings && (serves(context, 'IncrementalAlterConfigs') || serves(context, 'AlterConfigs'));
-
-/** Reads the id, the number of partitions and the settings of a slot's topic. */
-async function describe(
-  { context, hasSettings }: State,
-  slot: Slot,
-): Promise<{ id?: unknown; shape: Shape }> {
-  const { client } = context;
-  const version = client.version('Metadata', 12);
-  const asked = withoutCreation(client, version, [slot.name]);
-  const found = topicNamed(await client.call('Metadata', version, asked), slot.name);
-  if (found === undefined || found.errorCode === 3) return { shape: absent };
-  const settings = [...(hasSettings ? await described(client, TOPIC, slot.name, names) : [])]
-    .filter(
-      ([key, { value }]) =>
-        [...values, invalid].includes(value as string) &&
-        (slot.topic?.settings[key] || !slot.mayReturn.has(key)),
-    )
-    .map(([key, { value }]) => [key, value]);
-  return {
-    id: found.topicId,
-    shape: { partitions: asList(found.partitions).length, settings: Object.fromEntries(settings) },
-  };
-}
-
-/** The id of a topic where Metadata has none. */
-const noIds: readonly unknown[] = [undefined, 'AAAAAAAAAAAAAAAAAAAAAA'];
-
-/**
- * Removes the settings from the model that were found wrong. The play goes on with the same topic, so that a
- * wrong setting hides no lost record.
- */
-function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings): void {
-  const { settings } = known!;
-  for (const key of names) if (found[key] !== settings[key]) mayReturn.add(key);
-  known!.settings = Object.fromEntries(
-    Object.entries(settings).filter(([key, value]) => found[key] === value),
-  );
-}
-
-/**
- * Checks that every topic comes to be described as the model has it, or is absent, and that its id is right.
- */
-async function verify(state: State, requirement: RequirementId): Promise<void> {
-  const { context, slots } = state;
-  for (const [at, slot] of slots.entries()) {
-    const known = slot.topic;
-    const expected = known ? { partitions: known.records.length, settings: known.settings } : absent;
-    const { id, shape } = await context.eventually(
-      async () => await describe(state, slot),
-      (now) => isDeepStrictEqual(now.shape, expected) && !slot.formerIds.has(now.id),
-    );
-    if (known === undefined || shape === absent) context.check(requirement, `topic ${at}`, shape, expected);
-    else {
-      context.check(
-        requirement,
-        `the number of partitions of topic ${at}`,
-        shape.partitions,
-        known.records.length,
-      );
-      // GUA-002 promises the topic and its partitions, and says nothing about its settings.
-      const ofSettings = requirement === 'GUA-002' ? 'CFG-017' : requirement;
-      context.advise(ofSettings, `the settings of topic ${at}`, shape.settings, known.settings);
-      ignoreWrongSettings(slot, shape.settings);
-    }
-    if (known === undefined || noIds.includes(id)) continue;
-    context.check(
-      'TOP-023.1',
-      `whether topic ${at} has the id of a deleted one`,
-      slot.formerIds.has(id),
-      false,
-    );
-    known.id ??= id;
-    context.check(requirement, `the id of topic ${at}`, id, known.id);
-  }
-}
 
 /**
  * A broker that has not heard of the last creation or deletion answers with one of these; 17 is for a topic
@@ -222,12 +115,6 @@ const asking =
   ({ context }: State, request: Request) =>
   async (): Promise<unknown> =>
     errorIn(await context.client.request(...request));
-
-/** Replaces the settings of a slot's topic in the model. */
-function setAll(slot: Slot, settings: Settings): void {
-  slot.topic!.settings = settings;
-  for (const key of Object.keys(settings)) slot.everSet.add(key);
-}
 
 function createRequest(
   { context, slots, hasSettings }: State,
@@ -391,28 +278,6 @@ async function growAndWrite(state: State): Promise<void> {
     if (known === undefined) continue;
     await grow(state, { topic: at, count: known.records.length + 1, validateOnly: false, version: 3 });
     for (const partition of known.records.keys()) await write(state, { topic: at, partition });
-  }
-}
-
-/** Checks that a topic still has all its partitions, each with the right number of records. */
-async function expectRecords(state: State, slot: Slot): Promise<void> {
-  const { context } = state;
-  const { name: topicName, topic: known } = slot;
-  const missing = async (): Promise<number> => {
-    const { shape } = await describe(state, slot);
-    return Math.max(0, known!.records.length - (shape === absent ? 0 : shape.partitions));
-  };
-  await context.reaches(
-    'LOG-012',
-    'the number of partitions with records that are gone',
-    missing,
-    0,
-    'lost-records',
-  );
-  for (const [partition, count] of known!.records.entries()) {
-    await untilServed(context.client, topicName, partition);
-    const { length } = contents(await context.client.fetchAll(topicName, partition));
-    context.check('LOG-012', `the number of records in partition ${partition}`, length, count, 'log');
   }
 }
 

@@ -10,13 +10,10 @@
 import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Expect } from '../../driver/checks/expect.ts';
-import { drawSequence } from '../../faults/rounds/sequence.ts';
-import { drawShortSequence, shortSequences } from '../../faults/rounds/short-sequences.ts';
 import { flushesOnRequest } from '../../testkit/records/flushing.ts';
-import { drawSteps } from './draw.ts';
-import { hasFaults, isKill, type Model, type Step, scenarioOf, stepsText, withCleanStop } from './model.ts';
-import { type Play, playSteps } from './run-steps.ts';
-import { counts, judged, playOnce, playPastFailures, playWritten, shrink, type Venue } from './scenario.ts';
+import { hasFaults, isKill, type Model, type Step, stepsText, withCleanStop } from './model.ts';
+import { type RunRequest, runSteps } from './run-steps.ts';
+import { runDrawnScenario, runOnce, runWritten, type ScenarioTarget } from './scenario.ts';
 
 const mostAttempts = 150;
 /**
@@ -26,23 +23,9 @@ const mostAttempts = 150;
 const lastStepMs = 100_000;
 /** On a real clock: the verdict is known by then. */
 const shrinkingMs = 15_000;
-/**
- * Without `--budget`, by the number of brokers: the real time for rounds of faults, and their number in a
- * simulation.
- */
-const roundLimits: Readonly<Record<number, { readonly ms: number; readonly simulated: number }>> = {
-  1: { ms: 20_000, simulated: 4 },
-  3: { ms: 90_000, simulated: 34 },
-  5: { ms: 45_000, simulated: 8 },
-};
-const roundsInShortForm = 4;
-/** Enough for a final read to see an error twice, however quick the rounds are. */
-const finalReadMs = 2_000;
-/** The most time that slow rounds leave for their end, which needs no failover. */
-const lastRepairMs = 15_000;
 
 /** Derives the definition of a case from a model, except its id and its code. */
-function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
+export function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
   const { why, checks, apis, since, nodes, needs, waitsFor, faults } = model;
   return {
     why,
@@ -65,11 +48,11 @@ export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   id: `properties/${model.name}`,
   axes: { history: Array.from({ length: histories }, (_, at) => at + 1) },
   optionalAxes: { length: ['whole'] },
-  run: async (context) => await playDrawn(context, model, false),
+  run: async (context) => await drawAndRun(context, model, false),
 });
 
 /** Turns off shrinking and new starts on the same cluster for a model whose faults outlast its topics. */
-const playedOnce = (model: Model): Model =>
+const withoutFurtherRuns = (model: Model): Model =>
   model.attemptsOnNewClusters
     ? { ...model, limits: { lastStepMs, ...model.limits, attempts: 0, newStarts: 0 } }
     : model;
@@ -82,22 +65,7 @@ export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}-with-faults`,
   optionalAxes: { length: ['whole'], ...(model.faults?.inShortForm !== undefined && { form: ['short'] }) },
-  run: async (context) => await playDrawn(context, playedOnce(model), true),
-});
-
-/**
- * Defines the case that plays as many rounds of faults as there is time for. On three brokers the parameter
- * `sequence` selects one of the short sequences instead.
- */
-export const roundsCase = (model: Model): CaseDefinition => ({
-  ...factsOf(model, true),
-  id: `properties/${model.name}`,
-  optionalAxes: {
-    length: ['whole'],
-    form: ['short'],
-    ...(model.nodes === 3 && { sequence: shortSequences }),
-  },
-  run: async (context) => await playRounds(context, model),
+  run: async (context) => await drawAndRun(context, withoutFurtherRuns(model), true),
 });
 
 /** Defines the case that plays these steps, as far as the subject allows them. */
@@ -105,22 +73,22 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
   ...factsOf(model, hasFaults(model, steps)),
   id,
   why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
-  run: async (context) => await playOnce(venueOf(context, model), steps),
+  run: async (context) => await runOnce(targetOf(context, model), steps),
 });
 
 /** Defines the case that plays a user's saved scenario, and passes only if it has performed every step. */
 export const writtenCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
   ...savedCase(id, model, steps),
-  run: async (context) => await playWritten(venueOf(context, model), steps),
+  run: async (context) => await runWritten(targetOf(context, model), steps),
 });
 
 /**
  * Returns what plays the steps of a model in a case. A whole sequence has the time limit of a case for each
  * step.
  */
-function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
+export function targetOf(context: CaseContext, model: Model, isWhole = true): ScenarioTarget {
   let flushes: boolean | undefined;
-  const playable = async (steps: readonly Step[]): Promise<readonly Step[]> => {
+  const offeredSteps = async (steps: readonly Step[]): Promise<readonly Step[]> => {
     if (!model.faults?.needsFlush || !steps.some(isKill)) return steps;
     flushes ??= await flushesOnRequest(context);
     if (flushes) return steps;
@@ -141,17 +109,17 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
     model,
     hasRealClock: context.client.clock === 'real',
     reportsAtOnce: model.isOpenEnded === true,
-    async play(how) {
+    async run(how) {
       const beforeStep = async (index: number): Promise<void> => {
         if (isWhole) context.renewTimeLimit();
         await how.beforeStep?.(index);
       };
-      const steps = await playable(how.steps);
-      const afterStep: Play['afterStep'] = (at, whySkipped) => {
+      const steps = await offeredSteps(how.steps);
+      const afterStep: RunRequest['afterStep'] = (at, whySkipped) => {
         const hasLostKill = isKill(how.steps[at]!) && !isKill(steps[at]!);
         how.afterStep?.(at, hasLostKill ? 'a kill needs a subject that applies flush.messages' : whySkipped);
       };
-      return await playSteps(context, { ...how, model, beforeStep, afterStep, steps });
+      return await runSteps(context, { ...how, model, beforeStep, afterStep, steps });
     },
   };
 }
@@ -168,105 +136,25 @@ function inForm({ axis, noteGap }: CaseContext, { faults }: Model, steps: readon
   return steps.slice(0, places[faults.inShortForm]);
 }
 
-/** Draws a scenario, plays it past its failures, and shrinks these. */
-async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
-  const steps = inForm(context, model, await drawSteps(model, context.random(2 ** 31), withFaults));
-  const { client } = context;
+/** Runs a drawn scenario within the time limit of a case. */
+async function drawAndRun(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
+  const { client, axis, random } = context;
+  const isWhole = axis.length === 'whole';
   const beganMs = (await client.now()).monotonicMs;
-  const isLaterThan = (ms: number) => async (): Promise<boolean> =>
-    client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
-  const isWhole = context.axis.length === 'whole';
-  await judged(venueOf(context, model, isWhole), async (plays) => {
-    await playPastFailures(
-      plays,
-      steps,
-      isLaterThan(isWhole ? Infinity : (model.limits?.lastStepMs ?? lastStepMs)),
-    );
-    const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
-    const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
-    const now = counted.length > 0 && client.clock === 'real' ? await client.now() : undefined;
-    const playedMs = now ? now.monotonicMs - beganMs : 0;
-    const isTimeUp = isLaterThan(Math.min(isWhole ? Infinity : lastStepMs, playedMs + shrinkingMs));
-    for (const first of counted) await shrink(plays, first, budget, isTimeUp);
+  const elapsedMs = async (): Promise<number> =>
+    client.clock === 'real' ? (await client.now()).monotonicMs - beganMs : 0;
+  let shrinkEndMs: number | undefined;
+
+  await runDrawnScenario(targetOf(context, model, isWhole), {
+    seed: random(2 ** 31),
+    withFaults,
+    select: (drawn) => inForm(context, model, drawn),
+    isTimeUp: async () =>
+      (await elapsedMs()) > (isWhole ? Infinity : (model.limits?.lastStepMs ?? lastStepMs)),
+    async shrinkLimits(failures) {
+      shrinkEndMs ??= Math.min(isWhole ? Infinity : lastStepMs, (await elapsedMs()) + shrinkingMs);
+      const attempts = Math.ceil((model.limits?.attempts ?? mostAttempts) / failures);
+      return { attempts, isTimeUp: async () => (await elapsedMs()) > shrinkEndMs! };
+    },
   });
-}
-
-/** Draws the rounds of faults as steps, as many as the form of the case and its clock permit. */
-function roundsOf(context: CaseContext, { faults, nodes = 1 }: Model): Step[] {
-  const { axis, client, random } = context;
-  const [name, { fields }] = Object.entries(faults!.steps)[0]!;
-  const rounds =
-    axis.sequence === undefined
-      ? drawSequence(context, nodes > 1, random)
-      : drawShortSequence(context, String(axis.sequence), random);
-  const steps = rounds.map((round): Step => {
-    if ('fault' in round) return { do: 'boundary', ...round };
-    if ('situation' in round) return { do: 'situation', ...round };
-    return { do: name, ...Object.fromEntries(Object.entries(round).filter(([field]) => field in fields)) };
-  });
-  if (axis.form === 'short') return steps.slice(0, roundsInShortForm);
-  return client.clock === 'real' || axis.length === 'whole'
-    ? steps
-    : steps.slice(0, roundLimits[nodes]!.simulated);
-}
-
-/** Returns the usual time between two of these moments, which a single long interval does not change. */
-function medianInterval(timesMs: readonly number[]): number {
-  const intervals = timesMs.slice(1).map((ms, at) => ms - timesMs[at]!);
-  return intervals.sort((a, b) => a - b)[Math.floor((intervals.length - 1) / 2)]!;
-}
-
-/**
- * Plays rounds for as long as there is time. The saved scenario ends with the first round that has shown
- * wrong data.
- */
-async function playRounds(context: CaseContext, model: Model): Promise<void> {
-  const { client, axis, evidence, openEnded } = context;
-  const firstRound = openEnded?.firstRound ?? 1;
-  const steps = roundsOf(context, model).slice(firstRound - 1, openEnded?.mostRounds);
-  // The one broker that clients see behind a single address is a cluster, and has failovers.
-  const { hidesNodes } = context.cluster.design;
-  const limitMs = roundLimits[hidesNodes ? 3 : (model.nodes ?? 1)]!.ms;
-  const timesMs: number[] = [];
-  let hasEnded = false;
-  let hasWrongData = false;
-  let earlierFindings: number | undefined;
-  const isOver = async (): Promise<boolean> => {
-    const played = timesMs.push((await client.now()).monotonicMs) - 1;
-    const findings = openEnded?.findings() ?? 0;
-    earlierFindings ??= findings;
-    hasWrongData = findings > earlierFindings;
-    if (openEnded?.mustEnd(hasWrongData)) return true;
-
-    const isSimulated = client.clock === 'virtual';
-    const hasUsualLength = isSimulated
-      ? played >= roundLimits[model.nodes ?? 1]!.simulated
-      : timesMs.at(-1)! - timesMs[0]! > limitMs && played >= (openEnded?.leastRounds ?? 0);
-    if (axis.length === 'whole') return hasUsualLength && openEnded?.mayBeWhole() === false;
-    if (played === 0 || isSimulated) return false;
-
-    // The next round, the last repair and the final read must fit into a budget.
-    const roundMs = medianInterval(timesMs);
-    const neededMs = roundMs + Math.min(2 * roundMs, lastRepairMs);
-    if (openEnded?.leftMs) return openEnded.leftMs() < neededMs;
-    if (openEnded && openEnded.runLeftMs() < neededMs + finalReadMs) {
-      context.noteGap('time', `the rounds after round ${played}, for lack of time`, 'all');
-      return true;
-    }
-    return axis.sequence === undefined && hasUsualLength;
-  };
-  const beforeStep = (index: number): void => {
-    if (index > 0) evidence('rounds');
-    if (!openEnded) return;
-
-    openEnded.nextRound = hasEnded || index + 1 >= steps.length ? undefined : firstRound + index + 1;
-    if (!hasWrongData) openEnded.scenario = scenarioOf(model, steps.slice(0, hasEnded ? index : index + 1));
-  };
-  const noteEnd = async (): Promise<boolean> => {
-    hasEnded = await isOver();
-    return hasEnded;
-  };
-  // A crash while the clients make their first state costs only the first round.
-  if (openEnded && steps.length > 1) openEnded.nextRound = firstRound + 1;
-  await playOnce(venueOf(context, model), steps, { isOver: noteEnd, beforeStep });
 }

@@ -32,7 +32,7 @@ changes.set('conformance/properties/scenarios/model-case.ts', (text) =>
   text.replace('model.limits?.attempts ?? mostAttempts', '0'),
 );
 changes.set('conformance/other-subjects/library-cases/cases/model-cases.ts', (text) =>
-  text.replace('first, mostAttempts', 'first, 0'),
+  text.replace('attempts: mostAttempts', 'attempts: 0'),
 );
 replaceWhenLoaded(...replacements);
 changeWhenLoaded(changes);

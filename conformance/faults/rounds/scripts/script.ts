@@ -87,3 +87,13 @@ export interface ScriptKind {
   /** Makes a client, as the function that begins its next cycle. */
   newClient(context: ClientContext): () => Script;
 }
+
+/** What a script has shown when it ran without a fault. It outlives a new start of the rounds. */
+export interface WarmUp {
+  /** Whether the subject has failed to serve a step. */
+  hasFailed: boolean;
+  /** The questions that were answered wrongly. */
+  readonly skipped: Set<string>;
+}
+
+export type WarmUps = Map<ScriptKind, WarmUp>;

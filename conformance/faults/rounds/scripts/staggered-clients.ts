@@ -8,7 +8,7 @@ import { endingOf } from '../../../driver/endings.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import type { RoundSession } from '../session.ts';
 import { Routes } from './routes.ts';
-import type { ScriptKind } from './script.ts';
+import type { ScriptKind, WarmUp, WarmUps } from './script.ts';
 import {
   type Answer,
   isAcceptedFencedWrite,
@@ -16,7 +16,6 @@ import {
   isRight,
   ScriptedClient,
 } from './scripted-client.ts';
-import type { WarmUp, WarmUps } from './trial.ts';
 
 /** A simulation spends its time on requests, and not on failovers. */
 const simulatedClients = 2;

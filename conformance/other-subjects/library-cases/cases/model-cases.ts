@@ -11,16 +11,14 @@ import { comparisonsOf } from '../../../faults/workload/comparisons.ts';
 import type { Checks } from '../../../faults/workload/context.ts';
 import type { LibraryModel, LibraryScenarioContext } from '../../../properties/library/library-model.ts';
 import { libraryModels } from '../../../properties/library/library-models.ts';
-import { drawSteps } from '../../../properties/scenarios/draw.ts';
+import type { Failure } from '../../../properties/scenarios/failure.ts';
 import { hasFaults, type Scenario, type Step, stepsText } from '../../../properties/scenarios/model.ts';
-import { type Failure, type Play, playFrom } from '../../../properties/scenarios/run-steps.ts';
+import { type RunRequest, runStepsFrom } from '../../../properties/scenarios/run-steps.ts';
 import {
-  counts,
-  judged,
-  playPastFailures,
-  playWritten,
-  shrink,
-  type Venue,
+  runDrawnScenario,
+  runWritten,
+  type ScenarioPlan,
+  type ScenarioTarget,
 } from '../../../properties/scenarios/scenario.ts';
 import { StepCoverage } from '../../../properties/scenarios/skipped-steps.ts';
 import { sorted } from '../decision-vectors.ts';
@@ -62,7 +60,11 @@ function withLargeNumbers(
 }
 
 /** `coverages` learn which steps are performed. */
-function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly StepCoverage[] = []): Venue {
+function targetOf(
+  context: ModelContext,
+  model: LibraryModel,
+  coverages: readonly StepCoverage[] = [],
+): ScenarioTarget {
   const marks = new WeakMap<Failure, (facts: FailureFacts) => void>();
   const paths = new WeakMap<object, string | undefined>();
   const keepScenario = (scenario: { readonly model: string }): void =>
@@ -77,8 +79,8 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
         scenario: { steps: failure.steps.length, path: paths.get(failure.steps) },
         ...(model.showsSteps && { history: failure.shown.map((step) => stepsText([step])) }),
       }),
-    async play(how) {
-      const directory = mkdtempSync(join(context.directory, `${how.attempt}-`));
+    async run(how) {
+      const directory = mkdtempSync(join(context.directory, `${how.number}-`));
       const onFailure = (failure: Failure): void => {
         marks.set(failure, context.markExchange());
         how.onFailure?.(failure);
@@ -99,11 +101,11 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
         for (const id of unproven) if (situations[id]) unproven.delete(id);
       };
       const ofRun = { directory, call, occurred, ask: asking({ ...context, call }) };
-      const afterStep: Play['afterStep'] = (at, whySkipped) => {
+      const afterStep: RunRequest['afterStep'] = (at, whySkipped) => {
         for (const coverage of coverages) coverage.note(how.steps[at]!, whySkipped);
         how.afterStep?.(at, whySkipped);
       };
-      const played = await playFrom(
+      const result = await runStepsFrom(
         recorder,
         { ...how, model, onFailure, afterStep },
         async ({ skipStep, ...checks }) =>
@@ -116,7 +118,7 @@ function venueOf(context: ModelContext, model: LibraryModel, coverages: readonly
       );
       if (refusal && !hasAnswered) throw refusal;
       // Without an answer the invariants have held only for the model's own decisions.
-      return { ...played, held: played.held.filter((id) => hasAnswered && !unproven.has(id)) };
+      return { ...result, held: result.held.filter((id) => hasAnswered && !unproven.has(id)) };
     },
   };
 }
@@ -145,19 +147,24 @@ const subsetsOf = <Item>(items: readonly Item[]): Item[][] =>
  * Leaves out as few optional parts as the library needs, and says in the result which kinds of steps were
  * never performed. `overall` learns the same.
  */
-async function playDrawn(
+async function drawAndRun(
   context: ModelContext,
   model: LibraryModel,
   withFaults: boolean,
   overall = new StepCoverage(),
 ): Promise<void> {
   const coverage = new StepCoverage();
-  const drawn = await drawSteps(model, context.random(2 ** 31), withFaults);
+  const seed = context.random(2 ** 31);
+  const plan = { seed, withFaults, isTimeUp: async () => false, shrinkLimits: shrinkLimitsOf(withFaults) };
+  let drawn: readonly Step[] = [];
   let refusal: CaseEnded | undefined;
   for (const parts of subsetsOf(Object.entries(model.optional ?? {}))) {
-    const steps = parts.reduce((rest, [, without]) => rest.flatMap(without), drawn);
+    const select: ScenarioPlan['select'] = (steps) => {
+      drawn = steps;
+      return parts.reduce((rest, [, without]) => rest.flatMap(without), steps);
+    };
     try {
-      await playAndShrink(venueOf(context, model, [coverage, overall]), steps, withFaults);
+      await runDrawnScenario(targetOf(context, model, [coverage, overall]), { ...plan, select });
       for (const [name, without] of parts) {
         context.noteGap('not-offered', `${name}, which the library does not support`, []);
         for (const step of drawn.filter((each) => without(each).length === 0))
@@ -173,17 +180,13 @@ async function playDrawn(
   throw refusal;
 }
 
-async function playAndShrink(venue: Venue, steps: readonly Step[], withFaults: boolean): Promise<void> {
-  await judged(venue, async (plays) => {
-    await playPastFailures(plays, steps, async () => false);
-    const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
-    for (const first of counted) {
-      const endMs =
-        performance.now() + shrinkingMs[withFaults ? 'withKills' : 'withoutKills'] / counted.length;
-      await shrink(plays, first, mostAttempts, async () => performance.now() > endMs);
-    }
-  });
-}
+/** Shares the time for shrinking among the failures. */
+const shrinkLimitsOf =
+  (withFaults: boolean): ScenarioPlan['shrinkLimits'] =>
+  async (failures) => {
+    const endMs = performance.now() + shrinkingMs[withFaults ? 'withKills' : 'withoutKills'] / failures;
+    return { attempts: mostAttempts, isTimeUp: async () => performance.now() > endMs };
+  };
 
 /** Each history is another scenario. `coverage` learns which steps all its runs perform. */
 export const drawnLibraryCase = (
@@ -194,7 +197,7 @@ export const drawnLibraryCase = (
   ...factsOf(model, withFaults),
   id: `properties/${model.name}${withFaults ? '-with-faults' : ''}`,
   ...(!withFaults && { axes: { history: ['1', '2', '3'] } }),
-  run: async (context: ModelContext) => await playDrawn(context, model, withFaults, coverage),
+  run: async (context: ModelContext) => await drawAndRun(context, model, withFaults, coverage),
 });
 
 /** Defines the case that plays a user's steps, and passes only if it has performed all of them. */
@@ -202,7 +205,7 @@ export const savedLibraryCase = (id: string, model: LibraryModel, steps: readonl
   ...factsOf(model, hasFaults(model, steps)),
   id,
   why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
-  run: async (context: ModelContext) => await playWritten(venueOf(context, model), steps),
+  run: async (context: ModelContext) => await runWritten(targetOf(context, model), steps),
 });
 
 export const modelCases: readonly LibraryCase[] = libraryModels.flatMap((model) => [
