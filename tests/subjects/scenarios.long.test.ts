@@ -78,22 +78,22 @@ test('the rounds of faults declare every requirement that they compare', () => {
   const compared = [...source.matchAll(/'((?!ACK)[A-Z]+-\d{3})'/g)].map(([, id]) => id);
   const ofRestarts = faultRounds.at(-1).mayViolate.filter((id) => afterRestart[id] === id);
   const declared = [...faultRounds[0].faults.checks, ...faultRounds[0].mayViolate, ...ofRestarts];
-  // The journal judges these, and the rounds also play situations.
+  // The runner checks these, and the rounds also run situations.
   const elsewhere = ['GUA-015', 'GUA-022', ...workloadChecks, ...faultChecks];
   expect(new Set([...compared, ...elsewhere])).toEqual(
     new Set(declared.filter((id) => !id.startsWith('ACK'))),
   );
 });
 
-// The generated requests take only some laws from the file of the administration.
+// The generated requests take only some invariants from the file of the administration.
 test.each(
   models.filter((model) => !isMixed(model) && !/^(requests|fault-rounds|majorities)/.test(model.name)),
 )('$name declares every requirement that a rare step may check', ({ name, checks, faults }) => {
-  const file = name.startsWith('administration') ? 'administration/laws.ts' : `${name}.ts`;
+  const file = name.startsWith('administration') ? 'administration/invariants.ts' : `${name}.ts`;
   expect(new Set(requirementsIn(file))).toEqual(new Set([...checks, ...(faults?.checks ?? [])]));
 });
 
-/** Its only state is the stage. */
+/** Its only state is the context. */
 const modelWith = (steps) => ({
   name: 'numbers',
   why: 'for this test',
