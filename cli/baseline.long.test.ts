@@ -124,7 +124,7 @@ test('notices a version that is no longer advertised, until the list is updated'
 });
 
 test('refuses a folder and a missing file', () => {
-  const expected = 'expected a file that ktck baseline update has written';
+  const expected = 'expected a file that npm run ktck -- baseline update has written';
   expect(() => readBaseline(folder)).toThrow(`${folder} is a folder: ${expected}`);
   expect(() => readBaseline('none.yaml')).toThrow(`none.yaml does not exist: ${expected}`);
 });

@@ -31,7 +31,7 @@ test(
       `fuzz ${mutant} --select properties/committed-offsets --time 1h --seed 10 --shard 2/3`,
     );
     expect(found.status, found.output).toBe(1);
-    expect(found.output).toContain('Round 1, seed 11');
+    expect(found.output).toContain('Run 1, seed 11');
     expect(found.output).toMatch(/baseline update .* --baseline ktck.baseline.yaml\n$/);
     const [, path] = /Saved (\S+\.json)/.exec(found.output);
     expect(stepsIn(path).length).toBeLessThan(3);

@@ -5,6 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { basename, relative, resolve, sep } from 'node:path';
+import { asTyped } from '../conformance/driver/as-typed.ts';
 import { type Inspection, inspectDirectory } from '../conformance/inspect/check-directory.ts';
 import { nodeTree } from '../conformance/inspect/node-tree.ts';
 import type { Stop } from '../conformance/inspect/partition-view.ts';
@@ -27,7 +28,7 @@ export function inspected(directory: string, stop?: Stop, remote?: string): Insp
     if (!statSync(directory).isDirectory())
       throw new CommandError(
         exitCodes.badData,
-        `${directory} is a file; \`ktck dump\` shows what is in one.`,
+        `${directory} is a file; ${asTyped('ktck dump')} shows what is in one.`,
       );
     const name = basename(resolve(directory));
     return inspectDirectory(nodeTree(resolve(directory)), {

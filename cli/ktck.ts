@@ -14,7 +14,7 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
  * Errors  see exit.ts.
  */
 import { guardStandardStreams } from './io/standard-streams.ts';
-import { completeOptions, withCasesFlags } from './options.ts';
+import { commandUsage, completeOptions, withCasesFlags } from './options.ts';
 import { shortenHelp } from './short-help.ts';
 import { withPublicAddresses } from './subjects/public-arguments.ts';
 import { guidesFolder, toolVersion, tutorialFile } from './tool.ts';
@@ -78,6 +78,7 @@ export async function program(argv: readonly string[]): Promise<Command> {
       "A conformance kit for Apache Kafka's protocol, storage, clusters, groups and transactions. Not affiliated with the Apache Software Foundation.",
     )
     .version(toolVersion())
+    .configureHelp({ commandUsage })
     .addHelpText('after', `\nThe guides are in ${guidesFolder()}\nBegin with ${tutorialFile()}`)
     .showHelpAfterError('(use --help for usage)');
   const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>

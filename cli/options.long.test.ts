@@ -1,4 +1,4 @@
-/** Walks the flags of all commands: what a repeated one means, and that a name means the same everywhere. */
+/** Checks the flags of all commands: what a repeated one means, and that a name means the same everywhere. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
@@ -124,7 +124,7 @@ test('the help of every command has an example', async () => {
 });
 
 test('each file of an expanded pattern gets --cases, and the subject after them does not', () => {
-  const [a, b, c] = ['exit.ts', 'help.ts', 'tool.ts'].map((name) => join(import.meta.dirname, name));
+  const [a, b, c] = ['exit.ts', 'duration.ts', 'tool.ts'].map((name) => join(import.meta.dirname, name));
   expect(withCasesFlags(['--cases', a, b, c, `exec:${a}`])).toEqual([
     '--cases',
     a,

@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import { type Command, Help, type Option } from 'commander';
+import { asTyped, commandsAsTyped } from '../conformance/driver/as-typed.ts';
 
 const otherHeading = 'Options:';
 const headings: Readonly<Record<string, readonly string[]>> = {
@@ -56,7 +57,7 @@ const fewestGrouped = 8;
 
 /** Gives a command what all commands share: readable defaults in the help, repeated flags, and headings. */
 export function completeOptions(command: Command): void {
-  command.configureHelp({ ...command.configureHelp(), optionDescription });
+  command.configureHelp({ ...command.configureHelp(), commandUsage, optionDescription });
   for (const option of command.options) if (option.required) handleRepetition(command, option);
   const takesSubject = command.options.some(({ long }) => long === '--allow-remote');
   if (takesSubject && command.options.length >= fewestGrouped) groupOptions(command);
@@ -70,7 +71,14 @@ function optionDescription(this: Help, option: Option): string {
   const value: unknown = option.defaultValue;
   const words = typeof value === 'object' && value !== null ? Object.values(value).join(',') : undefined;
   const shown = words === '' ? { defaultValue: undefined } : words && { defaultValueDescription: words };
-  return Help.prototype.optionDescription.call(this, Object.assign(Object.create(option), shown));
+  return commandsAsTyped(
+    Help.prototype.optionDescription.call(this, Object.assign(Object.create(option), shown)),
+  );
+}
+
+/** Returns the line `Usage` of a command's help, with ktck as it was called. */
+export function commandUsage(this: Help, command: Command): string {
+  return asTyped(Help.prototype.commandUsage.call(this, command));
 }
 
 /** Sorts the flags of a command under the headings of the help. */

@@ -3,12 +3,11 @@
  * command and flag instead.
  */
 import type { Command } from 'commander';
-import { asTyped } from '../conformance/driver/as-typed.ts';
-import { helpText } from './help.ts';
+import { asTyped, commandsAsTyped } from '../conformance/driver/as-typed.ts';
 import { guidesFolder, tutorialFile } from './tool.ts';
 
 /** The short help of `ktck`. */
-const ofKtck = (): string => `Usage: ktck <command> [options]
+const ofKtck = (): string => `Usage: ${asTyped('ktck <command> [options]')}
 
 Test a Kafka broker, proxy, client or library against the specification.
 
@@ -30,12 +29,12 @@ Fuzzing, CI and file tools: ${asTyped('ktck --help --all')}
 `;
 
 /** The short help of `ktck run`. */
-const ofRun = (): string => `Usage: ktck run [options] [subject]
+const ofRun = (): string => `Usage: ${asTyped('ktck run [options] [subject]')}
 
 Test a broker, proxy, client or library against the specification, and write a report.
 
 Subjects:
-  (none)                 the broker or cluster that ktck.subject.yaml starts; see ktck init
+  (none)                 the broker or cluster that ktck.subject.yaml starts; init writes that file
   tcp:<host>:<port>      a running broker
   exec:<command>         a broker that ktck starts, stops and kills
   client:<command>       a client library, through its adapter
@@ -47,7 +46,7 @@ Options:
   --skip <pattern>       skip the cases that match
   --budget <time>        end within this time, such as 10m, and leave out the remaining tests
   --adapter <file>       test through your JavaScript or TypeScript adapter
-  --baseline <file>      do not count the known failures in this file; see ktck baseline
+  --baseline <file>      do not count the known failures in this file
   --format <name=file>   also write the results in another format, such as junit=ktck.xml
   --out <dir>            folder for the report (default: .ktck/<subject>)
   --seed <n>             random seed
@@ -59,7 +58,7 @@ Examples:
   ktck run 'exec:./my-broker --listen $KTCK_LISTEN --data $KTCK_DATA_DIR'
   ktck run --adapter ./adapter.ts
 
-The exit code is 1 if a MUST is violated, and 2 if the run is inconclusive.
+The exit code is 1 if a MUST is violated, and 2 if the run is undecided.
 All subjects, options and exit codes: ${asTyped('ktck run --help --all')}
 `;
 
@@ -71,7 +70,7 @@ export function shortenHelp(root: Command): void {
 
 /** Replaces the whole help of a command by this text. */
 function replaceHelp(command: Command, text: () => string): void {
-  command.helpInformation = () => helpText(text());
+  command.helpInformation = () => commandsAsTyped(text());
   // Commander prints the text of `addHelpText` on this event.
   (command as unknown as NodeJS.EventEmitter).removeAllListeners('afterHelp');
 }

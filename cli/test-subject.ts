@@ -67,7 +67,7 @@ async function runsOf(args: readonly string[]): Promise<readonly CaseRun[]> {
     });
     const [status] = await once(child, 'close');
     const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
-    if (text === '') throw new Error(`ktck run ended with ${status} and gave no report:\n${said}`);
+    if (text === '') throw new Error(`ktck ended with ${status} and gave no report:\n${said}`);
     return (JSON.parse(text) as { results: { tests: CaseRun[] } }).results.tests;
   } finally {
     await folder.remove();

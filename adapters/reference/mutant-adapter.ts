@@ -5,6 +5,7 @@
  * Errors  an unknown mutant, or one whose text does not occur exactly once, is `SubjectUnavailable`.
  */
 
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { Answer, OperationName, Operations } from '../../conformance/driver/subject/operations.ts';
 import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { readBugs, readMutants } from '../../conformance/mutants/source/catalogue.ts';
@@ -25,7 +26,8 @@ export const mutantAdapter: Adapter = {
   open: async (address, { seed }): Promise<Subject> => {
     const id = address.replace(/^builtin:mutant\//, '');
     const mutant = (compiledMutants()?.mutants ?? readBugs(...origins)).find((each) => each.id === id);
-    if (!mutant) throw new SubjectUnavailable(`There is no mutant ${id}: see ktck list mutants.`);
+    if (!mutant)
+      throw new SubjectUnavailable(`There is no mutant ${id}: see ${asTyped('ktck list mutants')}.`);
     return await openMutant(mutant, address, seed);
   },
 };

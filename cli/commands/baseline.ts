@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { isOwnCase } from '../../conformance/case.ts';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import {
   type Baseline,
   type BaselineRow,
@@ -24,7 +25,6 @@ import { isDirectoryCase } from '../../conformance/runner/other-subjects/directo
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { defaultBaseline, readBaseline, writeBaseline } from '../io/baseline-file.ts';
 import { readReport } from '../io/read-report.ts';
 
@@ -80,8 +80,8 @@ export function baselineCommand(): Command {
     .description('list the known failures with their reasons')
     .option(...file)
     .action(({ baseline }: BaselineFlags) => show(readBaseline(baseline)));
-  for (const each of command.commands) each.addHelpText('after', helpText(examples));
-  return command.addHelpText('after', helpText(examples));
+  for (const each of command.commands) each.addHelpText('after', commandsAsTyped(examples));
+  return command.addHelpText('after', commandsAsTyped(examples));
 }
 
 /** Rewrites the baseline by the results of reports. Only with a `reason` does it add new failures. */

@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command, Option } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import type { Inspection } from '../../conformance/inspect/check-directory.ts';
 import type { Severity } from '../../conformance/inspect/finding.ts';
 import type { Stop } from '../../conformance/inspect/partition-view.ts';
@@ -12,7 +13,6 @@ import { inspectionSarif } from '../../conformance/inspect/sarif.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
 import { runCommand } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { inspected, refuseInside } from '../inspect.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { toolVersion } from '../tool.ts';
@@ -74,7 +74,7 @@ export function checkCommand(): Command {
         'unknown',
       ]),
     )
-    .addHelpText('after', helpText(help))
+    .addHelpText('after', commandsAsTyped(help))
     .action((directory: string, flags: CheckFlags) => {
       if (flags.out !== undefined) refuseInside(flags.out, directory, '--out');
       if (flags.remote !== undefined) checkRemoteFlag(flags.remote, flags.out);

@@ -5,6 +5,7 @@
 
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import { prefixOf } from '../../conformance/driver/subject/subject.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
@@ -30,7 +31,6 @@ import { selectCases } from '../../conformance/runner/selection.ts';
 import { type Pair, type SubjectFlags, withPair } from '../compare/compared-subjects.ts';
 import { findingLine, findingText, summaryLines } from '../compare/comparison-text.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { readScenario } from '../io/cases-file.ts';
 import { readPatterns } from '../io/text-input.ts';
 import { requirementsNamed } from '../run/named-requirements.ts';
@@ -63,10 +63,10 @@ const progressMs = 5_000;
 
 const examples = `
 Both subjects get the same requests, generated from the schemas of all client and admin APIs. Ids, addresses, times, error messages and the
-order of lists are not compared. The ten worst differences are shown with a few requests each. A difference is not a verdict: ktck run
+order of lists are not compared. The ten worst differences are shown with a few requests each. A difference is not a verdict: \`ktck run\`
 shows which broker is right.
 
-A subject is an address of ktck run, or file:PATH for a subject file. The file of --accepted has one field in each line, as this command
+A subject is an address as for \`ktck run\`, or file:PATH for a subject file. The file of --accepted has one field in each line, as this command
 names it, or a field with two errors (Heartbeat.errorCode: NONE / ILLEGAL_GENERATION); # begins a comment.
 
 Sets of APIs for --select:
@@ -130,7 +130,7 @@ export const compareCommand = (): Command =>
       (value: string, all: string[]) => [...all, value],
       [],
     )
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(compareAction);
 
 /** Prints a line to standard error. */
@@ -288,7 +288,7 @@ function stepsIn(file: string): readonly RequestStep[] {
   if (model === requests.name) return steps as readonly RequestStep[];
   throw new CommandError(
     exitCodes.badData,
-    `${file} has steps of the model ${model}: play it with ktck run --cases.`,
+    `${file} has steps of the model ${model}: run it with ${asTyped('ktck run --cases')}.`,
   );
 }
 

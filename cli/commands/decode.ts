@@ -2,7 +2,9 @@
  * `ktck decode` and `ktck encode`: convert any request, response, stored record or batch between bytes and
  * fields.
  */
+
 import { Command, Option } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import {
   bytesFromText,
   bytesToText,
@@ -17,7 +19,6 @@ import {
 import type { Json } from '../../conformance/wire/json.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { readBytes, textLines, textOf } from '../io/text-input.ts';
 
 interface CodecFlags {
@@ -53,7 +54,7 @@ export function decodeCommand(): Command {
   return codecCommand('decode', 'show bytes as fields', 'hexadecimal or base64')
     .option('--json', 'print JSON instead of a field tree')
     .option('--ndjson', 'read lines of {"message","version","hex"} and print one line for each')
-    .addHelpText('after', helpText(decodeExamples))
+    .addHelpText('after', commandsAsTyped(decodeExamples))
     .action(async (what?: string, second?: string, third?: string, flags: CodecFlags = {}) => {
       if (flags.ndjson) return await decodeStream(flags);
       const { target, input } = argumentsOf('decode', [what, second, third], flags);
@@ -67,7 +68,7 @@ export function decodeCommand(): Command {
 /** Fields to bytes. */
 export function encodeCommand(): Command {
   return codecCommand('encode', 'turn JSON into bytes', 'JSON')
-    .addHelpText('after', helpText(encodeExamples))
+    .addHelpText('after', commandsAsTyped(encodeExamples))
     .action((what?: string, second?: string, third?: string, flags: CodecFlags = {}) => {
       const { target, input } = argumentsOf('encode', [what, second, third], flags);
       const text = input ?? inputText(flags);

@@ -1,10 +1,11 @@
 /** `ktck diff <old> <new>`: compares two reports. */
+
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { changesText } from '../../conformance/reports/diff/changes-text.ts';
 import { differencesOf, exitCodeOfDifferences } from '../../conformance/reports/diff/differences.ts';
 import { canonicalPretty } from '../../conformance/runner/canonical.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
-import { helpText } from '../help.ts';
 import { readReport } from '../io/read-report.ts';
 
 const examples = `
@@ -28,7 +29,7 @@ export const diffCommand = (): Command =>
     .argument('<old>', 'folder of the earlier report, or its report.json')
     .argument('<new>', 'folder of the later report, or its report.json')
     .option('--json', 'print the differences as JSON')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action((before: string, now: string, { json }: { json?: boolean }) => {
       const differences = differencesOf(readReport(before), readReport(now));
       const exitCode = exitCodeOfDifferences(differences);

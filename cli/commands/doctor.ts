@@ -7,7 +7,7 @@
 
 import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
-import { asTyped } from '../../conformance/driver/as-typed.ts';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
 import { AdapterError, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { clientFeatures, clientOperations } from '../../conformance/driver/subject/client-adapter.ts';
@@ -35,7 +35,6 @@ import { quoted } from '../../spec/protocol/shell-word.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { wrap } from '../explain/layout.ts';
 import { offerRows } from '../explain/library-offer.ts';
-import { helpText } from '../help.ts';
 import { readReport } from '../io/read-report.ts';
 import { refuseLoginFor } from '../login/with-access.ts';
 import { watchingMachine } from '../run/machine-watch.ts';
@@ -65,13 +64,13 @@ Exit codes:
 /** Defines `ktck doctor`. */
 export const doctorCommand = (): Command =>
   addSubject(new Command('doctor').description('check how a subject is connected, and say what to do next'))
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(examine);
 
 /** Performs `ktck doctor`: opens the subject, describes it, and says what to do next. */
 async function examine(named: string | undefined, flags: SubjectFlags): Promise<void> {
   if (named?.startsWith('dir:'))
-    throw new CommandError(exitCodes.usage, 'A directory needs no connection: use ktck run.');
+    throw new CommandError(exitCodes.usage, `A directory needs no connection: use ${asTyped('ktck run')}.`);
   if (flags.adapter === undefined) refuseLoginFor(named, flags.commandConfig);
   refuseMappingsFor(named, flags);
   if (isClientAddress(named)) return await examineClient(named!);

@@ -1,13 +1,14 @@
 /** `ktck dump`: the contents of a file or of all files of a data directory, decoded to the field. */
+
 import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { type DumpItem, type DumpOptions, dumpFile, filesBelow } from '../../conformance/inspect/dump.ts';
 import { itemText } from '../../conformance/inspect/dump-text.ts';
 import { partitionName } from '../../conformance/inspect/names.ts';
 import { nodeTree } from '../../conformance/inspect/node-tree.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 
 interface DumpFlags {
   records: boolean;
@@ -43,7 +44,7 @@ export function dumpCommand(): Command {
     .option('--topic <name>', 'decode records as those of this topic')
     .option('--full', 'do not shorten keys and values')
     .option('--json', 'write one line of JSON for each item')
-    .addHelpText('after', helpText(help))
+    .addHelpText('after', commandsAsTyped(help))
     .action(async (path: string, flags: DumpFlags) => await dump(path, flags));
 }
 

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
 import { withCommit } from '../../conformance/reports/traceability/measured-commit.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -12,7 +13,6 @@ import type { Stop } from '../exchange/partner.ts';
 import { type Exchanged, exchangePage, findingsOf, tableOf } from '../exchange/report.ts';
 import { exchangeWhole } from '../exchange/whole.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { requireTemporarySpace } from '../run/machine-watch.ts';
 
@@ -48,7 +48,7 @@ export function exchangeCommand(): Command {
     .option('--only <what>', 'partitions or whole (log directories) (default: both)', onlyOf)
     .option('--json <file>', 'write the results as JSON')
     .option('--write', 'regenerate docs/generated/exchange.md (in a clone)')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(exchangeAction);
 }
 

@@ -10,7 +10,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import type { CaseOutline } from '../../conformance/case.ts';
-import { asTyped } from '../../conformance/driver/as-typed.ts';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { isLibraryOperation, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { restartTest } from '../../conformance/judging/result.ts';
 import { knownBugs } from '../../conformance/judging/verdict/known-bugs.ts';
@@ -38,7 +38,6 @@ import { operationLines } from '../explain/operation-lines.ts';
 import { entryText } from '../explain/report-entry.ts';
 import { knownSettings, settingLines } from '../explain/setting-lines.ts';
 import { knownWords, wordLines } from '../explain/words.ts';
-import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { apiNamed, requirementsNamed, simplestCases } from '../run/named-requirements.ts';
 import { isClone, packageFolder } from '../tool.ts';
@@ -69,10 +68,10 @@ export function explainCommand(): Command {
     .description('show an entry of a report, or explain a requirement, case, API, setting or term')
     .argument(
       '<id>',
-      'number of an entry, requirement such as PRD-002, id of a case or known bug, name of a feature, API, operation or setting, a term of Kafka, or a file',
+      'number of an entry, requirement such as PRD-002, id of a case or known bug, name of a feature, API, operation or setting, a term of the glossary, or a file',
     )
     .option('--report <dir>', 'the report with the entry (default: the one that was written last)')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(explainAction);
 }
 
@@ -80,7 +79,10 @@ export function explainCommand(): Command {
 async function explainAction(id: string, { report }: { report?: string }): Promise<void> {
   const isEntry = /^\d+$/.test(id);
   if (report !== undefined && !isEntry)
-    throw new CommandError(exitCodes.usage, '--report needs the number of an entry, as in ktck explain 7.');
+    throw new CommandError(
+      exitCodes.usage,
+      `--report needs the number of an entry, as in ${asTyped('ktck explain 7')}.`,
+    );
   process.stdout.write(isEntry ? entryText(Number(id), report) : await explanationOf(id));
 }
 
@@ -256,15 +258,15 @@ function explainCase(definition: Explained): string {
     ...section('Parameters', axes),
     ...section('Required occurrences', needs),
     ...section('Source', existsSync(join(packageFolder, path)) ? [shownPath(path)] : []),
-    ...section('Next', [asTyped(commandOf(definition))]),
+    ...section('Next', [commandOf(definition)]),
   ].join('\n');
 }
 
 /** Returns the `ktck repro` command for a case. */
 function commandOf({ id, operations, mayCrash }: Explained): string {
-  if (operations === undefined) return `ktck repro ${id}${mayCrash ? ' --allow-crash' : ''}`;
-  if (!caseIndex.libraries.some((each) => each.id === id)) return `ktck repro ${id} 'client:COMMAND'`;
-  return `ktck repro ${id} builtin:library`;
+  if (operations === undefined) return asTyped(`ktck repro ${id}${mayCrash ? ' --allow-crash' : ''}`);
+  const isForLibrary = caseIndex.libraries.some((each) => each.id === id);
+  return asTyped(`ktck repro ${id} ${isForLibrary ? 'builtin:library' : "'client:COMMAND'"}`);
 }
 
 /** Formats settings as `key=value`. */

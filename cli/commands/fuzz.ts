@@ -1,13 +1,13 @@
-/** `ktck fuzz <subject>`: runs the cases with random steps again and again, each round with a new seed. */
+/** `ktck fuzz <subject>`: runs the cases with random steps again and again, each run with a new seed. */
 
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import type { Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { duration } from '../duration.ts';
-import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
-import { fuzzRounds } from '../run/fuzz-rounds.ts';
+import { fuzzRuns } from '../run/fuzz-runs.ts';
 import { refuseUnused } from '../run/run-flags.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { addSelection, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
@@ -16,7 +16,15 @@ import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
-import { addClaims, type ClaimFlags, claimsIn, positiveInteger, positiveNumber, shard } from './run.ts';
+import {
+  addClaims,
+  type ClaimFlags,
+  claimsIn,
+  clusterHelp,
+  positiveInteger,
+  positiveNumber,
+  shard,
+} from './run.ts';
 
 interface FuzzFlags extends BrokerFlags, SubjectFlags, DebugFlags, SelectionFlags, ClaimFlags {
   readonly budget?: number;
@@ -30,15 +38,15 @@ interface FuzzFlags extends BrokerFlags, SubjectFlags, DebugFlags, SelectionFlag
 }
 
 const examples = `
-A round is ktck run --select 'properties/*' with one seed: random requests, whose responses are compared with a model. If ktck has started
-the subject, brokers are also killed and paused while requests are in flight. The first round always completes. Each sequence runs to its end,
-except that after --budget the cases properties/fault-rounds* play no longer than in ktck run. The first case that fails ends the command,
+Each run is \`ktck run --select 'properties/*'\` with one seed: random requests, whose responses are compared with a model. If ktck has started
+the subject, brokers are also killed and paused while requests are in flight. The first run always completes. Each test runs to its end,
+except that after --budget the cases properties/fault-rounds* take no longer than usual. The first case that fails ends the command,
 unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the report for
-ktck run --cases FILE.
+\`ktck run --cases FILE\`.
 
 On a library the steps are its operations: sequences on a log, or the decisions of a small cluster whose messages are delayed, repeated and dropped.
 
-On client:COMMAND a round is the case clients/mixed-faults: producers and a group under a mix of leader changes, errors and lost connections.
+On client:COMMAND a run is the case clients/mixed-faults: producers and a group under a mix of leader changes, errors and lost connections.
 
 Examples:
   ktck fuzz --subject ktck.subject.yaml --budget 10m
@@ -47,24 +55,21 @@ Examples:
   ktck fuzz 'stdio:python3 adapter.py' --budget 5m
   ktck fuzz 'client:python3 client_adapter.py' --budget 10m
 
-Exit codes are those of ktck run; 2 also if no selected case can run.`;
+Exit codes are those of \`ktck run\`; 2 also if no selected case can run.`;
 
 /** Defines `ktck fuzz`. */
 export const fuzzCommand = (): Command =>
   addDebugFlags(addClaims(addSelection(addBrokerFlags(addSubject(new Command('fuzz'))))))
     .description('send random requests, with new seeds until the time is up, and check the responses')
     .option('--time, --budget <time>', 'how long to run (default: 1m)', duration)
-    .option('--seed <n>', 'seed of the first round (default: a new one)', positiveInteger)
+    .option('--seed <n>', 'seed of the first run (default: a new one)', positiveInteger)
     .option('--shard <i/n>', 'only every nth seed, so that n jobs with the same --seed do not overlap', shard)
-    .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
+    .option('--baseline <file>', 'list of known failures, which do not count (see `ktck baseline`)')
     .option('--jobs <n>', 'number of cases that run at the same time', positiveInteger)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
-    .option(
-      '--cluster <address>',
-      'for client:COMMAND: the brokers behind the proxy (default: the reference)',
-    )
-    .option('--out <dir>', 'folder for the report of the last round', '.ktck/fuzz')
-    .addHelpText('after', helpText(examples))
+    .option('--cluster <address>', clusterHelp)
+    .option('--out <dir>', 'folder for the report of the last run', '.ktck/fuzz')
+    .addHelpText('after', commandsAsTyped(examples))
     .action(fuzzAction);
 
 type Fuzzed = Pick<RunRequest, 'address' | 'adapter' | 'profiles' | 'release' | 'cluster' | 'shrinks'>;
@@ -98,7 +103,7 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
     selection: selectionOf({ ...flags, select }),
     timeoutScale: flags.timeoutScale ?? 1,
     hasWholeForms: true,
-    // A known failure must not end the round.
+    // A known failure must not end the run.
     failFast: baseline === undefined,
     keepData: flags.keepData,
     hold: flags.hold,
@@ -110,7 +115,7 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
   };
   const { exitCode, wasCutOff } = await whileInterruptible(
     async (signal) =>
-      await fuzzRounds({
+      await fuzzRuns({
         request: { ...request, signal },
         firstSeed: seed,
         shard: flags.shard ?? { index: 1, count: 1 },

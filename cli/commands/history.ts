@@ -3,6 +3,7 @@
 import { createReadStream } from 'node:fs';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { type AnomalyKind, anomalies } from '../../conformance/judging/history/anomalies.ts';
 import { HistoryChecker, type HistoryVerdict } from '../../conformance/judging/history/check-history.ts';
 import type { Operation } from '../../conformance/judging/history/operations.ts';
@@ -12,7 +13,6 @@ import { canonicalPretty } from '../../conformance/runner/canonical.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import schema from '../../spec/schemas/history.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { textLines } from '../io/text-input.ts';
 
 const widest = Math.max(...Object.keys(anomalies).map(({ length }) => length));
@@ -22,7 +22,7 @@ FILE has one JSON object per line, in the order in which the operations complete
   {"op":"send","process":"p1","topic":"orders","partition":0,"values":["a","b"],"result":"ok","offset":0}
   {"op":"poll","process":"c1","topic":"orders","partition":0,"records":[[0,"a"],[1,"b"]],"final":true}
 "result" is "failed" only if nothing was written, and "unknown" after a timeout. "final" says that the process has read to the end after
-all faults; without it, lost records at the end of the log cannot be told from late ones. ktck soak --history FILE writes such a file.
+all faults; without it, lost records at the end of the log cannot be told from late ones. \`ktck soak --history FILE\` writes such a file.
 
 Anomalies:
 ${Object.entries(anomalies)
@@ -48,11 +48,11 @@ export function historyCommand(): Command {
     .description('look for lost, duplicated, changed and reordered records')
     .argument('<file>', 'JSON lines; - is standard input')
     .option('--json', 'print the verdict as JSON')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(checkAction);
   return new Command('history')
     .description('check recordings of what clients did and saw, from any broker')
-    .addHelpText('after', helpText('\nExample:\n  ktck history check history.ndjson'))
+    .addHelpText('after', commandsAsTyped('\nExample:\n  ktck history check history.ndjson'))
     .addCommand(check);
 }
 

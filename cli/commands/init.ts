@@ -7,9 +7,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { Argument, Command, Option } from 'commander';
-import { asTyped } from '../../conformance/driver/as-typed.ts';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { composeStarter } from '../init/compose-starter.ts';
 import {
   brokerStarter,
@@ -174,7 +173,7 @@ export const initCommand = (): Command =>
       text.split(','),
     )
     .option('--wipe', 'for compose: a node may lose its disk, and returns with the same id')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action((kind: string | undefined, files: string[], flags: InitFlags) => {
       const { lang, client, services, wipe } = flags;
       if (kind !== undefined && (lang ?? client) !== undefined)
@@ -211,7 +210,7 @@ function writeStarter({ subjectFile, scriptName, script, otherFiles = {}, advice
   if (existing !== undefined) throw new CommandError(exitCodes.usage, `${existing} exists already.`);
   for (const [name, text] of Object.entries(files)) writeFileSync(name, text);
   writeFileSync(scriptName, script, { mode: 0o755 });
-  const commands = ['ktck doctor', 'ktck run --quick'].map(asTyped).join('\n  ');
+  const commands = [asTyped('ktck doctor'), asTyped('ktck run --quick')].join('\n  ');
   process.stdout.write(
     `Wrote ${Object.keys(files).join(', ')} and ${scriptName}.\n${advice}\n\n  ${commands}\n`,
   );
@@ -248,7 +247,7 @@ function copy(example: string, file: string): void {
   try {
     mkdirSync(dirname(file), { recursive: true });
     // A copy would keep the mode of a read-only installation.
-    writeFileSync(file, text.replace(/(?<=\s)ktck run (?=['-])/g, asTyped), { flag: 'wx' });
+    writeFileSync(file, commandsAsTyped(text), { flag: 'wx' });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const why = code === 'EEXIST' ? 'exists already' : `cannot be written: ${message}`;

@@ -4,13 +4,13 @@
  * report.
  */
 import { Argument, Command } from 'commander';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { caseIndex, type OperationsOutline } from '../../conformance/runner/case-index.ts';
 import { BadSelection, levelOf, selectCases } from '../../conformance/runner/selection.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { addSelection, type SelectionFlags, selectionOf } from '../run/selection-flags.ts';
 
@@ -27,7 +27,7 @@ Examples:
   ktck list requirements --json
 
 Each line of a case: level, id, requirements, and in brackets what it needs. ×NAME is a parameter: the case runs once for each of its values.
-Each line of a mutant: its id, a case that finds it, and the title of the requirement that it violates. Run one with ktck run builtin:mutant/ID --select CASE.
+Each line of a mutant: its id, a case that finds it, and the title of the requirement that it violates. Run one with \`ktck run builtin:mutant/ID --select CASE\`.
 Each line of a failure: the number of its entry for explain, repro and verify, its harm, requirement and title, and how many tests show it.`;
 
 /** Defines `ktck list`. */
@@ -45,10 +45,10 @@ export function listCommand(): Command {
   )
     .option('--report <dir>', 'for failures: their report (default: the one that was written last)')
     .option('--json', 'print one JSON document instead of lines')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(async (kind: string, flags: ListFlags) => {
       if (flags.report !== undefined && kind !== 'failures')
-        throw new CommandError(exitCodes.usage, '--report is only for ktck list failures.');
+        throw new CommandError(exitCodes.usage, `--report is only for ${asTyped('ktck list failures')}.`);
       if (kind === 'failures') await listFailures(flags);
       else if (kind === 'requirements') await listRequirements(flags);
       else if (kind === 'features') await listFeatures(flags);
@@ -64,7 +64,7 @@ async function listFailures({ json, report, select, skip, req, level = [] }: Lis
   if ([select, skip, req, level].flat().length > 0)
     throw new CommandError(
       exitCodes.usage,
-      'ktck list failures prints all entries: leave out --select, --skip, --req and --level.',
+      `${asTyped('ktck list failures')} prints all entries: leave out --select, --skip, --req and --level.`,
     );
   const { entriesIn } = await import('../run/numbered-entries.ts');
   const { entryLines, entryList } = await import('../../conformance/reports/entry-list.ts');

@@ -5,10 +5,10 @@
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { merged, type Part, whyNotOneRun } from '../../conformance/reports/merge/merge.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { readEvidence, readReport } from '../io/read-report.ts';
 import {
@@ -48,7 +48,7 @@ export const mergeCommand = (): Command =>
     .option('--out <dir>', 'folder for the merged report', '.ktck/merged')
     .option('--baseline <file>', 'list of known failures, in place of that of the run')
     .addOption(formatOption())
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(merge);
 
 /** Performs `ktck merge`: joins the reports, writes the result, and sets the exit code. */

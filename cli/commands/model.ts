@@ -2,7 +2,9 @@
  * `ktck model`: searches all states that the replication rules can reach, and tells the shortest way to a
  * lost record.
  */
+
 import { Command, InvalidArgumentError } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { checkDurability, defaultBounds } from '../../spec/model-checker/durability/model.ts';
 import { boundsText, logLines, stepText } from '../../spec/model-checker/durability/sentences.ts';
 import { type DurabilityVariant, durabilityVariants } from '../../spec/model-checker/durability/variants.ts';
@@ -11,7 +13,6 @@ import { checkReplication, smallBounds } from '../../spec/model-checker/replicat
 import { sentenceOf, stateLines } from '../../spec/model-checker/replication/sentences.ts';
 import { type Variant, variants } from '../../spec/model-checker/replication/variants.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { positiveInteger } from './run.ts';
 
 interface ModelFlags {
@@ -80,7 +81,7 @@ export function modelCommand(): Command {
     .option('--crashes <n>', 'KRaft mode: maximum crashes, 1 to 3', upTo(3))
     .option('--log-size <n>', 'earlier releases: maximum records in a log, 1 to 4', upTo(4))
     .option('--epochs <n>', 'earlier releases: maximum leader epochs, 1 to 6', upTo(6))
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(modelAction);
 }
 

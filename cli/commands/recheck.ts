@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { caseName } from '../../conformance/judging/result.ts';
@@ -11,7 +12,6 @@ import { suiteFacts } from '../../conformance/runner/execution/header.ts';
 import { notRechecked, recheck } from '../../conformance/runner/execution/recording/recheck.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { readEvidence, readReport } from '../io/read-report.ts';
 import {
@@ -36,7 +36,7 @@ Examples:
 Formats for --format NAME=FILE:
 ${formatHelp}
 
-Exit codes are those of ktck run. 65: the report or its evidence cannot be read.`;
+Exit codes are those of \`ktck run\`. 65: the report or its evidence cannot be read.`;
 
 interface RecheckFlags {
   readonly out: string;
@@ -50,7 +50,7 @@ export const recheckCommand = (): Command =>
     .argument('<report>', 'folder of the report')
     .option('--out <dir>', 'folder for the new report', '.ktck/recheck')
     .addOption(formatOption())
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(recheckAction);
 
 /** Performs `ktck recheck`. */

@@ -1,12 +1,12 @@
 /** `ktck record <subject> <scenario>`: shows what the nodes of a cluster say to each other. */
 
 import { Argument, Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { record } from '../../conformance/runner/node-traffic/record.ts';
 import { type Scenario, scenarios } from '../../conformance/runner/node-traffic/scenarios.ts';
 import { diagramOf, stepsOf } from '../../conformance/runner/node-traffic/steps.ts';
 import { transcriptText } from '../../conformance/runner/node-traffic/transcript-text.ts';
 import { zkScenarios } from '../../conformance/runner/node-traffic/zk-scenarios.ts';
-import { helpText } from '../help.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 
@@ -42,7 +42,7 @@ export function recordCommand(): Command {
     .addArgument(new Argument('<scenario>', 'scenario to record').choices([...names]))
     .option('--out <file>', 'file for the transcript (default: standard output)')
     .option('--diagram', 'a sequence diagram in text instead of all requests', false)
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(recordAction);
 }
 

@@ -1,13 +1,14 @@
 /** `ktck reference`: runs the reference broker until it is stopped. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { freePort } from '../../reference/hosts/node/launch/free-port.ts';
 import { withProvidedValues } from '../../reference/hosts/node/launch/settings.ts';
 import { type RefusalKind, StartRefused } from '../../reference/hosts/node/launch/start-refused.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import {
   addresses,
   clusterId,
@@ -69,7 +70,7 @@ controller follows the log until kafka-metadata-quorum add-controller makes it a
 In ZooKeeper mode every broker is a process. Without --zookeeper there is also a ZooKeeper server with its files in <dir>/zookeeper, and
 the line names its address: "zookeeper":"127.0.0.1:2181". Only a ZooKeeper on this machine can be used. With --config broker.id=-1 it
 gives the broker an id. A killed broker cannot register again until its ZooKeeper session expires.
-The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/run-the-reference.md has all steps.
+With zookeeper.metadata.migration.enable=true a controller migrates a cluster to KRaft: docs/guides/run-the-reference.md has all steps.
 Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes, also while it starts.
 
 Exit codes:
@@ -140,14 +141,14 @@ export function referenceCommand(): Command {
       'port at which other brokers reach this one, if it is behind a proxy',
       portNumber,
     )
-    .option('--mutant <id>', 'give the node one deliberate bug; ktck list mutants has their ids')
+    .option('--mutant <id>', 'give the node one deliberate bug; `ktck list mutants` has their ids')
     .optionsGroup('Configuration:')
     .option('--config <k=v>', 'broker configuration of Kafka (repeatable)', setting, {})
     .option(
       '--settings <file>',
       'more configuration as a JSON object; this is how the nodes of a cluster get their secrets',
     )
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action((file: string | undefined, asked: AskedFlags, command: Command) =>
       referenceAction(file, asked, command).catch(refused),
     );

@@ -6,7 +6,7 @@
  */
 
 import { Command } from 'commander';
-import { asTyped } from '../../conformance/driver/as-typed.ts';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { traceFrame } from '../../conformance/judging/diagnosis/checked-field.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
@@ -26,7 +26,6 @@ import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { bugNamed } from '../explain/known-bug.ts';
-import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { CheckedAttempts } from '../repro/checked-exchanges.ts';
 import { adoptFlags, entryChoice } from '../repro/entry-choice.ts';
@@ -40,7 +39,7 @@ import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, isFile, type SubjectFlags, usualName } from '../subjects/subject-flags.ts';
-import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from './run.ts';
+import { addClaims, type ClaimFlags, claimsIn, clusterHelp, integer, positiveNumber } from './run.ts';
 
 const examples = `
 In a terminal it shows the requests and responses that decide the checks; in a pipe or a file every frame.
@@ -84,10 +83,10 @@ export function reproCommand(): Command {
     .option('--seed <n>', 'random seed (default: 1, or that of the repeated failure)', integer)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
-    .option('--cluster <address>', 'for client: the brokers behind the proxy')
+    .option('--cluster <address>', clusterHelp)
     .option('--frames', 'show every frame, field by field (default unless the output is a terminal)')
     .option('--no-frames', 'show only the requests and responses that decide the checks')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(reproAction);
 }
 
@@ -110,7 +109,10 @@ async function reproAction(
 ): Promise<void> {
   if (/^\d+$/.test(word)) return await reproEntry(Number(word), address, command);
   if (flags.report !== undefined)
-    throw new CommandError(exitCodes.usage, '--report needs the number of an entry, as in ktck repro 7.');
+    throw new CommandError(
+      exitCodes.usage,
+      `--report needs the number of an entry, as in ${asTyped('ktck repro 7')}.`,
+    );
   if (flags.cluster !== undefined) refuseUnused(flags, isClientAddress(address));
   const bug = bugNamed(word);
   if (bug) return await reproBug(bug, address, flags);

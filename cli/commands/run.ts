@@ -1,10 +1,10 @@
 /** `ktck run <subject>`: tests a broker and writes the report. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { parseShard, type Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
-import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { formatHelp, formatOption } from '../io/write-formats.ts';
 import { addDebugFlags } from '../run/debug-flags.ts';
@@ -26,7 +26,6 @@ Examples:
   ktck run                         the subject of ktck.subject.yaml in this folder
   ktck run --quick                 the same, with a fixed set of tests for each change
   ktck run builtin:reference
-  ktck run tcp:127.0.0.1:9092
   ktck run tcp:127.0.0.1:9092 --select idempotence
   ktck run 'exec:./my-broker --listen $KTCK_LISTEN --data $KTCK_DATA_DIR'
   ktck run --subject ktck.subject.yaml
@@ -51,9 +50,8 @@ Examples:
 
 Formats for --format NAME=FILE:
 ${formatHelp}
-FILE may be - for standard output.
 
-A pattern is a feature (see ktck list features), or a case id, in which * stands for any text, optionally with parameters in brackets. @FILE reads one pattern per line.
+A pattern is a feature (see \`ktck list features\`), or a case id, in which * stands for any text, optionally with parameters in brackets. @FILE reads one pattern per line.
 
 Exit codes:
   0    no checked MUST is violated
@@ -66,6 +64,10 @@ Exit codes:
   69   the subject cannot be reached or started
   70   a bug in ktck
   130  interrupted`;
+
+/** Describes the flag `--cluster`, which several commands have. */
+export const clusterHelp =
+  'for client:COMMAND: the brokers behind the proxy, for example apache-kafka@4.3.1 (default: the reference)';
 
 /** Defines `ktck run`. */
 export function runCommand(): Command {
@@ -87,7 +89,7 @@ export function runCommand(): Command {
         'run a fixed set of tests with every kind of fault, which takes a few minutes and is the same on every machine',
       ).conflicts('rerunFailed'),
     )
-    .option('--shard <i/n>', 'run shard i of n (see ktck merge)', shard)
+    .option('--shard <i/n>', 'run shard i of n (see `ktck merge`)', shard)
     .addOption(
       new Option(
         '--budget <time>',
@@ -98,7 +100,7 @@ export function runCommand(): Command {
     .addOption(
       new Option(
         '--rerun-failed <report>',
-        'only the cases that failed in this report (ktck verify is quicker)',
+        'only the cases that failed in this report (`ktck verify` is quicker)',
       ).conflicts('select'),
     )
     .addOption(
@@ -108,7 +110,7 @@ export function runCommand(): Command {
       ).conflicts(['select', 'skip', 'shard', 'rerunFailed']),
     )
     .addOption(
-      new Option('--evidence <cases>', 'cases whose evidence is kept, for ktck recheck')
+      new Option('--evidence <cases>', 'cases whose evidence is kept, for `ktck recheck`')
         .choices(['failures', 'all'])
         .default('failures'),
     )
@@ -120,13 +122,10 @@ export function runCommand(): Command {
     )
     .option('--verbose', 'print each test and each failure when it occurs, and all entries in full')
     .option('--fail-fast', 'stop after the first failure')
-    .option(
-      '--cluster <address>',
-      'for client: the brokers behind the proxy, for example apache-kafka@4.3.1 (default: the reference)',
-    )
-    .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
+    .option('--cluster <address>', clusterHelp)
+    .option('--baseline <file>', 'list of known failures, which do not count (see `ktck baseline`)')
     .addOption(formatOption())
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(async (named: string | undefined, flags: RunFlags) =>
       (await import('../run/run-action.ts')).runAction(named, flags),
     );

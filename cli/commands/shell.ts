@@ -1,9 +1,11 @@
 /**
  * `ktck shell`: the metadata of a KRaft cluster as a tree of directories, read from the files of one node.
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { Directory, type Entry } from '../../conformance/inspect/metadata-directory.ts';
 import { type FoundEntry, findEntries } from '../../conformance/inspect/metadata-paths.ts';
 import { metadataTopic, partitionName } from '../../conformance/inspect/names.ts';
@@ -12,7 +14,6 @@ import { type ReadMetadata, readMetadata } from '../../conformance/inspect/read-
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { Json } from '../../conformance/wire/json.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 
 interface ShellFlags {
   json?: boolean;
@@ -47,7 +48,7 @@ export function shellCommand(): Command {
     .argument('[command]', 'tree, ls, cat or find', 'tree')
     .argument('[paths...]', 'what to show; by default everything')
     .option('--json', 'write one line of JSON for each path')
-    .addHelpText('after', helpText(help))
+    .addHelpText('after', commandsAsTyped(help))
     .action((path: string, command: string, paths: string[], flags: ShellFlags) => {
       const verb = verbOf(command, paths);
       const { root, unknown } = metadataIn(path);

@@ -2,7 +2,7 @@
  * `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time.
  */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { asTyped } from '../../conformance/driver/as-typed.ts';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';
 import { type Counts, noCounts } from '../../reference/simulation/counts.ts';
 import { type Mode, modes, type Size } from '../../reference/simulation/layout.ts';
@@ -20,7 +20,6 @@ import { hasRemoteTier } from '../../reference/simulation/tiered-run.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { notOverTcp, replayOverTcp } from '../sim/replay-over-tcp.ts';
 import { readSimulation, saveSimulation } from '../sim/saved-simulation.ts';
 import {
@@ -62,7 +61,7 @@ const defaultTrials = 200;
 const shrinkMs = 120_000;
 
 const examples = `
-The code of the reference brokers and of their controller runs on simulated clocks, disks and links, so that an hour passes in minutes and
+The reference brokers and their controller run on simulated clocks, disks and links, so that an hour passes in minutes and
 a seed always gives the same run. Producers, consumers and administrators, which differ from seed to seed, run while faults are injected:
   crash      a node is stopped or killed; some lose what they had not flushed, one at a time
   pause      a process is suspended
@@ -80,7 +79,7 @@ every acknowledged record. Committed offsets, the partitions of consumers and th
 
 When a rule is violated, the run is shrunk to the time, faults and clients that the violation needs, and saved in a file with a diagram of the
 messages between the nodes. The file gives the same run on every machine. --over tcp repeats its faults at the same times on brokers as
-processes, with the clients of ktck soak. Errors of disks, late APIs, held connections, the loss of unflushed bytes and faults at the clients exist only in
+processes, with the clients of \`ktck soak\`. Errors of disks, late APIs, held connections, the loss of unflushed bytes and faults at the clients exist only in
 the simulation.
 
 With --tiered the topics keep their closed segments in a remote tier, and one of them has unclean elections. No record may be deleted locally before
@@ -172,7 +171,7 @@ export function simCommand(): Command {
         'with --replay: repeat the faults on processes with real sockets and files',
       ).choices(['tcp']),
     )
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(simAction);
 }
 
@@ -244,7 +243,7 @@ async function simAction(flags: SimFlags): Promise<void> {
   const seen = { harmed: result.violation !== undefined, unread: false, untested: missing.length > 0 };
   process.exitCode = exitCodeOfData(seen);
   if (result.violation !== undefined) explain(plan, result, flags);
-  say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(options, plan.seed))}`);
+  say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${commandOf(options, plan.seed)}`);
   say(`Trace: ${result.hash}`);
 }
 
@@ -300,7 +299,7 @@ function commandOf(
   if (isTiered) flags.push('--tiered');
   if (isSecured) flags.push('--secured');
   flags.push(`--time ${durationMs / 1_000}s`, `--faults ${kinds.join(',') || 'none'}`, `--seed ${seed}`);
-  return `ktck sim ${flags.join(' ')}`;
+  return asTyped(`ktck sim ${flags.join(' ')}`);
 }
 
 /** Looks for the time, the faults and the clients that the violation needs, and saves what is left. */

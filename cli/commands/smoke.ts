@@ -1,6 +1,7 @@
 /** `ktck smoke`: five verdicts and the table of clients, to see within seconds what works. */
 
 import { Command } from 'commander';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import type { Adapter } from '../../conformance/driver/subject/subject.ts';
 import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
@@ -22,7 +23,6 @@ import type { ClientKey } from '../../conformance/testkit/emulated-clients/clien
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { exitLine } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
 import { type Choice, chosenAdapter } from '../subjects/chosen-adapter.ts';
@@ -57,20 +57,20 @@ Maven, Go, Python, npm, kcat) into ~/.cache/kafka-tck, and runs applications
 with it. They connect without TLS or SASL, to the addresses that the broker
 advertises. If one is not on this machine, they start only with --allow-remote.
 
-The exit codes are those of ktck run: a cell that breaks is a failed case.
+The exit codes are those of \`ktck run\`: a cell that breaks is a failed case.
 With --real-clients the code is 2 if no real library ran.`;
 
 /** Defines `ktck smoke`. */
 export const smokeCommand = (): Command =>
   addSubject(new Command('smoke').description('show which clients work, and run five quick cases'))
     .option('--real-clients', 'run applications with the real client libraries')
-    .addHelpText('after', helpText(examples))
+    .addHelpText('after', commandsAsTyped(examples))
     .action(smoke);
 
 /** Performs `ktck smoke`. */
 async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void> {
   if (named?.startsWith('dir:'))
-    throw new CommandError(exitCodes.usage, 'A directory has no quick cases: use ktck run.');
+    throw new CommandError(exitCodes.usage, `A directory has no quick cases: use ${asTyped('ktck run')}.`);
   const choice = choiceOf(named, flags);
   const chosen = await chosenAdapter(choice);
   const outcome = await runSubject({

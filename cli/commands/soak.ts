@@ -5,7 +5,7 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
-import { asTyped } from '../../conformance/driver/as-typed.ts';
+import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { lackOf } from '../../conformance/runner/case-needs.ts';
@@ -14,7 +14,6 @@ import { killsCase, usualPlan } from '../../conformance/soak/soak-cases.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { historyWriter } from '../io/history-file.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
@@ -42,18 +41,18 @@ interface SoakFlags extends SubjectFlags, DebugFlags, ClaimFlags {
 const defaultRounds = 100;
 
 const examples = `
-A soak plays rounds of quick faults while clients write, as in the case properties/fault-rounds, and then reads everything again.
+A soak runs rounds of quick faults while clients write, as in the case properties/fault-rounds, and then reads everything again.
 
 With --kills, --records or --history, a steady load follows the rounds, and gets a fifth of --budget. Producers write with acks=all and
 min.insync.replicas=2, readers follow them, offsets are committed and transactions written. Meanwhile a leader is killed again and again, and with
 several controllers every second kill hits the active one. Clients that the subject does not serve are left out. At the end the history of the
-clients is checked as by ktck history check.
+clients is checked as by \`ktck history check\`.
 
 A subject whose nodes ktck cannot kill gets only this load. On a running cluster (tcp:) it lasts six seconds for each of --kills: inject faults
 yourself while it runs.
 
-A long soak has several passes of at most 100 rounds and about ten minutes. Each is a run like those of ktck run, with the next seed. The first
-pass with a failure that --baseline does not list is the last one, and its report stays, for ktck verify and ktck baseline update. The reports of the
+A long soak has several passes of at most 100 rounds and about ten minutes. Each is an ordinary run with the next seed. The first
+pass with a failure that --baseline does not list is the last one, and its report stays, for \`ktck verify\` and \`ktck baseline update\`. The reports of the
 passes before it are in the folder passes beside it.
 
 After Ctrl-C, SIGTERM or SIGHUP no further fault begins. The soak reads back what was acknowledged, and reports the result. A second signal ends it at once.
@@ -71,7 +70,7 @@ Examples:
   ktck soak reference-process      the reference broker, each node in its own process
   ktck soak "reference-process?controllers=3"
 
-Exit codes are those of ktck run, except that 3 becomes 0: the faults are drawn, so a soak need not meet a failure that --baseline lists.`;
+Exit codes are those of \`ktck run\`, except that 3 becomes 0: the faults are drawn, so a soak need not meet a failure that --baseline lists.`;
 
 /** Defines `ktck soak`. */
 export function soakCommand(): Command {
@@ -100,10 +99,13 @@ export function soakCommand(): Command {
     )
     .option('--seed <n>', 'random seed, which chooses the faults (default: a new one)', positiveInteger)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
-    .option('--history <file>', 'write what the clients of a steady load did and saw, for ktck history check')
+    .option(
+      '--history <file>',
+      'write what the clients of a steady load did and saw, for `ktck history check`',
+    )
     .option('--out <dir>', 'folder for the report of the last pass', '.ktck/soak')
-    .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
-    .addHelpText('after', helpText(examples))
+    .option('--baseline <file>', 'list of known failures, which do not count (see `ktck baseline`)')
+    .addHelpText('after', commandsAsTyped(examples))
     .action(soakAction);
 }
 
@@ -185,7 +187,7 @@ function brokersOf(subject: Subject, wanted: number): number | undefined {
   const { name, clock, capabilities, refusesRestart } = subject;
   if (clock === 'virtual')
     throw new SubjectUnavailable(
-      `${name} cannot be used for a soak test: it has a simulated clock. Use reference-process, or ktck sim.`,
+      `${name} cannot be used for a soak test: it has a simulated clock. Use reference-process, or ${asTyped('ktck sim')}.`,
     );
   if (!capabilities.has('restart')) return undefined;
 

@@ -3,6 +3,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
+import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import { isOutcome } from '../../conformance/judging/problem.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import type { Change, State } from '../../conformance/judging/verdict/comparison.ts';
@@ -27,7 +28,6 @@ import {
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-flag.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { verifyFolder } from '../run/open-failures.ts';
@@ -46,7 +46,7 @@ import { addBrokerFlags, type BrokerFlags } from '../subjects/broker-facts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, choiceOf, isFile, type SubjectFlags } from '../subjects/subject-flags.ts';
-import { positiveNumber } from './run.ts';
+import { clusterHelp, positiveNumber } from './run.ts';
 
 interface VerifyFlags extends BrokerFlags, SubjectFlags, DebugFlags {
   readonly report?: string;
@@ -60,7 +60,7 @@ interface VerifyFlags extends BrokerFlags, SubjectFlags, DebugFlags {
 const examples = `
 For each requirement of an entry it runs the quickest test that has shown the failure, with the seed and the profiles of the report. If
 that test passes, it runs the others. Lost records, and failures that occur only in some attempts, need several passes. The report stays
-as it is. ktck run --rerun-failed runs all failed cases.
+as it is. \`ktck run --rerun-failed\` runs all failed cases.
 
 Examples:
   ktck verify GUA-014                 with ktck.subject.yaml in this folder
@@ -72,7 +72,7 @@ Exit codes:
   0    the failures are fixed
   1    a failure is still failing, another one is newly failing, or a test has lost or changed data
   2    a failure was not tested: its check was not reached under the same faults, or it was skipped
-  others as for ktck run`;
+  others as for \`ktck run\``;
 
 /** Defines `ktck verify`. */
 export const verifyCommand = (): Command =>
@@ -97,8 +97,8 @@ export const verifyCommand = (): Command =>
     )
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
-    .option('--cluster <address>', 'for client: the brokers behind the proxy')
-    .addHelpText('after', helpText(examples))
+    .option('--cluster <address>', clusterHelp)
+    .addHelpText('after', commandsAsTyped(examples))
     .action(verifyAction);
 
 /** Performs `ktck verify`. */

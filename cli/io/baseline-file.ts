@@ -7,6 +7,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { Document, isScalar, parseDocument, visit } from 'yaml';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import {
   type Baseline,
   type BaselineRow,
@@ -34,7 +35,7 @@ export const defaultBaseline = 'ktck.baseline.yaml';
 
 /** Reads and checks a baseline. */
 export function readBaseline(path: string): Baseline {
-  const expected = 'expected a file that ktck baseline update has written';
+  const expected = `expected a file that ${asTyped('ktck baseline update')} has written`;
   if (!existsSync(path)) throw new CommandError(exitCodes.badData, `${path} does not exist: ${expected}.`);
   if (statSync(path).isDirectory())
     throw new CommandError(exitCodes.badData, `${path} is a folder: ${expected}.`);
@@ -100,8 +101,9 @@ function faultOfRow(row: BaselineRow): string | undefined {
 
 /** Writes a baseline with a comment that explains it. The comments of the user stay. */
 export function writeBaseline(path: string, baseline: Baseline): void {
+  // The file is committed, so its text must not depend on how ktck was called on one machine.
   const comment =
-    '# Known failures for `ktck run --baseline`. You can edit "failures"; `ktck baseline update` writes the rest.\n';
+    '# Known failures for `ktck`. You can edit "failures"; its command `baseline update` writes the rest.\n';
   const former = existsSync(path) ? readText(path, 'The baseline').replace(/\r\n?/g, '\n') : '';
   const { schemaVersion, failures, tested, gaps, apiVersions } = baseline;
   const rows = failures.map(({ cases, writers, ...row }) => ({ ...row, cases, writers }));

@@ -50,12 +50,12 @@ test.each<[string, () => string, string]>([
 });
 
 test('refuses a folder without a report, and one of a run that has not ended', () => {
-  const expected = 'expected a folder that ktck run has written, or its report.json';
+  const expected = 'expected a folder that npm run ktck -- run has written, or its report.json';
   expect(() => readReport(join(folder, 'empty'))).toThrow(`empty has no report: ${expected}`);
   expect(() => readReport(join(folder, 'none'))).toThrow(`none does not exist: ${expected}`);
   rmSync(join(bad, 'report.json'));
   expect(() => readReport(bad)).toThrow(
-    `bad is the folder of a run that has not ended. If it was killed, ktck run --continue ${bad} runs the rest.`,
+    `bad is the folder of a run that has not ended. If it was killed, npm run ktck -- run --continue ${bad} runs the rest.`,
   );
 });
 

@@ -7,12 +7,12 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import { attemptsOf } from '../../conformance/judging/attempts.ts';
 import type { Report } from '../../conformance/judging/report.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
-
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
@@ -134,7 +134,7 @@ function reportFile(path: string): string {
   const refuse = (why: string): CommandError =>
     new CommandError(
       exitCodes.badData,
-      `${path} ${why}: expected a folder that ktck run has written, or its report.json.`,
+      `${path} ${why}: expected a folder that ${asTyped('ktck run')} has written, or its report.json.`,
     );
   if (!existsSync(path)) throw refuse('does not exist');
   if (!statSync(path).isDirectory()) return path;
@@ -143,6 +143,6 @@ function reportFile(path: string): string {
   if (eventsOfUnended(path) === undefined) throw refuse('has no report');
   throw new CommandError(
     exitCodes.badData,
-    `${path} is the folder of a run that has not ended. If it was killed, ktck run --continue ${quoted(path)} runs the rest.`,
+    `${path} is the folder of a run that has not ended. If it was killed, ${asTyped(`ktck run --continue ${quoted(path)}`)} runs the rest.`,
   );
 }

@@ -32,10 +32,11 @@ const readers: Readonly<Record<FormatName, string>> = {
   clients: 'the table of clients in Markdown, for a README',
 };
 
-/** The formats for the help, one a line. */
-export const formatHelp: string = Object.entries(readers)
-  .map(([name, reader]) => `  ${name.padEnd(10)}${reader}`)
-  .join('\n');
+/** The formats for the help, one in each line. */
+export const formatHelp: string = [
+  ...Object.entries(readers).map(([name, reader]) => `  ${name.padEnd(10)}${reader}`),
+  'FILE may be - for standard output.',
+].join('\n');
 
 const standardOutput = '-';
 

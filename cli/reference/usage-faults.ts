@@ -1,5 +1,6 @@
 /** Flags of `ktck reference` that do not fit together. Each sentence says what to change. */
 
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { BOOTSTRAP_SERVERS, joins, MIGRATION, migrates, type ReferenceFlags } from './flags.ts';
 
@@ -22,7 +23,7 @@ function mutantFault({
     mode !== 'zk' && brokers === 1 && controllers === 1 && (!combined || controller !== undefined);
   return mutant === undefined || isOneNode
     ? undefined
-    : '--mutant changes one node in KRaft mode: start each node by itself, as the script of ktck init cluster does.';
+    : `--mutant changes one node in KRaft mode: start each node by itself, as the script of ${asTyped('ktck init cluster')} does.`;
 }
 
 /** Says which flags do not fit together in KRaft mode. */

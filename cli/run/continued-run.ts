@@ -12,6 +12,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { hasFailed } from '../../conformance/judging/attempts.ts';
 import type { Report, Summary } from '../../conformance/judging/report.ts';
 import {
@@ -62,7 +63,7 @@ export async function continuedRun(
   if (invocation.shard !== undefined)
     throw new CommandError(
       exitCodes.badData,
-      `${path} is shard ${invocation.shard} of a run: run it again with --shard, or continue the report of ktck merge.`,
+      `${path} is shard ${invocation.shard} of a run: run it again with --shard, or continue the report of ${asTyped('ktck merge')}.`,
     );
   if (given.quick && !invocation.quick)
     throw new CommandError(

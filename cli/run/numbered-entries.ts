@@ -5,6 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { Header } from '../../conformance/judging/report.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
 import type { Entry } from '../../conformance/reports/entry.ts';
@@ -44,7 +45,7 @@ function lastReportFolder(): string {
   if (last === undefined)
     throw new CommandError(
       exitCodes.badData,
-      'No report was found in this folder or below it. Write one with ktck run, or name its folder with --report.',
+      `No report was found in this folder or below it. Write one with ${asTyped('ktck run')}, or name its folder with --report.`,
     );
   return last;
 }

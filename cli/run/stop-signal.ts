@@ -1,4 +1,6 @@
 /** Ends a run when it is interrupted, or when its time is up. */
+
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { timeIsUp } from '../../conformance/runner/execution/run-stop.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
@@ -48,8 +50,7 @@ export async function unlessStartHangs<Result>(
   hasStarted: () => boolean = () => false,
 ): Promise<Result> {
   if (budgetMs === undefined || budgetMs > longestTimerMs) return await work;
-  const message =
-    'The --budget time ran out before the first cluster was ready. Give a longer one, or find out with ktck doctor why the start hangs.';
+  const message = `The --budget time ran out before the first cluster was ready. Give a longer one, or find out with ${asTyped('ktck doctor')} why the start hangs.`;
   let timer: NodeJS.Timeout | undefined;
   return await new Promise<Result>((resolve, reject) => {
     const giveUp = (): void => {

@@ -5,6 +5,7 @@
  * Errors  `CommandError` 64 for a name without an entry, and 65 if the subject has no report.
  */
 import { existsSync } from 'node:fs';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { Header, Report } from '../../conformance/judging/report.ts';
 import type { CaseResult } from '../../conformance/judging/result.ts';
 import { entriesOf } from '../../conformance/reports/entries.ts';
@@ -52,7 +53,7 @@ export function sourcesOf(subject: SubjectName): Sources {
   if (found.length === 0)
     throw new CommandError(
       exitCodes.badData,
-      `No report of ${subject.address} was found in ${usual} or near it. Write one with ktck run, or name its folder with --report.`,
+      `No report of ${subject.address} was found in ${usual} or near it. Write one with ${asTyped('ktck run')}, or name its folder with --report.`,
     );
   const lasts = found.map((folder) => ({ folder, last: readReportSoFar(folder) }));
   lasts.sort((a, b) => timeOf(b.last) - timeOf(a.last));

@@ -6,6 +6,7 @@
  */
 
 import { join } from 'node:path';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { saveFile } from '../../conformance/reports/own-files.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
@@ -29,7 +30,10 @@ const drawnMs = 1_500;
 /** Reads and validates a saved simulation. */
 export function readSimulation(path: string): SavedSimulation {
   const refuse = (why: string): CommandError =>
-    new CommandError(exitCodes.badData, `${path} is not a simulation saved by ktck sim: ${why}.`);
+    new CommandError(
+      exitCodes.badData,
+      `${path} is not a simulation saved by ${asTyped('ktck sim')}: ${why}.`,
+    );
   const text = readText(path, 'The simulation');
   return checked<SavedSimulation>(
     schema,

@@ -47,7 +47,7 @@ test('a saved simulation is checked before it runs', () => {
   writeFileSync(path, JSON.stringify({ ...saved, plan: { ...saved.plan, brokers: 1 } }));
   expect(() => readSimulation(path)).toThrow('plan.brokers must be >= 3');
   writeFileSync(path, '{');
-  expect(() => readSimulation(path)).toThrow('is not a simulation saved by ktck sim');
+  expect(() => readSimulation(path)).toThrow('is not a simulation saved by npm run ktck -- sim');
 });
 
 test.each([

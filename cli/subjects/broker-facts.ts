@@ -129,7 +129,7 @@ async function withDescribedWaits(
     else {
       excessiveWaits[key] = ms;
       const time = maxWaitText(ms);
-      note(`The broker needs up to ${time} for ${work}, so ktck run tests it only with --max-wait ${time}.`);
+      note(`The broker needs up to ${time} for ${work}, so a run tests it only with --max-wait ${time}.`);
     }
   }
   return { ...subject, waits, excessiveWaits };

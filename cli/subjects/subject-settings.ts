@@ -16,6 +16,7 @@ import {
 import { upstreamBrokers } from '../../adapters/launch/upstream.ts';
 import { providedZooKeeper } from '../../adapters/launch/zookeeper-server.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { featureNamed, features } from '../../spec/features/index.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { derivationFault, unknownRelease } from './releases.ts';
@@ -248,7 +249,7 @@ function featuresFault({ claims }: SubjectFile): SettingFault | undefined {
   const ids = features.map(({ id }) => id);
   return {
     place,
-    reason: `there is no feature "${unknown}"${didYouMean(unknown, ids)}: take the names from ktck list features`,
+    reason: `there is no feature "${unknown}"${didYouMean(unknown, ids)}: take the names from ${asTyped('ktck list features')}`,
   };
 }
 

@@ -19,3 +19,9 @@ function ownName(): string {
  * command stays as it is, because it may come from the user or from a broker.
  */
 export const asTyped = (command: string): string => command.replace(/^ktck(?= )/, ownName);
+
+/**
+ * Applies `asTyped` to each command that is indented or follows a backtick. Use it only for a fixed text of the
+ * kit, such as a help page or a template.
+ */
+export const commandsAsTyped = (text: string): string => text.replace(/(?<= {2}|\t|`)ktck (?=\S)/g, asTyped);

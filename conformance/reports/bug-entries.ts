@@ -4,6 +4,7 @@
  * Source  spec/known-faults.json; spec/schemas/result.schema.json describes its fields.
  */
 import recorded from '../../spec/known-faults.json' with { type: 'json' };
+import { asTyped } from '../driver/as-typed.ts';
 import type { KnownBug } from '../judging/result.ts';
 
 /** A known bug with all that a ticket needs. Stored reports may have only the fields of `KnownBug`. */
@@ -71,7 +72,7 @@ export function entryParts(bug: BugEntry): Readonly<Record<string, readonly stri
     ],
     Releases: [`${releasesText(bug)}.${passes} ${stepsText(bug)}`],
     Status: [`${statusText(bug)}.${statusNote ? ` ${statusNote}` : ''}`],
-    Command: [`\`ktck repro ${bug.id}\`. ${rateText(bug)}`],
+    Command: [`\`${asTyped(`ktck repro ${bug.id}`)}\`. ${rateText(bug)}`],
   };
 }
 

@@ -5,6 +5,7 @@
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { asTyped } from '../driver/as-typed.ts';
 import { boundaryFaults } from '../driver/subject/boundary-faults.ts';
 import { totalReadBack } from '../judging/attempts.ts';
 import type { ReadBack } from '../judging/result.ts';
@@ -105,7 +106,7 @@ export function durabilityOf({ cases, summary }: EntrySource): Durability | unde
       state: 'not tested',
       text: `Whether acknowledged records survive a fault was not tested: the ${listed(readBack.withoutRisk)} met no record that the broker had to keep.`,
     };
-  const otherwise = summary?.leftOut ? 'the time ended before a final read' : 'see ktck doctor';
+  const otherwise = summary?.leftOut ? 'the time ended before a final read' : `see ${asTyped('ktck doctor')}`;
   const cause = blocking.length > 0 ? `their cases ended at ${namesOf(blocking)}` : otherwise;
   const hasHeld = durability.some((id) => checkedState(id, selected) === 'covered-pass');
   return {

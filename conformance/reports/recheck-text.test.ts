@@ -10,6 +10,6 @@ test.each([
     const result = { caseId: 'produce/acks', axes: {}, verdict: 'untestable', verdictBefore };
     const text = recheckText([result], new Map([['produce/acks', reason]]));
     expect(text).toContain(`${reason}: produce/acks`);
-    expect(text.includes('test the subject again with ktck run')).toBe(isAdvised);
+    expect(text.includes('test the subject again with')).toBe(isAdvised);
   },
 );

@@ -1,5 +1,6 @@
 /** What the terminal says after cases were judged again from their evidence. */
 
+import { asTyped } from '../driver/as-typed.ts';
 import type { CaseResult } from '../judging/result.ts';
 import { caseName } from '../judging/result.ts';
 
@@ -34,9 +35,11 @@ export function recheckText(results: readonly CaseResult[], left: ReadonlyMap<st
     ...lines,
     ...more,
     ...(left.size === 0 ? [] : [`Not re-evaluated: ${left.size}`, ...notJudged]),
-    ...(hasLostVerdicts ? ['To get their verdicts, test the subject again with ktck run.'] : []),
+    ...(hasLostVerdicts
+      ? [`To get their verdicts, test the subject again with ${asTyped('ktck run')}.`]
+      : []),
     ...([...reasons.keys()].includes('the report has no record of them')
-      ? ['With --evidence all, ktck run keeps the record of all cases, up to 8 MiB each.']
+      ? ['With --evidence all, a run keeps the record of all cases, up to 8 MiB each.']
       : []),
     '',
   ].join('\n');

@@ -5,6 +5,7 @@
  * Shape   pure functions. judging/verdict/comparison.ts says when a failure is fixed.
  */
 
+import { asTyped } from '../driver/as-typed.ts';
 import { hasRequiredGap, isIntermittent } from '../judging/attempts.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';
 import { isOutcome } from '../judging/problem.ts';
@@ -192,7 +193,10 @@ function partOf(group: readonly Shown[], runsOf: (test: string) => readonly Case
       : '';
   const held = `it holds in ${testsOf(passed)}${ended}`;
   if (all.some(({ before }) => needsOtherCases(before)))
-    return { state: 'not tested', detail: `${held}, but it needed other tests, so only ktck run can decide` };
+    return {
+      state: 'not tested',
+      detail: `${held}, but it needed other tests, so only ${asTyped('ktck run')} can decide`,
+    };
 
   const tests = [...new Set(passed.map(({ test }) => test))];
   const runs = tests.flatMap(runsOf);

@@ -5,6 +5,7 @@
  * Source  spec/known-faults.json and the committed verdicts.
  */
 import { programReleases } from '../../cli/repro/java-program.ts';
+import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import {
   type BugEntry,
@@ -60,7 +61,7 @@ function summaryItem(bug: BugEntry): string {
 
 function faultSection(ledger: Ledger, bug: BugEntry): string {
   const violated = violatedBy(bug).map((id) => requirementLink(ledger, id));
-  return `### ${bugTitle(bug)}\n${entryMarkdown(bug)}\n\n**Requirements:** ${violated.join(', ')}.`;
+  return `### ${bugTitle(bug)}\n${entryMarkdown(bug).replaceAll(asTyped('ktck '), 'ktck ')}\n\n**Requirements:** ${violated.join(', ')}.`;
 }
 
 /** No row if the product violates no MUST. */

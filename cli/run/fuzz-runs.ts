@@ -1,7 +1,7 @@
 /**
- * Runs the same cases again and again, each round with another seed, until one fails or the time is up.
+ * Runs the same cases again and again, each run with another seed, until one fails or the time is up.
  *
- * Shape   the first round always runs to its end, so that every case has run once. A later one is cut off
+ * Shape   the first run always runs to its end, so that every case has run once. A later one is cut off
  *         when the time is up and the cases that were running then have their verdicts: one of them may be
  *         shrinking a failure.
  * Units   real milliseconds.
@@ -33,7 +33,7 @@ export interface Fuzzing {
 
 export interface Fuzzed {
   readonly exitCode: number;
-  /** Cases of the last round are still running, and may wait for minutes. */
+  /** Cases of the last run are still running, and may wait for minutes. */
   readonly wasCutOff: boolean;
 }
 
@@ -42,8 +42,8 @@ const failed = 1;
 const knownFailureGone = 3;
 
 /** Shards take the seeds in turn. */
-const seedOf = ({ firstSeed, shard }: Fuzzing, round: number): number =>
-  firstSeed + shard.index - 1 + (round - 1) * shard.count;
+const seedOf = ({ firstSeed, shard }: Fuzzing, run: number): number =>
+  firstSeed + shard.index - 1 + (run - 1) * shard.count;
 
 /** Calls `end` once the time is up and each case that began before has its verdict. */
 class TimedProgress extends Progress {
@@ -63,7 +63,7 @@ class TimedProgress extends Progress {
     if (performance.now() < this.#endMs) this.#begunInTime.add(name);
   }
 
-  /** Also ends the round once the time is up and the tests that began in time have ended. */
+  /** Also ends the run once the time is up and the tests that began in time have ended. */
   override judged(result: CaseResult): void {
     super.judged(result);
     this.#begunInTime.delete(caseName(result.caseId, result.axes));
@@ -72,37 +72,37 @@ class TimedProgress extends Progress {
 }
 
 /** Runs the selected cases with one new seed after the other, until one fails or the time is up. */
-export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
+export async function fuzzRuns(fuzzing: Fuzzing): Promise<Fuzzed> {
   const { request, timeMs, screen } = fuzzing;
   const endMs = performance.now() + timeMs;
   const limit = new AbortController();
   const limited = AbortSignal.any([...(request.signal ? [request.signal] : []), limit.signal]);
   let passed = 0;
-  for (let round = 1; ; round++) {
-    const seed = seedOf(fuzzing, round);
+  for (let run = 1; ; run++) {
+    const seed = seedOf(fuzzing, run);
     const progress = new TimedProgress(endMs, () => limit.abort(timeIsUp));
     const outcome = await runSubject({
       ...request,
       seed,
       progress,
       wholeUntilMs: endMs,
-      ...(round > 1 ? { signal: limited } : {}),
+      ...(run > 1 ? { signal: limited } : {}),
     });
     const results = outcome.report?.cases ?? [];
     const wasCutOff = outcome.report?.footer.complete === false;
-    const isTimeUp = round > 1 && limit.signal.aborted && !request.signal?.aborted;
-    // A round that ends with the time is no incomplete run.
+    const isTimeUp = run > 1 && limit.signal.aborted && !request.signal?.aborted;
+    // A run that is cut off by the time does not count as incomplete.
     const { exitCode: judged, exitReason = '' } = outcome.report
-      ? assess({ ...outcome.report, ...(isTimeUp && { footer: {} }) }, { needsResult: round === 1 })
+      ? assess({ ...outcome.report, ...(isTimeUp && { footer: {} }) }, { needsResult: run === 1 })
       : isTimeUp
         ? assess({ cases: [] }, { needsResult: false })
         : outcome.summary;
     const { pass } = outcome.summary.counts;
     passed += pass;
     screen.write(
-      `Round ${round}, seed ${seed}: ${pass} passed${isTimeUp && wasCutOff ? ' before the time was up' : ''}\n`,
+      `Run ${run}, seed ${seed}: ${pass} passed${isTimeUp && wasCutOff ? ' before the time was up' : ''}\n`,
     );
-    if (round === 1) screen.write(notPlayedText(results));
+    if (run === 1) screen.write(notPlayedText(results));
     if (judged !== 0 && judged !== knownFailureGone) {
       screen.write(
         endingText({ ...outcome, summary: { ...outcome.summary, exitCode: judged, exitReason } }, screen),
@@ -112,16 +112,16 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
       return { exitCode: judged, wasCutOff };
     }
     if (!isTimeUp && performance.now() < endMs) continue;
-    screen.write(`\n${passed} passed in ${round} ${round === 1 ? 'round' : 'rounds'}; exit 0\n`);
+    screen.write(`\n${passed} passed in ${run} ${run === 1 ? 'run' : 'runs'}; exit 0\n`);
     return { exitCode: 0, wasCutOff };
   }
 }
 
 /** Says how to accept the failures, so that fuzzing can go on past them. */
 function baselineAdvice(folder: string, file: string | undefined): string {
-  const update = `ktck baseline update ${quoted(folder)}${file === undefined ? '' : ` --baseline ${quoted(file)}`}`;
+  const flag = file === undefined ? '' : ` --baseline ${quoted(file)}`;
   const then = file === undefined ? ', and add --baseline ktck.baseline.yaml' : '';
-  return `To keep fuzzing past these failures, accept them with ${asTyped(update)}${then}\n`;
+  return `To keep fuzzing past these failures, accept them with ${asTyped(`ktck baseline update ${quoted(folder)}${flag}`)}${then}\n`;
 }
 
 /** Lists the skipped cases with their reasons. */
