@@ -1,4 +1,4 @@
-/** Reads the attempts of a result: whether they failed, their order, and their totals. */
+/** Says whether the attempts of a test have failed, puts them in order, and adds up their counts. */
 import { isUndecided } from '../driver/gaps.ts';
 import { type Attempt, attemptFields, type CaseResult, type CheckResult, type ReadBack } from './result.ts';
 

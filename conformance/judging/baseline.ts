@@ -1,8 +1,8 @@
 /**
- * The content of a baseline, which lists the known problems of a subject, and the rules by which a row
- * accepts a problem. docs/guides/run-in-ci.md has these rules as a table.
+ * A baseline lists the known problems of a subject, so that CI fails only for new ones. This file defines its
+ * rows, and finds the row that accepts a problem. docs/guides/run-in-ci.md has the rules as a table.
  *
- * Shape   spec/schemas/baseline.schema.json describes the file.
+ * Source  spec/schemas/baseline.schema.json
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
@@ -28,18 +28,18 @@ export interface BaselineRow extends Explanation, Omit<Identity, 'harm'> {
   readonly writers?: readonly string[];
 }
 
-/** As in the header of a report: `{ Produce: '3-9' }`. */
+/** The versions of each API, such as `{ Produce: '3-9' }`. */
 export type ApiVersions = Readonly<Record<string, string>>;
 
 /** The content of a baseline file. */
 export interface Baseline {
   readonly schemaVersion: 2;
   readonly failures: readonly BaselineRow[];
-  /** See tested-cases.ts. */
+  /** The tests that ran, so that a later run notices when one of them is skipped. */
   readonly tested?: readonly string[];
   /** By the name of a test that a row lists, how many parts it has left out. */
   readonly gaps?: Readonly<Record<string, number>>;
-  /** What the subject advertised. */
+  /** The API versions that the subject advertised. */
   readonly apiVersions?: ApiVersions;
 }
 

@@ -7,9 +7,9 @@ import { appliesTo } from '../driver/subject/releases.ts';
 export interface Claims {
   readonly profiles: readonly Profile[];
   readonly release: string;
-  /** Absent where nobody knows it; then requirements of both modes are enforced. */
+  /** KRaft or ZooKeeper mode. If that is unknown, the requirements of both are enforced. */
   readonly mode?: Mode;
-  /** With their prerequisites. Without them, every feature is tested as far as the subject offers it. */
+  /** The claimed features with their prerequisites. Without them, all offered features are tested. */
   readonly features?: readonly FeatureId[];
 }
 

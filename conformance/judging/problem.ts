@@ -1,8 +1,7 @@
 /**
- * A problem is one reason why a run does not pass. This file has its form, and the exit code of each kind.
- *
- * Shape   plain data, which `report.json` has in the field `problems` of a test. docs/verdicts.md is
- *         generated from the table of kinds.
+ * A problem is one reason why a run does not pass. This file defines its fields in `report.json`, and the
+ * exit code of each kind. docs/verdicts.md is generated from that table. `verdict/problems/problems.ts` shows
+ * how problems are found and excused.
  */
 
 /** The kinds of problems, from the worst. The worst one that no excuse accepts decides the exit code. */

@@ -1,9 +1,9 @@
 /**
- * The report of a run as data: its header, its summary and its footer, around the results of result.ts.
- * `events.ndjson` and `report.json` contain these objects.
+ * Defines the report of a run: its header, its summary and its footer, around the results of `result.ts`.
+ * `events.ndjson` and `report.json` contain these objects, with sorted keys and each int64 as a decimal
+ * string.
  *
- * Shape   spec/schemas/result.schema.json and event.schema.json; keys are sorted when written, int64 is a
- *         decimal string.
+ * Source  spec/schemas/result.schema.json, event.schema.json
  * Units   `…Ms` since the start of the run, plus one wall-clock start in the header.
  */
 
@@ -35,7 +35,7 @@ export interface Header {
     readonly revision: string;
     readonly requirementSetDigest: string;
     readonly casesDigest: string;
-    /** Those of `--cases`. */
+    /** The requirements that the user's `--cases` define. */
     readonly ownRequirements?: OwnRequirements;
   };
   readonly subject: {
@@ -78,7 +78,7 @@ export interface Header {
     readonly shardPlan?: string;
     /** The run had only the tests of `--quick`. */
     readonly quick?: true;
-    /** Only `npm start` sets it. */
+    /** The tests that decide each requirement in `npm start`. */
     readonly npmStart?: NpmStart;
     readonly jobs: number;
     readonly select: readonly string[];
@@ -91,7 +91,7 @@ export interface Header {
     readonly path: string;
     readonly sha256: string;
     readonly rows: number;
-    /** With it a report can be judged again without the file. */
+    /** The rows, with which a report can be judged again without the file. */
     readonly content: Baseline;
   };
   readonly redactions: readonly string[];
@@ -103,7 +103,7 @@ export interface Header {
 
 /** A run of the reference in which one test decides each requirement. */
 export interface NpmStart {
-  /** By requirement. The id of a case stands for all its parameters. */
+  /** The tests of each requirement. The id of a case stands for all its parameters. */
   readonly tests: Readonly<Record<string, readonly string[]>>;
   /** The other cases have run too, the long ones in part. */
   readonly hasAllCases: boolean;
@@ -143,7 +143,7 @@ export interface LeftOut {
   readonly partly: readonly string[];
   /** The cases that had begun and did not end. Reports of earlier releases lack them. */
   readonly unfinished?: readonly string[];
-  /** They leave the run undecided, unless the baseline accepts them. */
+  /** The waits that were overdue. They leave the run undecided, unless the baseline accepts them. */
   readonly openWaits?: readonly OpenWait[];
   /** Requirements that only these cases check. */
   readonly requirements: readonly string[];
@@ -176,7 +176,7 @@ export interface ClientCell {
   readonly cause?: string;
   /** The cause as a code, where a case could end in the same way. */
   readonly diagnosis?: Cause;
-  /** By default the client stalls or fails. */
+  /** What the client's application sees. By default it stalls or fails. */
   readonly consequence?: Consequence;
   readonly requirement?: string;
   readonly clause?: number;

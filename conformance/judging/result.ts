@@ -1,6 +1,7 @@
 /**
- * The result of one test as data: its verdict, its checks, its attempts and its evidence. report.ts has the
- * format of the report that contains these results.
+ * Defines the result of one test: its verdict, its checks, its attempts and its evidence. A failed check says
+ * in fields how the value differs and what that means for an application. Verdicts follow from these fields,
+ * and never from the wording of a message.
  *
  * Units   `…Ms` since the start of the run.
  */
@@ -81,7 +82,7 @@ export interface CheckResult {
   readonly path?: string;
   readonly ambiguity?: string;
   readonly specUrl: string;
-  /** Of a failed check on a broker. */
+  /** The request and the response of a failed check on a broker. */
   readonly exchange?: Exchange;
   /** This and the following fields say what a failed check means. Reports of earlier releases lack them. */
   readonly difference?: Difference;
@@ -91,9 +92,9 @@ export interface CheckResult {
   readonly clause?: number;
   /** The name by which a known bug refers to it. */
   readonly key?: string;
-  /** Of a client. Failed checks with the same symptom share an entry of the report. */
+  /** How a client has failed. Failed checks with the same symptom share an entry of the report. */
   readonly symptom?: string;
-  /** Of a client: the symptom in words, where the title of the requirement does not name it. */
+  /** The symptom in words, where the title of the requirement does not name it. */
   readonly heading?: string;
   /** The requirement that defines the compared value, if it is another one. */
   readonly followsFrom?: string;
@@ -105,7 +106,7 @@ export interface CheckResult {
   readonly lastFault?: string;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string;
-  /** Of a first test: this failure does not show that the feature is absent or ignored. */
+  /** This failure of a feature's first test does not show that the feature is absent or ignored. */
   readonly isSideIssue?: true;
   /** Another requirement that describes the same behaviour. After this failure no case can meet it. */
   readonly disputes?: string;
@@ -120,10 +121,10 @@ export interface CheckResult {
 /** Why a case did not run to its end. */
 export interface ResultEnding {
   readonly cause: Cause;
-  /** Of a crash or a timeout: how the process ended, and what it takes to end it. */
+  /** How the process ended in a crash or a timeout, and what it takes to end it. */
   readonly exit?: string;
   readonly trigger?: Trigger;
-  /** Of a crash without a fault: the API of the first request that got no response. */
+  /** The API of the first request that got no response, in a crash without a fault. */
   readonly api?: string;
   /** None of the cases that were running ended the subject when they ran again. */
   readonly isRace?: true;
@@ -151,7 +152,7 @@ export interface Work {
 
 export type { ReadBack };
 
-/** One run of a case. */
+/** One run of a test. */
 export type Attempt = Pick<CaseResult, (typeof attemptFields)[number]>;
 
 export const attemptFields = [
@@ -180,12 +181,12 @@ export interface Evidence {
   readonly at?: number;
   /** The type of the message if it is known, for example `ProduceResponse v9`. */
   readonly label?: string;
-  /** Of a frame: its node, and its time since the case began. */
+  /** The node of a frame, and its time since the case began. */
   readonly node?: number;
   readonly atMs?: number;
-  /** Of a `plot`, whose file has the data of the picture. */
+  /** The events that explain a failure. Only a `plot` has them, whose file has the data of their picture. */
   readonly account?: Account;
-  /** Of the output of a node or service: its name in accounts. */
+  /** The name of the node or service whose output this is. */
   readonly of?: string;
 }
 
@@ -223,7 +224,7 @@ export interface KnownBug {
   readonly evidence: readonly { readonly shows: string; readonly source: string }[];
 }
 
-/** The result of one case with one combination of axis values. */
+/** The result of a test, which is a case with one value for each of its parameters. */
 export interface CaseResult {
   readonly caseId: string;
   readonly caseDigest: string;
@@ -234,7 +235,7 @@ export interface CaseResult {
   /** `library`: operations on a library without a broker. `disk`: files of a stopped broker. */
   readonly surface: 'wire' | 'library' | 'disk' | 'client';
   readonly axes: Readonly<Record<string, string | number | boolean>>;
-  /** Of a case with parameters: how many combinations of their values apply to the subject. */
+  /** How many combinations of the case's parameter values apply to the subject. */
   readonly parameterSets?: number;
   /** A parameter, or its place in a sequence of steps, has limited the case to a part of its work. */
   readonly isShortened?: true;
@@ -248,18 +249,18 @@ export interface CaseResult {
   readonly verdict: Verdict;
   /** The verdict in the report whose evidence was judged again. */
   readonly verdictBefore?: Verdict;
-  /** What has gone wrong, with its excuses. Only verdict/problems/problems.ts writes it, and does so last. */
+  /** What has gone wrong, with its excuses. Only `withProblems` writes it, and does so last. */
   readonly problems?: readonly Problem[];
-  /** The recorded fault of the tested release that explains every failed check, alone or with others. */
+  /** The known bug of the tested release that explains every failed check, alone or with others. */
   readonly knownFault?: KnownBug;
-  /** All recorded faults that the failed checks show, unless `knownFault` is the only one. */
+  /** All known bugs that the failed checks show, unless `knownFault` is the only one. */
   readonly shownFaults?: readonly KnownBug[];
   /** The number of the attempt that the result shows. */
   readonly attempt: number;
   readonly otherAttempts?: readonly Attempt[];
   /** The failure in the report that `--continue` was given. */
   readonly replaces?: Attempt;
-  /** Its steps depend on the seed. */
+  /** The case is generated, so its steps depend on the seed. */
   readonly isDrawn?: true;
   /** What the test could not do or decide. */
   readonly gaps?: readonly Gap[];
@@ -273,12 +274,9 @@ export interface CaseResult {
   readonly firstRound?: number;
   /** Why acknowledged data could not be read back. */
   readonly whyUnread?: string;
-  /**
-   * Of the restart after the tests: the tests whose data it has found wrong or could not read, and otherwise
-   * all whose data it had.
-   */
+  /** The tests whose data the restart after the tests has found wrong or unread, or else all that it had. */
   readonly writers?: readonly string[];
-  /** Over all attempts. Absent if there was no final read. */
+  /** The counts of the records that were read back in all attempts. Absent if there was no final read. */
   readonly readBack?: ReadBack;
   /**
    * The kinds of faults that the runner has performed during the attempt, such as `kill`, including those
@@ -293,11 +291,11 @@ export interface CaseResult {
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];
   /**
-   * Of a case that did not pass, or left something out: how often each check held or a promised state came,
-   * by its name (check-names.ts).
+   * How often each check held or a promised state came, by its name (`check-names.ts`). Only a test that did
+   * not pass, or left something out, has these counts.
    */
   readonly held?: Readonly<Record<string, number>>;
-  /** Of a case that has a violation or unread data, and did not run to its end. */
+  /** The test has a violation or unread data, and did not run to its end. */
   readonly endedEarly?: true;
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
@@ -308,9 +306,7 @@ export interface CaseResult {
   /** Why the case did not run or ended early, in one sentence. */
   readonly reason?: string;
   readonly ending?: ResultEnding;
-  /**
-   * Of an inapplicable case of a known client: the APIs or versions that it needs, for example `Fetch v4`.
-   */
+  /** The APIs or versions that a known client needs and the broker lacks, such as `Fetch v4`. */
   readonly lacks?: readonly string[];
   /** The last exchange of an inconclusive case. */
   readonly exchange?: Exchange;

@@ -1,4 +1,4 @@
-/** The account of a result, and its frames' node and time, as text for every format. */
+/** Finds the account of a failure, which lists the events that led to it, and returns its lines. */
 import type { Consequence } from '../driver/checks/meaning.ts';
 import type { Attempt, CaseResult, Evidence } from '../judging/result.ts';
 import { type Account, accountText, harmKeyOf, secondsText } from '../judging/timeline/account.ts';

@@ -1,4 +1,4 @@
-/** What every format says about a case that has run more than once. */
+/** Describes the retries of a test, in the same words for every format. */
 
 import { attemptCounts, isIntermittent, isNoteworthy } from '../judging/attempts.ts';
 import type { Attempt, CaseResult } from '../judging/result.ts';

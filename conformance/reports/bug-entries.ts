@@ -1,5 +1,5 @@
 /**
- * The entry of each known bug of Apache Kafka, as `ktck explain`, `ktck repro` and the list of bugs show it.
+ * Describes each known bug of Apache Kafka in full, for `ktck explain`, `ktck repro` and the list of bugs.
  *
  * Source  spec/known-faults.json; spec/schemas/result.schema.json describes its fields.
  */

@@ -1,7 +1,6 @@
 /**
- * A failure in words: its cause, what was found, and what a maintainer of the broker can do.
- *
- * Shape   pure functions. The sentences are made from codes and differences.
+ * Describes a failure that is the same under all requirements, such as "Fetch is not answered", and tells the
+ * broker's author what to do about it. The sentences are made from codes, and never from messages.
  */
 import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';

@@ -1,8 +1,7 @@
 /**
- * The cells of the table of clients, from the results of the cases `known-clients`. An emulated client uses
- * the runner's connections, so a cell does not show that an advertised address can be reached.
- *
- * Shape   pure functions. Only clients and columns with a result are in the table.
+ * A report has a table that says which feature works for which client library. This file makes its cells from
+ * the results of the cases `known-clients`. Only clients and features with a result are in it. An emulated
+ * client uses the runner's connections, so a cell does not show that an advertised address can be reached.
  */
 
 import { failedChecks, hasFailed } from '../judging/attempts.ts';

@@ -1,8 +1,7 @@
 /**
- * What clients need and a broker does not advertise: in the cells of the table of clients that no test has
- * decided, and as the one missing API that blocks the most clients.
- *
- * Shape   pure functions. The result of a test wins over what the advertised versions predict.
+ * Tells the author of an unfinished broker which missing API blocks the most clients. It also fills the cells
+ * of the table of clients that no test has decided, from the versions that the broker advertises. The result
+ * of a test wins over that prediction.
  */
 
 import { type FeatureId, isOfFeatures } from '../../spec/features/index.ts';
@@ -53,7 +52,7 @@ function allCells(advertised: ApiVersions, tested: readonly ClientCell[]): Clien
  */
 export function shownCells({ header, summary }: Report): readonly ClientCell[] | undefined {
   const tested = summary.clients;
-  // An earlier release may have played other versions of the clients.
+  // An earlier release may have emulated other versions of the clients.
   if (!tested?.every(({ client }) => knownClients.some(({ name }) => name === client))) return tested;
 
   const clients = new Set(tested.map(({ client }) => client));

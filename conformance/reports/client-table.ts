@@ -1,8 +1,4 @@
-/**
- * The table of clients and features, arranged for all formats: the rows, and the causes as numbered notes.
- *
- * Shape   pure functions.
- */
+/** Arranges the table of clients for all formats, with a row for each client and a note for each cause. */
 import type { ClientCell } from '../judging/report.ts';
 import { causeTitle, lacksText } from './causes.ts';
 

@@ -1,4 +1,4 @@
-/** What the pages and formats of a finished report derive from all its results. Each is computed once. */
+/** Caches what is derived from all results of a report, because several pages and formats need it. */
 import type { Report } from '../judging/report.ts';
 import { assess } from '../judging/verdict/assessment.ts';
 import { durabilityOf } from './durability.ts';

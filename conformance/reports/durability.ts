@@ -1,6 +1,6 @@
 /**
- * Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known
- * failure is still a loss.
+ * Answers in one line of the summary whether acknowledged records have survived the run. Only reading them
+ * back after a fault shows that. A loss is named even if the baseline or a known bug accepts it.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';

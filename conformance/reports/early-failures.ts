@@ -1,7 +1,7 @@
 /**
- * What a run says about failures before its end: one line for its first loss, and one for its first crash.
- * With `--verbose` it also prints each failure as soon as it is known, and a line for a failed first attempt
- * or a late wait, because their verdicts can be minutes away.
+ * A run can take minutes, so it prints a line at once for its first loss and for its first crash. With
+ * `--verbose` it also prints each failure as soon as it is known, and a line for a failed first attempt or a
+ * late wait, because their verdicts can be minutes away.
  */
 
 import { failedChecks, isGone } from '../judging/attempts.ts';

@@ -3,7 +3,8 @@
  *
  * One bug in a broker can fail hundreds of tests, and an unfinished broker has dozens of bugs. A list of
  * failed tests would bury the one lost record among them. So the terminal, the HTML report and the Markdown
- * summary all show this list of causes. It decides no verdict and no exit code.
+ * summary all show this list of causes. It decides nothing: the exit code comes from the problems of the
+ * tests, and an entry joins those of many tests.
  *
  *     test  failure                                        entry
  *     A     Produce returns a wrong offset ────────────┬─▶ 2) wrong offsets, in two tests

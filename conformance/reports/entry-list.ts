@@ -1,4 +1,4 @@
-/** The entries of a report in short, for `report.json` and `ktck list failures`. */
+/** Shortens each entry of a report to one line, for `report.json` and `ktck list failures`. */
 
 import type { ListedEntry } from '../judging/report.ts';
 import { harmless } from '../wire/harmless.ts';

@@ -1,6 +1,6 @@
 /**
- * A failure in words, the same in every format. It has only what was observed, and what the specification
- * says.
+ * Describes an entry of a report in labelled lines, such as `Found`, `Sent` and `Rule`. All formats show
+ * these.
  */
 
 import { featureNamed } from '../../spec/features/index.ts';
@@ -75,7 +75,7 @@ const addsTo = ({ lines }: Account, { field, error }: Exchange): boolean =>
 /** A timeline shows these facts itself. */
 const shownByTimeline: readonly FactName[] = ['restarted', 'controller', 'lastFault'];
 
-/** Only the rules for suggestions need these. */
+/** These facts are not printed, because only the rules for suggestions need them. */
 const unprinted: readonly FactName[] = ['onlyReplicaRestarted'];
 
 /** `endBelowStart` says more than these, and the node was right to lack the deleted record. */

@@ -43,7 +43,7 @@ export interface Entry
   /** The number of failed tests. */
   readonly failures: number;
   /**
-   * That of the example first, then by their failures. Each has the axis values of a result that shows it.
+   * Its cases, each with the parameters of a failed test. The example's is first, then those that fail most.
    */
   readonly cases: readonly {
     readonly id: string;

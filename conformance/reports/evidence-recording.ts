@@ -1,4 +1,4 @@
-/** Stores the record of a case, from which `ktck recheck` judges it again. */
+/** Stores the requests and responses of a test in the report, so that `ktck recheck` can judge it again. */
 
 import type { Evidence } from '../judging/result.ts';
 import type { FrameStore } from '../runner/execution/evidence.ts';

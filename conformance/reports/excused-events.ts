@@ -1,4 +1,4 @@
-/** The events that have not counted against the subject, because the runner has seen their cause. */
+/** Lists the events that did not count against the subject, such as an exit whose cause ktck has seen. */
 import { attemptsOf } from '../judging/attempts.ts';
 import type { CaseResult, ExcusedEvent } from '../judging/result.ts';
 import { counted } from './phrases.ts';

@@ -1,4 +1,4 @@
-/** The cases of a report that have to run again: all that have a problem which counts. */
+/** Finds the tests of a report that have to run again, because they have a problem without an excuse. */
 
 import type { Report } from '../judging/report.ts';
 import { testsToRepeat } from '../judging/result.ts';

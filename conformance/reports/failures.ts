@@ -1,10 +1,7 @@
 /**
- * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the
- * emulated clients.
- *
- * Shape   one for each requirement that a result violates and each symptom, with the worst of its checks.
- *         Failures with the same `key` have one cause. Labels and reasons are only shown: nothing here reads
- *         them.
+ * Turns the result of a test into the failures that `entries.ts` groups. There is one for each violated
+ * requirement and each symptom, with the worst of its checks, and one for a crash or an undecided end.
+ * Failures with the same `key` have one cause. Labels and reasons are only shown, and never read.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
@@ -42,7 +39,7 @@ import { isLoss, severityOf } from './severity.ts';
 export interface Failure {
   /** The requirement, or what the broker does in place of a response. */
   readonly key: string;
-  /** Of a client. It is the key, so one requirement can have several entries. */
+  /** How a client has failed. It is the key, so one requirement can have several entries. */
   readonly symptom?: string | undefined;
   /** By default the title of the requirement, or the key. */
   readonly title?: string;
@@ -57,9 +54,9 @@ export interface Failure {
   readonly followUpOf?: string | undefined;
   /** The requirement of an earlier failure in its case that may have caused it, but is not shown to. */
   readonly comesAfter?: string | undefined;
-  /** The checks below the case have found the field that is wrong. */
+  /** The general rules for all responses have found the field that is wrong. */
   readonly isWrongResponse?: boolean;
-  /** They have found that the log contradicts an acknowledgement. */
+  /** These rules have found that the log contradicts an acknowledgement. */
   readonly isWrongLog?: boolean;
   /** The leader has kept refusing to serve acknowledged records. */
   readonly isUnreadable?: boolean;
@@ -88,7 +85,7 @@ export interface Failure {
   /** The account, where it shows the failure better than one exchange does. */
   readonly timeline?: Account | undefined;
   readonly facts?: Account['facts'] | undefined;
-  /** Of a wait that was open when the time ended: the requirement that promises the state. */
+  /** The requirement that promises the state, if this is a wait that was open when the time ended. */
   readonly awaited?: string | undefined;
   /** The violated sentences of the requirement. */
   readonly rule?: string | undefined;
@@ -316,7 +313,7 @@ function keyOf(check: CheckResult, consequence: Consequence): string | undefined
   return title && isAfterFault ? `${title} after a fault` : title;
 }
 
-/** A correct client gets these after a race. */
+/** A correct client gets these errors after a race. */
 const fencingErrors = /UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|FENCED|EPOCH/;
 
 /** Returns the trigger of a request that should have been refused. Ordinary traffic has no such request. */

@@ -1,6 +1,6 @@
 /**
- * The features of a run on a terminal, for `--verbose` and `npm start`: a line for each one with a result,
- * and one line for each kind of skipped ones.
+ * Prints the features of a run on a terminal, for `--verbose` and `npm start`. Each one with a result gets a
+ * line, and the skipped ones share a line for each reason.
  */
 
 import type { Report } from '../judging/report.ts';

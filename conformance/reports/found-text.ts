@@ -1,6 +1,4 @@
-/**
- * What a failed check has found, in one line. It names a field where it can, and never a position in a tuple.
- */
+/** Says in one line what a failed check has found. It names a field, and never a position in a tuple. */
 
 import type { Difference, RecordCounts } from '../driver/checks/difference.ts';
 import { statementOfQuestion } from '../judging/diagnosis/check-names.ts';

@@ -1,4 +1,4 @@
-/** The answer of a run in plain words, with which its summary begins in every format. */
+/** Words the first sentence of a summary in every format: whether the run has passed, and why not. */
 
 import type { Report } from '../judging/report.ts';
 import { answerOf, selectingFlags } from '../judging/verdict/assessment.ts';

@@ -1,4 +1,4 @@
-/** What reports say about the recorded faults of Apache Kafka. */
+/** Finds the known bugs of Apache Kafka in the results of a run, and words them for reports. */
 
 import type { Header } from '../judging/report.ts';
 import type { CaseResult, KnownBug } from '../judging/result.ts';

@@ -1,4 +1,4 @@
-/** What a report says about cases that did not run: how many, why, and how to run them. */
+/** Tells the user which cases did not run, why, and how to run them. */
 
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { quoted } from '../../spec/protocol/shell-word.ts';

@@ -1,8 +1,7 @@
 /**
- * The failures of a report that a later one leaves open, and that `ktck verify` therefore still offers.
- *
- * Shape   pure functions. A failure is settled if it is fixed, if the later report has an entry for it, or if
- *         the subject no longer has its feature.
+ * Finds the failures of a report that a later run leaves open, so that `ktck verify` still offers them. A
+ * failure is closed if it is fixed, if the later report has an entry for it, or if the subject no longer has
+ * its feature.
  */
 
 import { featureOf } from '../../spec/features/index.ts';

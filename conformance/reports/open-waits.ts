@@ -1,4 +1,7 @@
-/** Gives an entry to each late wait that was still open when the time of a run ended. */
+/**
+ * When the time of a run ends, a test may have waited too long already, for example for a new leader. It has
+ * no failed check yet, but must not go unnoticed. So this file gives each such wait an entry.
+ */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { OpenWait } from '../judging/report.ts';

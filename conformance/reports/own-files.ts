@@ -1,7 +1,7 @@
 /**
- * Tells the files that ktck has written from those of the user, in a folder that may hold both.
+ * Keeps ktck from replacing or deleting a file of the user in the folder of a report. The content of a file
+ * decides who wrote it, so that reports of earlier releases and copied ones are recognised too.
  *
- * Shape   the content decides, so that reports of earlier releases and copied ones are recognised too.
  * Errors  those of the file system.
  */
 import { existsSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What the terminal says after cases were judged again from their evidence. */
+/** Tells the user which verdicts `ktck recheck` has changed, and which tests it could not judge again. */
 
 import { asTyped } from '../driver/as-typed.ts';
 import type { CaseResult } from '../judging/result.ts';

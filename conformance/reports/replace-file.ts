@@ -1,9 +1,10 @@
 /**
- * Replaces a file atomically: after a full disk or a kill it has its former content or the new one.
+ * Replaces a file atomically, so that after a full disk or a kill it has its former content or the new one.
  *
- * Shape   a symbolic link to a file is followed, and the permissions stay. A file that no rename can replace
- *         is written in place: a device, a pipe, a mount point, or a file in a read-only directory.
- *         write-file-atomic handles none of these, and installs handlers for signals in the user's process.
+ * A symbolic link to a file is followed, and the permissions stay. A file that no rename can replace is
+ * written in place: a device, a pipe, a mount point, or a file in a read-only directory. write-file-atomic
+ * handles none of these, and installs handlers for signals in the user's process.
+ *
  * Errors  those of the file system.
  */
 import fs from 'node:fs';

@@ -1,9 +1,8 @@
 /**
- * The folder of one run: `events.ndjson` written while it runs, `report.json` and `report.html` at its end,
- * frames under `evidence/`, and the steps of failed models under `scenarios/`.
+ * Writes the folder of a report: `events.ndjson` during the run, so that a killed run leaves its results, and
+ * `report.json` and `report.html` at its end. A stream without a footer was cut off. Frames are stored once
+ * under `evidence/`, by their digest, and the failed scenarios of models under `scenarios/`.
  *
- * Shape   header first, footer last; a stream without a footer was cut off. Frames are stored once, by their
- *         digest.
  * Errors  a folder that cannot be written is the system's error, passed on.
  */
 
@@ -25,7 +24,7 @@ export const evidencePath = (sha256: string): string => `evidence/${sha256.slice
 /** Writes the stream and keeps what the report needs. */
 export class ReportFolder {
   readonly path: string;
-  /** Those that this run has saved. */
+  /** The scenarios that this run has saved. */
   readonly scenarios: { readonly model: string }[] = [];
   readonly #hash: Hash = createHash('sha256');
   readonly #cases: CaseResult[] = [];

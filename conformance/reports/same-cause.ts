@@ -1,6 +1,4 @@
-/**
- * The evidence by which two failed checks of one test show the same bug. That one comes later is no evidence.
- */
+/** Says whether two failed checks of one test show the same bug. That one comes later is no evidence. */
 import { consequences } from '../driver/checks/meaning.ts';
 import { isAnswerKey } from '../judging/acknowledged/answers.ts';
 import { consequenceOfCheck, isCutShort, showsWrongData } from '../judging/diagnosis/checks.ts';

@@ -1,8 +1,7 @@
 /**
- * Failures with the same first contradiction share one entry.
- *
- * Shape   pure functions. A failure has the first contradiction of its test that can cause its difference, so
- *         another bug in the same test keeps its own entry.
+ * A log with one defect, such as offsets with gaps or changed bytes, fails tests of many requirements. So
+ * failures share an entry if their logs contradict the acknowledgements in the same way. A failure gets the
+ * first contradiction of its test that can cause it, so another bug in that test keeps its own entry.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';

@@ -1,8 +1,7 @@
 /**
- * Failures share one entry if valid requests of one API get the same error, and no fault is needed for that.
- *
- * Shape   pure functions. An error that a correct broker returns for a while, or that may mean a loss, has
- *         many causes, and joins nothing.
+ * A broker that refuses one kind of valid request fails every test that needs it. So failures share an entry
+ * if one API returns the same error for them, without a fault. An error that a correct broker returns for a
+ * while, or that may mean a loss, has many causes, and joins nothing.
  */
 import { isAboutData } from '../driver/checks/consequences.ts';
 import { readableResponse } from '../judging/diagnosis/checks.ts';

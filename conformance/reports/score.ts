@@ -1,10 +1,9 @@
 /**
- * The score of a run, which is the same in every format: how many tests of the claimed release and profiles
- * the subject has passed.
+ * Counts how many tests of the claimed release and profiles the subject has passed. This is the only score.
  *
- * Shape   pure functions. The total does not depend on the results, the selection, or the APIs and features
- *         of the subject. It counts tests and not requirements, because a requirement can become met when
- *         the one test that violates it is skipped.
+ * The total does not depend on the results, the selection, or the APIs and features of the subject. It counts
+ * tests and not requirements, because a requirement can become met when the one test that violates it is
+ * skipped.
  */
 
 import { type CaseOutline, isOwnCase } from '../case.ts';

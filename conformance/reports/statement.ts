@@ -1,9 +1,7 @@
 /**
- * The compatibility statement of a report, arranged for all formats: what conforms, what differs on purpose,
- * the known bugs, other violations, and what was not tested, by feature and by client.
- *
- * Shape   pure functions. It counts the requirements of the claimed profiles and release. The reasons come
- *         from the baseline.
+ * Builds the compatibility statement, which a vendor can publish. By feature and by client it says what
+ * conforms, what differs on purpose, the known bugs, other violations, and what was not tested. It counts the
+ * requirements of the claimed profiles and release, and takes the reasons from the baseline.
  */
 
 import { featureOf } from '../../spec/features/index.ts';
@@ -45,7 +43,7 @@ export type Standing = (typeof standings)[number];
 
 /** A requirement or a crash. */
 export interface Item {
-  /** Of a requirement. */
+  /** The id of the requirement. A crash has none. */
   readonly id?: string;
   readonly feature: string;
   readonly title: string;

@@ -1,7 +1,6 @@
 /**
- * The rows below the headline of a run, for the terminal, the HTML report and Markdown.
- *
- * Shape   the terminal has only those that say what the run has found, in words that the tutorial explains.
+ * Builds the rows of a summary, such as `Tests`, `Score` and `Data`. The terminal has only those that say
+ * what the run has found, in words that the tutorial explains. HTML and Markdown have more.
  */
 
 import { attemptsOf } from '../judging/attempts.ts';
@@ -61,9 +60,7 @@ export function reportRows(report: Report): SummaryRow[] {
   ];
 }
 
-/**
- * Whether the subject is none that the user builds. `builtin:limited/stage:N` plays one that is being built.
- */
+/** Whether the subject is none that the user builds. `builtin:limited/stage:N` imitates an unfinished one. */
 export const isReadyMade = ({ header }: Report): boolean =>
   /^(builtin:(?!limited\/stage:)|reference-process|apache-kafka@)/.test(header.subject.address);
 
@@ -83,7 +80,7 @@ function dataText(report: Report): string | undefined {
   return durability?.text.slice(durability.alarm?.length).trim();
 }
 
-/** Names the core faults that the run has played or had no time for, by what became of them. */
+/** Names the core faults that the run has injected or had no time for, by what became of them. */
 function coreFaultLines({ coreFaults }: Assessment, { header, summary }: Report): Line[] {
   const inState = (wanted: CoreFaultResult['state']): CoreFaultResult[] =>
     coreFaults.filter(({ state }) => state === wanted);

@@ -1,9 +1,8 @@
 /**
- * How far a run is: its results so far, those that are to come, and the cases that are running.
+ * Counts the finished, failed and running tests for the line of progress. The number of tests of a case is
+ * only estimated until its parameters are known. So only a quick run shows a total. Other runs show a
+ * percentage of the recorded times of the cases, if there are any.
  *
- * Shape   a case is planned with an estimate of its results, until its parameters are known. So only a quick
- *         run shows a total. Other runs show a percentage of the recorded times of the cases, if there are
- *         any.
  * Units   real milliseconds.
  */
 
@@ -14,7 +13,7 @@ import { counted, someOf } from './phrases.ts';
 const shownCases = 1;
 
 interface Count {
-  /** For all its results. */
+  /** The expected time of all its tests. */
   ms: number;
   planned: number;
   done: number;

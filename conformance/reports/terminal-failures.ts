@@ -1,4 +1,4 @@
-/** The entries of a report on a terminal. */
+/** Formats the entries of a report for a terminal, in full or in one line each. */
 
 import { accountText } from '../judging/timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';

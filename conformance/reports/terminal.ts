@@ -1,9 +1,4 @@
-/**
- * Text on a terminal, and the progress of a run.
- *
- * Shape   on a terminal the progress is one line that is rewritten and cleared; elsewhere a line is printed
- *         every minute, or with `--verbose` every 15 seconds.
- */
+/** Writes text for a terminal: in colour where that is wanted, and wrapped to its width. */
 
 import { styleText } from 'node:util';
 import type { Verdict } from '../judging/result.ts';

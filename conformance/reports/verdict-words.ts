@@ -1,7 +1,4 @@
-/**
- * Verdicts and totals in the words of a test runner. A test is a case with one value for each of its
- * parameters.
- */
+/** Translates verdicts into the words of common test runners, such as passed and skipped, and counts them. */
 
 import { isOwnCase } from '../case.ts';
 import { isNoteworthy } from '../judging/attempts.ts';

@@ -1,8 +1,7 @@
 /**
- * Checks the entries of a report again: which tests run, and what their results say about each requirement of
- * an entry.
- *
- * Shape   pure functions. judging/verdict/comparison.ts says when a failure is fixed.
+ * Decides for `ktck verify` whether an entry of a report is fixed. It runs the quickest test of each
+ * requirement first, and asks for further tests and repetitions until a race is ruled out.
+ * `judging/verdict/comparison.ts` decides about each single test.
  */
 
 import { asTyped } from '../driver/as-typed.ts';
@@ -60,7 +59,7 @@ interface Shown extends Expected {
   readonly select: readonly string[];
 }
 
-/** Such cases run beside the longer ones. */
+/** Tests that take at most this long run beside the longer ones. */
 const negligibleMs = 1_000;
 
 const usualBudgetMs = 60_000;

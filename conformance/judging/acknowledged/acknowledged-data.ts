@@ -1,8 +1,7 @@
 /**
- * The checker below all cases: what the cluster has acknowledged to one case and must still have, and the
- * responses that violate this.
- *
- * Shape   a view of the journal, which it does not change.
+ * Derives from the journal of a test what the cluster must still have: the topics, records and committed
+ * offsets that it has acknowledged, without those that a correct cluster may have lost. It also lists the
+ * responses that have already contradicted this data. `check-data.ts` reads it back.
  */
 
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -54,11 +53,9 @@ export interface AcknowledgedData {
 /** What a case demands of the cluster. */
 export interface Demands {
   readonly isJudged: (topic: string) => boolean;
-  /** Why it may lose its data. */
+  /** The reason for which the case says that it may lose its data. */
   readonly statedLoss?: string | undefined;
-  /**
-   * It plays rounds of faults: its clients only send, and a node loses data only while the others have it.
-   */
+  /** The case runs rounds of faults. Its clients only send, and a node loses only data that others have. */
   readonly runsRounds?: boolean;
 }
 

@@ -1,8 +1,7 @@
 /**
- * The verdict on the answers that nodes have given between faults. Unlike a loss, a wrong answer need not
- * last.
- *
- * Shape   pure functions of the journal. state/role-proof.ts decides which answers count.
+ * Judges what leaders and coordinators have answered between two faults: latest offsets, committed offsets
+ * and records. A consumer acts on a wrong answer, even if the final read later finds all data. A replaced
+ * leader may answer from its old state, so `state/role-proof.ts` decides which answers count.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -13,7 +12,7 @@ import type { Contradiction, JudgedAnswer, Question } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
 import type { Scopes } from './state/scopes.ts';
 
-/** `restart`: the cluster is too small for a failover. `hidden`: the fault hit a node behind one address. */
+/** The last fault is a `restart` in a cluster too small for a failover, and `hidden` behind one address. */
 type LastFault = 'failover' | 'restart' | 'hidden';
 
 interface Rule extends Required<Pick<Observation, 'at' | 'actual' | 'expected' | 'consequence'>> {

@@ -1,5 +1,6 @@
 /**
- * The acknowledged data of one attempt of a case, from its end to its last read.
+ * Holds what one attempt of a test knows about its acknowledged data, from the end of the case until the last
+ * read. That read may come much later, after a restart of the cluster. `check-data.ts` does the reads.
  *
  * Units   milliseconds of the journal.
  */
@@ -22,11 +23,9 @@ import { mayBeElection, type Unreadable } from './unreadable.ts';
 export interface ReadBack {
   readonly found: number;
   readonly lost: number;
-  /**
-   * They are neither lost nor have they survived. A topic or a group that could not be read counts as one.
-   */
+  /** The records that are neither found nor lost. An unread topic or group counts as one. */
   readonly unread: number;
-  /** For example `kill` and `pause`. */
+  /** The kinds of faults before the read, such as `kill` and `pause`. */
   readonly faults: readonly string[];
   /** Faults that were performed and found nothing to remove, such as a power loss without unsynced data. */
   readonly withoutEffect?: readonly string[];
@@ -46,7 +45,7 @@ export class CaseData {
   whyUnread: string | undefined;
   /** The partition that has stayed unreadable in that read, although all nodes ran. */
   unreadable: Unreadable | undefined;
-  /** Is told about a read that is late, so that the end of the run does not hide it. */
+  /** The watcher is told about a read that is late, so that the end of the run does not hide it. */
   watcher: WaitWatcher | undefined;
   /** Whether the last read got an answer for all data. */
   isAvailable = true;

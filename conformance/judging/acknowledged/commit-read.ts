@@ -1,4 +1,7 @@
-/** Decides in a final read whether a group still has its committed offsets. */
+/**
+ * Decides whether a group still has its committed offsets after the faults. A new coordinator may return an
+ * old offset for a while, so only an offset that stays wrong counts as lost.
+ */
 import type { AcknowledgedData } from './acknowledged-data.ts';
 import type { ReadPass } from './read-pass.ts';
 import type { CommittedOffset } from './state/committed-offset.ts';

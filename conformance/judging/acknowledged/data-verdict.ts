@@ -1,8 +1,6 @@
 /**
- * The verdict on the acknowledged data of one attempt: kept, violated or unread. No excuse and no other
- * attempt changes it.
- *
- * Shape   pure functions.
+ * Turns what the reads have found into checks of ACK-001 to ACK-005, and into a verdict on the acknowledged
+ * data of one attempt: kept, violated or unread. No other attempt changes this verdict.
  */
 
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -18,7 +16,7 @@ import { type Unreadable, unreadableKey } from './unreadable.ts';
 export interface DataVerdict {
   readonly outcome: 'kept' | 'violated' | 'unread';
   /**
-   * A failed one for each kind of violation and for each fault with a loss, and one that held for each other
+   * A failed check for each kind of violation and for each fault with a loss, and a passed one for each other
    * kind of data that has survived a fault.
    */
   readonly observations: readonly Observation[];
@@ -111,9 +109,7 @@ export function dataVerdict({
   };
 }
 
-/**
- * Names the last fault before a violation was seen. Without one of the runner, a leader has moved by itself.
- */
+/** Names the last fault before a violation was seen. If ktck has injected none, a leader has moved. */
 function lastFaultBefore({ event, isAfterFault }: Violation, calls: readonly ControlCall[]): string {
   return lastFaultIn(calls.filter(({ atMs }) => atMs <= event.atMs)) ?? (isAfterFault ? 'election' : 'none');
 }

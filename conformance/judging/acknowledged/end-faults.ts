@@ -1,5 +1,6 @@
 /**
- * Ends the faults that cases have left on a cluster, and starts nodes.
+ * Ends the faults that tests have left on a cluster, so that its data can be read back: it repairs links,
+ * resumes paused nodes and starts stopped ones.
  *
  * Errors  a repair that fails is not repeated; the read after it shows what is unavailable.
  */

@@ -1,10 +1,8 @@
 /**
- * Reads back what the cluster has acknowledged to one case, once its faults have ended.
+ * One read of everything that the cluster has acknowledged to a test. It tracks which topics, partitions and
+ * groups are still undecided, and asks for them in passes with growing pauses. `check-data.ts` says how long
+ * it goes on, and when absent records count as lost.
  *
- * Shape   what is absent may only be late, or the broker may never return such data. So it counts as lost
- *         only after a control: a new record, commit or topic that the same node does return. A committed
- *         offset that is still wrong at the deadline is lost too. Records whose leader keeps refusing Fetch
- *         are unreadable, and whatever else remains is undecided.
  * Units   milliseconds of the journal.
  */
 import type { AcknowledgedData } from './acknowledged-data.ts';

@@ -1,5 +1,6 @@
 /**
- * Decides when a partition that stays without a leader in a final read has stalled, by driver/stall-rule.ts.
+ * Notices a partition that stays without a leader while its records are read back. That is a stall, and no
+ * delay of a busy machine, if every broker has promptly named no leader for the whole time.
  *
  * Units   milliseconds of the journal.
  */

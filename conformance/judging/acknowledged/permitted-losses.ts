@@ -1,8 +1,7 @@
 /**
- * Which data a cluster need not keep after what the runner has done to it. Deletion, retention and compaction
- * are in partition-log.ts.
- *
- * Shape   pure functions of the faults, the requests and the broker settings of one case.
+ * Says which acknowledged data a correct cluster may lose. A test may wipe the last replica, cut the power
+ * before a sync, or allow unclean elections, and such a loss is no bug of the broker.
+ * `state/partition-log.ts` covers deletion, retention and compaction.
  */
 import type { ControlCall } from './state/cluster-watch.ts';
 import { byTime } from './state/events.ts';
@@ -31,7 +30,7 @@ const damages: readonly string[] = [
   'remote.write',
   'remote.remove',
 ];
-/** No broker forgets offsets or producers earlier by default. */
+/** By default no broker forgets offsets or producers earlier than this. */
 const expiryMs = 3_600_000;
 
 const wipesOf = ({ calls }: Conditions): ControlCall[] =>
@@ -65,7 +64,7 @@ function isReplicatedThrough(
   );
 }
 
-/** With another value of these a node has other directories, another role, or defaults that remove data. */
+/** With another value of these settings a node has other directories or roles, or may remove data. */
 const removingSettings =
   /^(log\.dirs?$|metadata\.log\.dir$|process\.roles$|(node|broker)\.id$|zookeeper\.metadata\.|controller\.quorum\.(voters|bootstrap)|log\.(retention|cleanup)\.|offsets\.retention\.|unclean\.|remote\.)/;
 

@@ -1,4 +1,4 @@
-/** Finds the limit of a journal that has ended a check of acknowledged data. */
+/** A journal has limited memory. If it had to forget data, a loss may be unseen, so the test cannot pass. */
 import { type LimitName, limits, reached } from '../../driver/limits.ts';
 import type { AcknowledgedData } from './acknowledged-data.ts';
 import type { Journal } from './state/journal.ts';

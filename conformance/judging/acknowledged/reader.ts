@@ -1,5 +1,6 @@
 /**
- * The requests of a final read. The journal of the case sees them, and compares the responses.
+ * The client that reads acknowledged data back, and writes the control records. Its requests go through the
+ * journal of the test, which compares each response with the earlier acknowledgements.
  *
  * Errors  whatever keeps a request from a usable response gives `undefined`.
  */

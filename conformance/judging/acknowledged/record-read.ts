@@ -1,4 +1,7 @@
-/** Decides in a final read whether a partition still has its acknowledged records. */
+/**
+ * Fetches the partitions of a final read, and says which acknowledged records have not come yet.
+ * `check-data.ts` decides whether these are late or lost.
+ */
 import type { ReadPass } from './read-pass.ts';
 import type { RequiredRecord } from './state/partition-log.ts';
 import type { PartitionScope } from './state/partition-scope.ts';

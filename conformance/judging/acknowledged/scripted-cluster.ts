@@ -1,4 +1,4 @@
-/** A journal of exchanges with three brokers whose responses a test states. */
+/** Lets a unit test fill a journal without a cluster. The test states the responses of three brokers. */
 
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Subject } from '../../driver/subject/subject.ts';

@@ -1,4 +1,4 @@
-/** A journal as a file of the evidence, with all that is needed to judge its responses again. */
+/** Stores the journal of a test as a file in the report, so that `ktck recheck` can judge it again later. */
 
 import type { Session } from '../../driver/subject/session.ts';
 import type { Subject } from '../../driver/subject/subject.ts';

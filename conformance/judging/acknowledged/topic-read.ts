@@ -1,4 +1,7 @@
-/** Decides in a final read whether the brokers still describe an acknowledged topic. */
+/**
+ * Decides whether the brokers still have an acknowledged topic after the faults. A broker that has just
+ * started may not know it yet. So the topic is lost only if that broker describes a newer one.
+ */
 import type { ReadPass } from './read-pass.ts';
 import type { PartitionCount, TopicState } from './state/topic-state.ts';
 

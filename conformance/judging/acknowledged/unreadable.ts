@@ -1,5 +1,6 @@
 /**
- * Describes what keeps a final read from its data, and decides when the errors of a leader count.
+ * Describes a partition whose records cannot be read back, because it has no leader or its leader refuses
+ * Fetch. The errors of an election get more time than others before they count.
  *
  * Units   milliseconds of the journal.
  */

@@ -1,9 +1,6 @@
 /**
- * The name under which a result counts how often a check has held, such as
- * `TXN-009 error code of EndTxn v3`.
- *
- * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every
- *         run.
+ * Names a check so that two runs can compare how often it has held, as in `TXN-009 error code of EndTxn v3`.
+ * The name omits numbers and the prefix of topics, which may differ in every run.
  */
 
 import { withoutSecrets } from '../../driver/security/secrets.ts';

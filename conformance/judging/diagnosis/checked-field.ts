@@ -1,8 +1,7 @@
 /**
- * Finds the response that a failed check is about, and the field in it.
- *
- * Shape   of the last responses before the check, the newest one of its API that has the wrong value. Only
- *         the choice among several fields with this value looks at the label, and only for display.
+ * A case compares plain values, but a report should mark the wrong field in the response. This finds it: the
+ * response is the newest one of the check's API that has the wrong value. Only the choice among several
+ * fields with this value looks at the label of the check, and only for display.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Difference } from '../../driver/checks/difference.ts';
@@ -35,7 +34,7 @@ function shows(response: TranscriptFrame | undefined, difference: Difference): b
 
 const hasRecords = (node: TraceNode): boolean => nameOf(node) === 'records' && node.children.length > 0;
 
-/** Where no single field fits there is none: a wrong mark is worse than no mark. */
+/** Returns the wrong field, or nothing if no single field fits. A wrong mark is worse than no mark. */
 export function checkedField(
   { at = '', field, difference }: Pick<Observation, 'at' | 'field' | 'difference'>,
   frames: Frames,

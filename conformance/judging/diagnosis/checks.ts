@@ -1,7 +1,7 @@
 /**
- * Makes the checks of a result from the observations of a case, each failed one with what it means.
- *
- * Shape   pure functions. The readers at the end also take checks of earlier releases, which have only texts.
+ * Turns what a case has compared into the checks of its result. A failed one gets the facts by which it is
+ * judged and grouped: its response, its clause, its harm to an application, and what triggers it. The
+ * functions at the end also read checks of earlier releases, which have only texts.
  */
 
 import { clausesOf, withClauseForEarlyOffsets } from '../../../spec/requirements/clauses.ts';
@@ -44,7 +44,7 @@ export function checksOf(checked: Checked): CheckResult[] {
   return definition.id === featureCases.connect.caseId ? withFailedConnection(checks) : checks;
 }
 
-/** Whichever rule has stopped a known client in this case, it cannot connect. */
+/** Adds a failed check for connecting. Whichever rule has stopped a known client here, it cannot connect. */
 function withFailedConnection(checks: CheckResult[]): CheckResult[] {
   const { caseId, requirement: req } = featureCases.connect;
   const cause = checks.find(({ verdict, followUpOf }) => verdict === 'fail' && !followUpOf);
@@ -153,7 +153,10 @@ function impliedClause(id: RequirementId, difference: Observation['difference'])
   return fitting.length === 1 ? clauses.indexOf(fitting[0]!) + 1 : undefined;
 }
 
-/** A rule for ordinary traffic is also checked after faults, and in random histories, which have races. */
+/**
+ * Returns what triggers a violation. A rule for ordinary traffic is also checked after faults, and in random
+ * scenarios, which have races.
+ */
 export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, isAfterFault = false): Trigger {
   const own = requirements[id].trigger;
   if (trigger !== undefined && !(trigger === 'invalid' && id === readableResponse)) return trigger;
@@ -163,7 +166,8 @@ export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, is
 }
 
 /**
- * Wrong data after a restart is shown with that condition, also under a rule that other faults can violate.
+ * Returns the trigger of a failed check. That of wrong data after a restart is the loss of a node, also under
+ * a rule that other faults can violate.
  */
 function triggerOfFailure(definition: CaseFacts, observation: Observation): Trigger {
   const { requirement, isAfterFault } = observation;
@@ -207,7 +211,7 @@ export const withoutResponse: readonly string[] = [
   'missing-entry',
 ] satisfies Cause[];
 
-/** A valid request was answered, but not carried out. */
+/** The endings in which a valid request was answered, but not carried out. */
 const withoutSuccess: readonly Cause[] = [
   'fetch-error',
   'no-progress',
@@ -220,9 +224,9 @@ const withoutSuccess: readonly Cause[] = [
 ];
 
 /**
- * A valid request that fails violates PIPE-011, whatever the level of the next check.
- * Invalid requests, missing data and the calls of libraries are about the next requirement that the case was
- * going to check.
+ * Returns the requirement that an early end violates. A valid request that fails violates PIPE-011, whatever
+ * the level of the next check. Invalid requests, missing data and the calls of libraries are about the next
+ * requirement that the case was going to check.
  */
 export function requirementOf(
   { definition, observations, enforces }: Omit<Checked, 'ending'>,
@@ -244,7 +248,7 @@ export function requirementOf(
   return withoutSuccess.includes(diagnosis) && !lacksData && enforces(next) ? readableResponse : next;
 }
 
-/** An early end is a failed check without a clause. */
+/** Turns an early end into a failed check without a clause. */
 function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
   const { definition, isAfterFault = false } = checked;
   const { diagnosis, awaited } = ending;

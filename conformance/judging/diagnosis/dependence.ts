@@ -1,8 +1,7 @@
 /**
- * Says whether a later request of a case can depend on an earlier response.
- *
- * Shape   pure functions of frames. A request depends on a value that it carries, and on one that cases use
- *         to prepare its API.
+ * Says whether a later request of a case can depend on an earlier response, so that a wrong response may
+ * explain its failure. It can if it carries a value of that response, or if cases use that value to prepare
+ * requests of its API.
  */
 
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
@@ -37,7 +36,7 @@ const ofLookupsByTime: readonly WrongResponse['rule'][] = ['LOF-004', 'LOF-008.1
 /** These responses decide where any later request goes, and how it names its topic. */
 const routing: readonly string[] = ['Metadata', 'FindCoordinator', 'CreateTopics'];
 
-/** `later` is a request and its response. */
+/** Whether the `later` request and its response can depend on the wrong response. */
 export function dependsOn(
   { exchange: { api, received }, rule, field, actual }: WrongResponse,
   later: readonly TranscriptFrame[],
@@ -83,6 +82,6 @@ export function shareResource(
     : earlier[0]?.api === later[0]?.api;
 }
 
-/** If such a request is refused, the broker is still in the state that the case assumes. */
+/** Whether a refusal of this API leaves the broker in the state that the case assumes. */
 export const changesNothing = (api = ''): boolean =>
   isReading(api) || ['Fetch', 'OffsetFetch', 'Heartbeat'].includes(api);

@@ -1,7 +1,6 @@
 /**
- * What was sent and what came back, in one line each, for the checks that failed.
- *
- * Shape   fields that say nothing are left out, except the one that is wrong.
+ * Describes the request and the response of a failed check in one line each, for the report. Empty and
+ * unimportant fields are left out, except the one that is wrong.
  */
 
 import { apiName } from '../../../spec/protocol/api-keys.ts';

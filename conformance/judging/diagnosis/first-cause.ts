@@ -1,9 +1,10 @@
 /**
- * Finds, within one run of a case, the earlier wrong response or failed check from which a failure follows.
+ * One mistake of a broker should give one failure. So this finds, within one attempt, the earlier wrong
+ * response or failed check from which a later failure follows.
  *
- * Shape   pure functions. A wrong response that the checks below the case have found counts if the case goes
- *         wrong at a request that depends on it, if the case is about its requirement, or if it shows a wrong
- *         log. In other cases it is a gap.
+ * Besides the checks of the case, ktck checks every response against general rules. A wrong response that
+ * only these have found counts if the case goes wrong at a request that depends on it, if the case is about
+ * its requirement, or if it shows a wrong log. Otherwise it is a gap.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -22,15 +23,15 @@ import type { CheckResult } from '../result.ts';
 import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
 import { changesNothing, dependsOn, shareResource } from './dependence.ts';
 
-/** The diagnosis of a check that was made below the case. */
+/** The diagnosis of a check by the general rules for all responses. */
 export const wrongResponse = 'wrong-response';
 
 export interface Observations {
   readonly observations: readonly Observation[];
-  /** What the checks below the case have found. */
+  /** The responses that have violated the general rules. */
   readonly wrongResponses?: readonly WrongResponse[] | undefined;
   readonly refusals?: readonly Refusal[] | undefined;
-  /** Those of examples, and those that the ending of an unmet precondition has replaced. */
+  /** The early ends of single examples, and those that the ending of an unmet precondition has replaced. */
   readonly earlierEndings?: readonly Unexpected[];
   /** The case has stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
@@ -40,7 +41,7 @@ export interface Observations {
   readonly unsettledError?: string | undefined;
 }
 
-/** One run of a case. */
+/** The observations of one attempt, with its case. */
 export interface Checked extends Observations {
   readonly definition: CaseFacts;
   readonly ending: Ending | undefined;
@@ -65,7 +66,7 @@ export function causesIn(attempt: Checked): Causes {
     .map((each) => ({ ...each, observation: observationOf(each) }))
     .filter(({ observation }) => enforces(observation.requirement));
   const failed = observations.filter((each) => !each.passed && !each.excusedBy && enforces(each.requirement));
-  // The steps of a drawn case are played several times, and a preparation that reports a fault goes on
+  // The steps of a drawn case run several times, and a preparation that reports a fault goes on
   // without harm.
   const steps = definition.isDrawn
     ? []
@@ -119,13 +120,13 @@ const positionOf = (after: RecentExchanges = []): number =>
 export const refusalsBefore = (refusals: readonly Refusal[] = [], after?: RecentExchanges): Refusal[] =>
   refusals.filter(({ from, until }) => from <= positionOf(after) && (!until || positionOf(after) < until));
 
-/** A case that waits for another response gets the same one many times, after other correlation ids. */
+/** Whether two responses are equal but for their correlation ids. A waiting case gets the same one often. */
 const isSameResponse = (one: TranscriptFrame | undefined, other: TranscriptFrame): boolean =>
   same(one?.bytes.subarray(4), other.bytes.subarray(4));
 
 /**
- * If the response should have had an error, its error code is wrong, and not the values that go with an
- * error.
+ * Whether the case has expected an error in this response. Its error code is wrong then, and not the values
+ * that go with an error.
  */
 const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): boolean =>
   (actual === -1n || actual === -1 || actual === '' || actual === null) &&
@@ -137,8 +138,8 @@ const isStuck = (ending: Ending): boolean =>
   ending.kind === 'unexpected' || (ending.kind === 'inconclusive' && stuck.includes(ending.cause));
 
 /**
- * A case whose wait times out may lack any earlier state. A closed connection or an unreadable response has
- * its own request.
+ * Returns the exchange whose connection was closed, or whose response was unreadable. There is none after a
+ * wait that timed out, because that may lack any earlier state.
  */
 const brokenExchange = (ending: Ending): readonly TranscriptFrame[] =>
   ending.kind === 'unexpected' && ['closed', 'undecodable'].includes(ending.diagnosis)
@@ -148,7 +149,7 @@ const brokenExchange = (ending: Ending): readonly TranscriptFrame[] =>
 const reaches = (reach: Reach, consequence: Consequence): boolean =>
   reach === 'log' || reach === 'data' || (reach === 'state' && !isAboutData(consequence));
 
-/** No wrong offset and no refusal makes a broker repeat or change a record. */
+/** Whether a record is repeated or changed. No wrong offset and no refusal makes a broker do that. */
 const showsOtherRecords = ({ difference }: Observation): boolean =>
   !!(difference?.records?.repeated || difference?.records?.changed);
 
@@ -174,8 +175,8 @@ function explainsCheck(wrong: WrongResponse, later: Observation): boolean {
 }
 
 /**
- * Also after a fault. A wrong log explains no request that should have been refused, and no detail outside
- * its records; changed bytes no other number of records.
+ * Whether a wrong log explains the later check, with or without a fault. It explains no request that should
+ * have been refused, and no detail outside its records. Changed bytes explain no other number of records.
  */
 function followsWrongLog(wrong: WrongResponse, later: Observation): boolean {
   const consequence = consequenceOfObservation(later);
@@ -278,7 +279,7 @@ export function failedObservations(
 }
 
 /**
- * Returns a gap for each clause and consequence of which the checks below the case have found a certain
+ * Returns a gap for each clause and consequence of which the general rules have found a certain
  * violation that does not count in this case. The case keeps its verdict, but the run cannot pass with such
  * an answer.
  */

@@ -26,7 +26,7 @@ export type AnomalyKind = keyof typeof anomalies;
 
 export interface Anomaly {
   readonly kind: AnomalyKind;
-  /** Of the operation that shows it, from 1. */
+  /** The line of the operation that shows it, from 1. */
   readonly line: number;
   readonly message: string;
 }
@@ -37,7 +37,7 @@ export type Report = (kind: AnomalyKind, line: number, message: string) => void;
 export interface Unread {
   readonly partition: string;
   readonly records: number;
-  /** Of the send of the first one. */
+  /** The line of the send of the first record. */
   readonly line: number;
 }
 

@@ -1,12 +1,12 @@
 /**
- * Looks for anomalies in a history.
+ * Looks for anomalies, such as lost or duplicate records, in the history of what clients have sent and read.
  *
  *     const checker = new HistoryChecker();
  *     for (const operation of operations) checker.take(operation);
  *     const { anomalies, counts } = checker.end();
  *
- * Shape   time and memory grow with the length of the history. Of each kind the first anomalies are kept, and
- *         all are counted.
+ * Time and memory grow with the length of the history. All anomalies are counted, and the first ones of each
+ * kind are kept.
  */
 import { hasMemoryFor } from '../../driver/heap.ts';
 import { limits, type ReachedLimit, reached } from '../../driver/limits.ts';

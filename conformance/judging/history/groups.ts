@@ -1,4 +1,4 @@
-/** Consumer groups: who owns a partition, and which offset is committed. */
+/** Checks the consumer groups in a history: that a partition has one owner, and that no commit is lost. */
 import type { Report, UnreadCommit } from './anomalies.ts';
 import { type Commit, type Committed, type Own, placeOf } from './operations.ts';
 

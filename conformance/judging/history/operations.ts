@@ -1,8 +1,9 @@
 /**
- * What clients of a broker did and saw: one operation a line, in the order in which the operations ended.
+ * Defines a history: what the clients of a broker did and saw, in the order in which the operations ended.
+ * Each client is a *process*, and does one operation at a time. Within a partition every value is sent once,
+ * and topics are not compacted.
  *
- * Shape   a process does one operation at a time. Within a partition every value is sent once; topics are not
- *         compacted. `spec/schemas/history.schema.json` describes the same as JSON.
+ * Source  spec/schemas/history.schema.json
  * Units   offsets count records; ends are exclusive.
  */
 interface Place {
@@ -10,13 +11,13 @@ interface Place {
   readonly partition: number;
 }
 
-/** `unknown`: no answer came, or an error that does not say whether the records were written. */
+/** A write. Its result is `unknown` without a response, or after an error that leaves the outcome open. */
 export interface Send extends Place {
   readonly op: 'send';
   readonly process: string;
   readonly values: readonly string[];
   readonly result: 'ok' | 'failed' | 'unknown';
-  /** Of the first value; the others follow it. */
+  /** The offset of the first value. The others follow it. */
   readonly offset?: number;
   readonly acks?: 'all' | 'leader' | 'none';
   readonly idempotent?: boolean;
@@ -84,7 +85,10 @@ export type Operation = Send | Poll | Seek | End | Delete | Own | Commit | Commi
 
 export const placeOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
 
-/** Other records may be truncated by a new leader, which then uses their offsets again. */
+/**
+ * Whether it was acknowledged with acks=all. A new leader may truncate other records, and reuse their
+ * offsets.
+ */
 export const isDurable = ({ result, acks = 'all' }: Send): boolean => result === 'ok' && acks === 'all';
 
 /** Every transactional producer is idempotent. */

@@ -1,8 +1,6 @@
 /**
- * The records of one partition, as all processes have sent and read them together.
- *
- * Shape   takes every operation once, and finds at the end what needs the whole history. Time and memory grow
- *         with the number of records.
+ * Finds lost, skipped, changed and duplicate records of one partition, in what all clients of a history have
+ * sent and read. It takes every operation once, and finds at the end what needs the whole history.
  */
 import type { Report, Unread } from './anomalies.ts';
 import { coverageOf, type OffsetRange } from './offset-ranges.ts';

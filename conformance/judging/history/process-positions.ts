@@ -1,21 +1,20 @@
 /**
- * Where each process is in each partition: what it reads has to go forward.
- *
- * Shape   checks a poll against the one before it, and names the offsets that it has passed.
+ * Checks that each client of a history reads a partition in order. It also names the offsets that a poll has
+ * passed without a record, because a lost record shows there.
  */
 import type { Report } from './anomalies.ts';
 import type { OffsetRange } from './offset-ranges.ts';
 import { type Poll, placeOf, type Seek } from './operations.ts';
 
 interface Position {
-  /** `undefined`: anywhere. */
+  /** The offset that the client reads next, or `undefined` if that may be any. */
   next: number | undefined;
   leaderEpoch: number;
   highWatermark: number;
 }
 
 export interface Progress {
-  /** From the position before the poll to the one after it, if they are known. */
+  /** The offsets from the position before the poll to the one after it, if they are known. */
   readonly covered: OffsetRange | undefined;
   /** The offsets in that range for which the poll has no record. */
   readonly passed: readonly OffsetRange[];

@@ -1,8 +1,7 @@
 /**
- * The acknowledged sends of one process to one partition. Their records are in the log in this order, which
- * also says where a record must be that was acknowledged without an offset.
- *
- * Shape   a send with an unknown result is not among them: it may reach the broker after later ones.
+ * Checks that the acknowledged sends of one client to one partition are in the log in their order. That order
+ * also says where a record must be that was acknowledged without an offset. A send with an unknown result is
+ * left out, because it may reach the broker after later ones.
  */
 import type { Report } from './anomalies.ts';
 import { isDurable, isIdempotent, placeOf, type Send } from './operations.ts';
@@ -18,7 +17,7 @@ export interface KnownLog {
   offsetOf(value: string): number | undefined;
   /** Whether polls have gone through all of these offsets, and none of them is deleted. */
   wasRead(from: number, to: number): boolean;
-  /** Of the last final poll; 0 if there is none. */
+  /** The line of the last final poll, or 0 if there is none. */
   readonly finalLine: number;
 }
 

@@ -1,11 +1,11 @@
-/** How transactions ended, and what they have read of each other. */
+/** Finds reads in a history that read_committed forbids: of open transactions, or of each other's records. */
 import type { Report } from './anomalies.ts';
 import { type End, type Poll, placeOf } from './operations.ts';
 
 /** `visible`: the end is unknown, but a record was read with read_committed, which proves the commit. */
 export type EndOf = (transaction: string) => End['result'] | 'visible';
 
-/** Of one record with read_committed. */
+/** The read of one record with read_committed. */
 interface Read {
   readonly value: string;
   readonly poll: Poll;

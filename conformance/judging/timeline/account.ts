@@ -1,7 +1,8 @@
 /**
- * The account of a failure: the few events that concern it, in their order.
+ * A failed test may have thousands of events. Its *account* is the few that explain the failure, in their
+ * order, such as the acknowledgement of a record, a kill, and the Fetch that lacks the record. This file
+ * chooses them, and prints them in at most 15 lines.
  *
- * Shape   pure functions. As text it has at most 15 lines, with its title and its note.
  * Units   milliseconds since the case began.
  */
 import type { Consequence } from '../../driver/checks/meaning.ts';
@@ -15,7 +16,7 @@ export type Mark = 'contradicted' | 'contradiction' | 'noticed';
 
 export interface AccountLine {
   readonly atMs: number;
-  /** For example `node 2`. */
+  /** The node or service, such as `node 2`. */
   readonly who: string;
   readonly text: string;
   readonly mark?: Mark;
@@ -57,7 +58,7 @@ export const harmKeyOf = (requirement: string, consequence: Consequence): string
   `${requirement} ${consequence}`;
 
 const mostEvents = 13;
-/** Of the events that are neither marked, nor faults, nor changes of a role or state. */
+/** The most events that are neither marked, nor faults, nor changes of a role or state. */
 const mostRoutine = 4;
 const routineRank = 5;
 /** So many writes in a row may have caused a snapshot or a new segment. */
@@ -109,7 +110,7 @@ export function chosenEvents(events: readonly MarkedEvent[]): MarkedEvent[] {
     (hasExit ? undefined : timeOf('noticed')) ??
     events.at(-1)?.atMs ??
     0;
-  // A model plays its steps again on new topics; the faults of earlier plays do not concern them.
+  // A model runs its steps again on new topics. The faults of earlier runs do not concern them.
   const firstMs = events.find(({ kind }) => kind !== 'fault' && kind !== 'repair')?.atMs ?? 0;
   const fromMs = contradictedMs ?? firstMs;
   const lasting = events.find(

@@ -1,8 +1,7 @@
 /**
- * The recorded facts about the partition of a failure, from which a report suggests the mechanism to check.
- *
- * Shape   each fact has a name for the rules, and a sentence that states only what was observed. A fact that
- *         does not hold is absent.
+ * States the facts that help to find the bug behind a failure, such as "Node 2 became the leader from outside
+ * the last known ISR". Each fact has a sentence that says only what was observed, and a name by which
+ * `reports/suggestions/rules.ts` suggests a mechanism. A fact that does not hold is absent.
  */
 import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { View } from '../acknowledged/state/partition-roles.ts';

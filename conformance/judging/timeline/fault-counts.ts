@@ -1,11 +1,11 @@
-/** How many faults of each kind a run or a soak has caused. */
+/** Counts the faults of each kind that a run or a soak has injected, for its summary. */
 
 import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
 import type { ControlCall } from '../acknowledged/state/cluster-watch.ts';
 import { faultKinds } from '../acknowledged/state/faults.ts';
 
-/** By the names of a subject file. A kind that the subject offers and that was not used has 0. */
+/** The counts by the names of a subject file. A kind that is offered and was not used has 0. */
 export type FaultsByKind = Readonly<Record<string, number>>;
 
 const togetherMs = 50;
@@ -17,7 +17,7 @@ const continues = (before: ControlCall | undefined, { operation, args, atMs }: C
   before.args.isCut === args.isCut &&
   before.args.delayMs === args.delayMs;
 
-/** Each list has the calls of one cluster. The links that are cut together count as one fault. */
+/** Counts the faults among the calls of each cluster. Links that are cut together count as one fault. */
 export function faultsByKind(
   clusters: Iterable<readonly ControlCall[]>,
   {
@@ -49,7 +49,7 @@ export function faultsByKind(
   return counts;
 }
 
-/** As in `12 × kill, 3 × pause. Offered, but not used: wipe.` */
+/** Formats the counts, as in `12 × kill, 3 × pause. Offered, but not used: wipe.` */
 export function faultsText(counts: FaultsByKind): string {
   const used = Object.entries(counts).flatMap(([kind, count]) => (count > 0 ? `${count} × ${kind}` : []));
   const unused = Object.keys(counts).filter((kind) => counts[kind] === 0);

@@ -9,7 +9,7 @@ import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import { isRepair, targetOf } from '../acknowledged/state/faults.ts';
 
 export interface FaultEvent extends TimelineEvent {
-  /** Of a fault that lasts; `Infinity` if it was not undone. */
+  /** The time of the repair of a fault that lasts, or `Infinity` if there was none. */
   readonly untilMs?: number;
   readonly endsProcess?: boolean;
   /** It ends one of the processes behind a single address, so the broker itself goes on. */

@@ -1,8 +1,7 @@
 /**
- * Chooses the contradiction of one partition or group that a failure is about.
- *
- * Shape   pure functions. A correct replica may lag, and some faults permit a loss, so the earliest
- *         disagreement between two responses often has nothing to do with the failure.
+ * Chooses the two contradicting responses that a failure of one partition or group is about. A correct
+ * replica may lag, and some faults permit a loss, so the earliest disagreement between two responses often
+ * has nothing to do with the failure.
  */
 import {
   type Conditions,

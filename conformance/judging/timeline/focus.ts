@@ -1,7 +1,7 @@
 /**
- * Finds the partition, group or transactional id that a failure concerns, and its first contradiction.
- *
- * Shape   by the exchange that was checked and by the typed difference; labels and messages are not read.
+ * A test may use many partitions and groups, but the timeline of its failure shows one. This finds that
+ * *focus*, with its first contradiction. It goes by the response that was checked and by the fields of the
+ * failed check, and reads no label or message.
  */
 
 import { isAboutData } from '../../driver/checks/consequences.ts';
@@ -27,7 +27,7 @@ export interface Suspicion {
   readonly symptom?: string | undefined;
   readonly consequence?: Consequence | undefined;
   readonly difference?: Difference | undefined;
-  /** If the check names it. */
+  /** The partition, if the check names it. */
   readonly partition?: string | undefined;
   /** The last exchanges before the failure. The one that was checked comes first. */
   readonly exchanges?: readonly (readonly TranscriptFrame[])[];
@@ -104,8 +104,8 @@ export function focusOf(
 }
 
 /**
- * Of the partitions in the last responses to Metadata, one of the case's own that lacks a running leader, or
- * else an in-sync replica. None if another request came last.
+ * Finds a partition of the case in the last Metadata responses that lacks a running leader, or else an
+ * in-sync replica. It finds none if another request came last.
  */
 function awaitedPartition(
   journal: Journal,
@@ -150,7 +150,7 @@ function stalledPartition(scopes: readonly Scope[], nodes: NodeStates): Scope | 
   return counted.filter(({ count }) => count > 0).sort((a, b) => b.count - a.count)[0]?.scope;
 }
 
-/** Of the parts of a response, those with an error come first if the check has found an error. */
+/** Sorts the parts of a response. Those with an error come first if the check has found an error. */
 function likeliestFirst(
   events: DecodedExchange['events'],
   difference: Difference | undefined,

@@ -1,8 +1,7 @@
 /**
- * Recognises that a cluster has forgotten the election of a partition's leader.
- *
- * Shape   a node that lags repeats an old state, and a replaced leader may make one up. It takes a controller
- *         with outdated metadata to give two nodes a new state in an old leader epoch.
+ * Recognises that a cluster has forgotten the election of a partition's leader. A node that lags repeats an
+ * old state, and a replaced leader may make one up. But it takes a controller with outdated metadata to give
+ * two nodes a new state in an old leader epoch.
  */
 import type { View } from '../acknowledged/state/partition-roles.ts';
 import type { PartitionScope } from '../acknowledged/state/partition-scope.ts';

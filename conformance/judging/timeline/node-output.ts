@@ -1,8 +1,7 @@
 /**
- * What the nodes have printed during a case, and which of them have ended by themselves.
+ * Finds in the output of the nodes which of them have ended by themselves during a test, and the error that
+ * they have printed. A report cannot keep all output, so it gets the lines next to the events of a failure.
  *
- * Shape   a stored line is its time, two spaces and its text. Of too many lines, those next to the events
- *         stay.
  * Units   milliseconds since the case began.
  */
 

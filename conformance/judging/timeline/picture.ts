@@ -23,7 +23,7 @@ export interface Point {
 export interface Step extends Point {
   readonly caption: string;
   readonly mark?: Mark | undefined;
-  /** Their bytes are base64. */
+  /** The request and the response, with their bytes in base64. */
   readonly frames: readonly (Omit<TranscriptFrame, 'bytes'> & { readonly bytes: string })[];
 }
 

@@ -1,8 +1,7 @@
 /**
- * States what had happened to a replica before it gave a response.
- *
- * Shape   a replica derives its indexes, its producers and its offsets anew when it restarts, when it
- *         truncates its log, and while it follows. The last of these steps is the first one to check.
+ * Says what had last happened to a replica before it gave a wrong response. A replica derives its indexes,
+ * its producers and its offsets anew when it restarts, when it truncates its log, and while it follows. The
+ * last of these steps is the first one to check for the bug.
  */
 import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import type { PartitionScope } from '../acknowledged/state/partition-scope.ts';

@@ -1,7 +1,7 @@
 /**
- * What happened in a case or a soak: an account and a picture for each failure, and the output of the nodes.
- *
- * Shape   failures with the same focus share an account. A failure that one exchange explains gets none.
+ * Explains the failures of a test by the events before them. Each failure gets an *account*, which lists
+ * these events, and a picture of them. Failures with the same contradiction share one, and a failure that a
+ * single response explains gets none. The output of the nodes comes with them.
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
@@ -51,8 +51,9 @@ const [briefOutput, usualOutput, fullOutput] = [8_000, 48_000, 256_000];
 const runPrefix = /ktck-[0-9a-f]{8}-(\w-)*([0-9a-f]{6}-)?/g;
 
 /**
- * `suspicions` has the worst failure first. With `everything` there is an account in any case. For a case
- * that has found a node gone, `requestBefore` gets the time of the first exit, or infinity if it is unknown.
+ * Explains the failures in `suspicions`, which has the worst first. With `everything` there is an account in
+ * any case. For a case that has found a node gone, `requestBefore` gets the time of the first exit, or
+ * infinity if it is unknown.
  */
 export function timelineOf(
   observed: Observed,
@@ -202,9 +203,7 @@ function nodeName({ controllers = [], zookeeper }: Observed['session'], node: Ti
   return `${controllers.includes(node) ? 'controller' : 'node'} ${node}`;
 }
 
-/**
- * Those that a violated requirement names, and the one that decides whether a power loss may take records.
- */
+/** Returns the topic settings that a violated requirement names, and `flush.messages` for a power loss. */
 function relevantSettings({ scope }: Focus, reqs: readonly string[]): string[] {
   const texts = ['flush.messages', ...reqs.map((id) => requirements[id as RequirementId]?.text ?? '')];
   return [...(scope instanceof PartitionScope ? scope.topic.createdWith : [])]

@@ -1,8 +1,8 @@
 /**
- * Keeps a test from drawing further conclusions from a log that it has seen lose data.
+ * Once a log has lost data, most later checks of it fail too, under requirements that the broker may well
+ * meet. So these checks stay in the result, but do not count. Checks that show the loss itself still count,
+ * and so does a request that was wrongly accepted.
  *
- * Shape   pure functions. A later failed check of that log stays in the result, excused by `loss`. Checks
- *         that show the loss itself still count, and so does a request that was wrongly accepted.
  * Units   milliseconds of the journal.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Turns a report into the states of requirements and features, the next stage and the exit code. Every
- * command and format asks here; an import rule keeps the folder `run` private.
+ * Turns the results of a run into the states of requirements and features, the next stage and the exit code.
+ * Every command and format asks here, so that they agree. An import rule keeps the folder `run` private.
  */
 
 import { requirementIds, requirements } from '../../../spec/requirements/index.ts';
@@ -21,7 +21,7 @@ export type { CoreFaultResult, FeatureResult, RunFacts };
 
 export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly features: readonly FeatureResult[];
-  /** Only a run on a broker has them, and `npm start` has none. */
+  /** The results of the core faults. Only a run on a broker has them, and `npm start` has none. */
   readonly coreFaults: readonly CoreFaultResult[];
   /** The ids of the known bugs because of which tests have left something out. */
   readonly avoidedBugs: readonly string[];

@@ -1,9 +1,10 @@
 /**
- * Turns the observations of one attempt into its verdict. Before that, preconditions.ts marks the checks that
- * do not count; afterwards result-of.ts decides between attempts.
+ * Gives one attempt of a test its verdict, from its checks and from the way in which it ended. A violated
+ * requirement counts only under a claimed profile, and for a release that it applies to.
  *
- * Shape   pure functions. A violated requirement counts only under a claimed profile and for a release that
- *         it applies to.
+ * Before that, `preconditions.ts` marks the checks that do not count. Afterwards `data-checks.ts` adds the
+ * verdict on the acknowledged data, and `result-of.ts` decides between the attempts.
+ *
  * Errors  a declared requirement that a complete case never checked is a `kit-fault`.
  */
 

@@ -1,6 +1,6 @@
 /**
- * What a case has shown with all its parameters. The published results of a product keep this much of each
- * case.
+ * Sums up the tests of one case, one for each set of parameters, into what the case has shown about its
+ * requirements. The published results of a product keep only this much of each case.
  */
 
 import type { Fault } from '../../../spec/requirements/faults.ts';

@@ -1,9 +1,9 @@
 /**
- * Compares a failure of one run with the same test in another run. `verify`, `diff` and baselines all decide
- * by it.
+ * Decides whether a failure of an earlier run is fixed. A test that has ended before its check shows nothing.
+ * So a failure is fixed only if the later run has made the same check under the same faults. `ktck verify`,
+ * `ktck diff` and baselines all decide here, so that they agree.
  *
- * Shape   pure functions. A failure is one requirement in one test, or an outcome of the whole test. Only ids
- *         and counts are compared, and never a text.
+ * A failure is one requirement in one test, or an outcome of the whole test. No text is compared.
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';

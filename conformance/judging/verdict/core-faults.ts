@@ -1,15 +1,14 @@
 /**
- * The core mechanisms, and the table of the faults that test them.
- *
- * Shape   `--quick` has all these faults. `--select FEATURE` includes those of the feature,
- *         and the feature does not conform without the ones that its subject offers.
+ * Lists the core mechanisms of a broker, and the faults that expose their bugs. A fault counts only if the
+ * cluster was seen to react to it. `--quick` has all these faults, and `--select FEATURE` those of the
+ * feature. A feature does not conform without the ones that its subject offers.
  */
 
 import type { FeatureId } from '../../../spec/features/index.ts';
 import type { Effect } from '../acknowledged/state/effects.ts';
 import type { CaseResult } from '../result.ts';
 
-/** They come first in a run and in its summary. */
+/** The core mechanisms come first in a run and in its summary. */
 export const coreMechanisms: readonly FeatureId[] = [
   'membership',
   'fencing',
@@ -108,7 +107,7 @@ export const coreFaults: readonly CoreFault[] = [
 export const faultsOfFeature = (id: FeatureId | undefined): CoreFault[] =>
   coreFaults.filter(({ tests }) => id !== undefined && tests.includes(id));
 
-/** Whether this test of a case plays the fault. */
+/** Whether this test injects the fault. */
 export const injectsFault = (
   { caseId, axes }: Pick<CaseResult, 'caseId' | 'axes'>,
   fault: CoreFault,

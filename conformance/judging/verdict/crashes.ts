@@ -1,8 +1,7 @@
 /**
- * Gives the end of a subject to one of the cases that were running.
- *
- * Shape   pure functions. A crash counts once, also if no case causes it again. Until one case has
- *         caused it alone, its ending lists the `suspects`.
+ * When a broker crashes, all tests that are running on it fail. This file blames one of them, so that the
+ * crash counts once, also if no test causes it again. Until one test has caused it alone, the result lists
+ * the `suspects`.
  */
 
 import type { Ending } from '../../driver/endings.ts';

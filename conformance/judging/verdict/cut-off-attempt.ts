@@ -1,8 +1,6 @@
 /**
- * Decides what remains of an attempt that the end of the run has cut off.
- *
- * Shape   pure functions. The attempt keeps its violations and the rounds of faults that it has played. It
- *         meets no requirement, and has no result if it has neither of these.
+ * Decides what remains of an attempt that the end of the run has cut off. It keeps its violations and its
+ * completed rounds of faults, but meets no requirement. With neither of these it has no result.
  */
 
 import { isUndecided } from '../../driver/gaps.ts';

@@ -1,7 +1,6 @@
 /**
- * Joins the verdict on the acknowledged data of an attempt to its result. The worse of the two stands.
- *
- * Shape   pure functions.
+ * Every test has two verdicts: that of its own checks, and that of the check of its acknowledged data. This
+ * file joins them into one result, in which the worse one stands.
  */
 
 import type { Gap } from '../../driver/gaps.ts';
@@ -13,7 +12,7 @@ import { harmsData } from './data-rule.ts';
 import { bugBehind, withKnownBugs } from './known-bugs.ts';
 
 export interface DataFacts {
-  /** See `Observed` in retry-rule.ts. */
+  /** The log was read afterwards, and no acknowledged data was found to be missing. */
   readonly isLogChecked: boolean;
   /** Fetch has returned every record of the case afterwards. */
   readonly hasAllRecords?: boolean;

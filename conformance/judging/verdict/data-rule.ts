@@ -1,7 +1,6 @@
 /**
- * The rule for the exit code that every command follows which judges data: only the user can accept a loss.
- *
- * Shape   pure functions.
+ * Only the user can accept a loss of data. This file says which checks show one, and gives the commands that
+ * judge data without tests the same exit codes as a run.
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';

@@ -1,6 +1,7 @@
 /**
- * The cases that can meet each requirement, and the feature of each case. `npm run update` derives both from
- * the mutants and cases.
+ * A pass needs more evidence than a failure. Any case can violate a requirement, but only a case that is
+ * known to fail on one of its mutants can meet it. That includes the case's form for ZooKeeper mode. `npm run
+ * update` derives these *deciding cases*, and the feature of each case.
  */
 import table from './deciding-cases.json' with { type: 'json' };
 

@@ -1,9 +1,9 @@
 /**
- * Finds the valid request whose error is the cause of a failed check or wait. The failure then violates
- * PIPE-011, and the case's own requirement stays undecided, whether that is a MUST or a SHOULD.
+ * A check may fail only because an earlier valid request has got an error, such as the Produce that was to
+ * write its records. This finds that request. The failure then violates PIPE-011, and the case's own
+ * requirement stays undecided, whether that is a MUST or a SHOULD.
  *
- * Shape   cases also provoke errors, and do without APIs that they have not declared. Neither explains a
- *         failure.
+ * Cases also provoke errors, and do without APIs that they have not declared. Neither explains a failure.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseDefinition } from '../../case.ts';
@@ -26,11 +26,11 @@ interface CaseState extends Omit<Checked, 'ending'> {
 
 type Failure = Partial<Observation> & Pick<Observation, 'requirement'>;
 
-/** Cases rely on these without declaring them. */
+/** Cases rely on these APIs without declaring them. */
 const impliedApis = /^(Produce|Fetch|LeaveGroup|OffsetCommit|OffsetDelete|DeleteGroups)$/;
 /** A broker returns these for a request that it does not support, or that has hit a bug. */
 const ofDefects = /^(UNKNOWN_SERVER_ERROR|UNSUPPORTED_VERSION)$/;
-/** These answer what a case has asked: something does not exist, has no leader, or needs a second request. */
+/** These errors answer a question: something does not exist, has no leader, or needs another request. */
 const ofAnswers = /^(UNKNOWN_TOPIC_|OFFSET_OUT_OF_RANGE|LEADER_NOT_AVAILABLE|MEMBER_ID_REQ)|_NOT_FOUND$/;
 
 /**

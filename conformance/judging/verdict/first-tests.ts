@@ -1,9 +1,7 @@
 /**
- * The first test of a feature shows that the feature exists. If it shows that the mechanism is absent or
- * ignored, the other checks of that feature prove nothing.
- *
- * Shape   pure functions of finished results, so they also apply to stored reports. No verdict of a case
- *         changes.
+ * Each feature has a *first test*, which shows that the feature exists. A broker that ignores a feature
+ * passes many of its checks by accident. So if the first test shows that, the other checks of the feature
+ * prove nothing. No verdict of a test changes.
  */
 
 import { type Feature, featureOfCase, features } from '../../../spec/features/index.ts';

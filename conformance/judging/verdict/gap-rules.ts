@@ -1,8 +1,8 @@
-/** What follows from a gap: for its requirements, and for the ticks of their features. */
+/** A gap is a part of a test that did not run. This table says what follows for its requirements. */
 import type { GapCause } from '../../driver/gaps.ts';
 
 interface GapRule {
-  /** For docs/verdicts.md. */
+  /** The text from which docs/verdicts.md is generated. */
   readonly meaning: string;
   /**
    * The state of its requirements in this case. After `untestable` another case can meet them, and after

@@ -1,8 +1,8 @@
 /**
- * Recorded faults of releases of Apache Kafka. A failure that such a fault explains keeps its verdict, but
- * does not count for the exit code.
+ * Recognises the known bugs of Apache Kafka in a failed test, so that they do not fail the run. The test
+ * keeps its verdict. A known bug excuses only the failed checks that were recorded for it, and only on Apache
+ * Kafka and brokers that derive from it.
  *
- * Shape   pure functions. Only Apache Kafka and brokers that derive from it have known bugs.
  * Source  spec/known-faults.json
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -24,7 +24,7 @@ type BugFields = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
  * only recognised.
  */
 export function bugsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownBug[] {
-  // Any bug can harm acknowledged data, so those findings identify none.
+  // Any bug can harm acknowledged data, so those checks identify none.
   const identifying = checks.filter(
     ({ req, verdict }) => verdict === 'fail' && !ofAcknowledgedData.some((id) => id === req),
   );
@@ -72,7 +72,7 @@ export const bugCausing = (check: CheckResult, bugs: readonly KnownBug[]): Known
 export const bugBehind = (check: CheckResult, result: BugFields): KnownBug | undefined =>
   result.knownFault && bugCausing(check, bugsShownBy(result));
 
-/** The result with the faults that explain it, which may have been recorded after the run. */
+/** Returns the result with the known bugs that explain it, which may have been recorded after the run. */
 export function withKnownBugs(result: CaseResult, address: string, basis?: Derivation['basis']): CaseResult {
   const bugs = recognisedBugs(result, address, basis);
   if (bugs.knownFault) return { ...result, ...bugs };

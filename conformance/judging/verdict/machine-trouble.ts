@@ -1,8 +1,7 @@
 /**
- * A working machine is a precondition of every case. Its trouble explains missing answers and a fault that
- * has missed its moment. A full disk also explains crashes and refused writes.
- *
- * Shape   pure functions.
+ * Keeps a broker from being blamed for the machine that runs the tests. A blocked runner or a full disk
+ * explains missing responses, and a fault that has missed its moment. A full disk also explains crashes and
+ * refused writes.
  */
 import { failedChecks, hasFailed } from '../attempts.ts';
 import type { CaseResult } from '../result.ts';

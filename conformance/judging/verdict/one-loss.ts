@@ -1,9 +1,7 @@
 /**
- * Finds the failed checks of a test that only show its loss of data once more. A race loses data in another
- * test each time, so comparisons count a loss under its requirement of acknowledged data, which all tests
- * share.
- *
- * Shape   pure functions of a stored result. Each check keeps its verdict.
+ * One loss of data fails several checks of a test, and a race loses data in another test each time. So
+ * baselines, `diff` and `verify` count a loss once, under its requirement of acknowledged data, which all
+ * tests share. This file finds the checks that only repeat it. Each keeps its verdict.
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';

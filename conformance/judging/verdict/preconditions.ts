@@ -1,7 +1,7 @@
 /**
- * Makes the checks `untestable` that depend on something which a case has assumed, and which was not so.
- *
- * Shape   pure functions. Such a check stays in the result, and `excusedBy` names the precondition.
+ * A case assumes things that may not be so, for example that the broker applies a topic setting. The checks
+ * that depend on such a precondition then say nothing. They stay in the result as `untestable`, and
+ * `excusedBy` names the precondition.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';

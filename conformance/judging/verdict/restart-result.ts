@@ -1,8 +1,7 @@
 /**
- * Joins what restarts have shown about the data of several tests into the one result of `restartTest`.
- *
- * Shape   pure functions. A part is a result of that test for some writers: for one test, one shard, or an
- *         earlier run.
+ * After the tests, ktck restarts their clusters and reads their data again. A loss there fails one test,
+ * `restart/after-tests`, whichever tests wrote the records. This file joins the parts of that result, of
+ * which each is about the data of one test, one shard, or an earlier run.
  */
 
 import { distinctShown } from '../acknowledged/state/effects.ts';

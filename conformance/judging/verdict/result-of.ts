@@ -1,9 +1,10 @@
 /**
- * Turns the attempts of a case into its result, within a run and across `--continue`.
+ * Combines the attempts of a test into its result, within a run and across `--continue`, and says whether it
+ * needs another attempt.
  *
- * Shape   pure functions. A failure counts at once unless retry-rule.ts calls it transient. A transient one is
- *         cleared by a pass, counts when a retry repeats it, and is inconclusive until then. Nothing clears
- *         data that could not be read back.
+ * A failure counts at once, unless `retry-rule.ts` calls it *transient*. A transient one is cleared by a
+ * pass, counts when a retry repeats it, and is inconclusive until then. Nothing clears data that could not be
+ * read back.
  */
 
 import type { Cause } from '../../driver/endings.ts';

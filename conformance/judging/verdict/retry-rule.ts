@@ -1,8 +1,9 @@
 /**
- * The rule for retries: which failed checks a successful retry clears.
+ * Says which failed checks a successful retry clears. A bug in replication often shows in only some runs, so
+ * a second attempt that passes proves little. It clears only a response that a delay or an observed election
+ * explains. Nothing clears a lost or changed record.
  *
- * Shape   pure functions of the response that was checked, and of what the check says that it compares. The
- *         lists below are closed.
+ * The response decides, with what the check says that it compares. The lists of errors below are closed.
  */
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { isRetriableName } from '../../driver/client/retriable-errors.ts';
@@ -46,7 +47,7 @@ const absentValues = words('undefined [] "timeout" "closed" "broken"');
 const expiryErrors = words(`UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS FENCED_MEMBER_EPOCH
   STALE_MEMBER_EPOCH PRODUCER_FENCED INVALID_PRODUCER_EPOCH INVALID_TXN_STATE TRANSACTION_ABORTABLE`);
 const unknownTopicErrors = words('UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID');
-/** They state the role of the broker, or which brokers are alive and in sync. */
+/** These errors state the role of the broker, or which brokers are alive and in sync. */
 const roleErrors = words(`NOT_LEADER_OR_FOLLOWER NOT_COORDINATOR NOT_CONTROLLER UNKNOWN_LEADER_EPOCH
   NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND REQUEST_TIMED_OUT ELECTION_NOT_NEEDED INVALID_REPLICATION_FACTOR`);
 

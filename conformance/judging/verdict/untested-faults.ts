@@ -1,4 +1,4 @@
-/** Compares the faults that a requirement speaks of with those that its results have shown. */
+/** A requirement about faults must hold under each of them. This finds the faults that no test had. */
 import { type Fault, faultsOfRequirement } from '../../../spec/requirements/faults.ts';
 import type { CaseResult } from '../result.ts';
 

@@ -1,4 +1,7 @@
-/** Changes a baseline to the results of one or more runs of the same subject. */
+/**
+ * Writes the rows for `ktck baseline update` and `prune`, from one or more runs of the same subject. A row
+ * must accept its problem again, also if that comes and goes, and should accept nothing else.
+ */
 
 import {
   type Baseline,
@@ -28,7 +31,7 @@ import { rowName } from '../problem-text.ts';
 
 /** How a baseline is changed. */
 export interface Update {
-  /** Of all runs, so a test can have several. */
+  /** The results of all runs, so a test can have several. */
   readonly results: readonly CaseResult[];
   /** The claims and the release under which they were tested. */
   readonly subject?: Terms['subject'];

@@ -1,4 +1,4 @@
-/** What the terminal says about a run with a baseline. */
+/** Tells the user which failures of a run are new since its baseline, which remain, and which are fixed. */
 
 import type { Baseline } from '../../judging/baseline.ts';
 import { failsRun, idOfProblem, type Problem } from '../../judging/problem.ts';
@@ -11,7 +11,7 @@ import { changesText, skippedTest, undecidedTest } from '../diff/changes-text.ts
 
 /**
  * Returns the state of each problem that the baseline lists or the run has, and the tests that no longer run.
- * The results must have been settled with this baseline.
+ * The results must have got their problems with this baseline.
  */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): Change[] {
   const runs = Map.groupBy(results, nameOf);

@@ -1,9 +1,7 @@
 /**
- * The differences between two reports. Two runs with one seed send the same requests, but not at the same
- * times. So a bug that needs a race can be listed as newly failing or fixed on an unchanged broker.
- *
- * Shape   pure functions. The earlier report acts as a baseline: a failure that its rows do not cover never
- *         gives exit code 0.
+ * Compares two reports for `ktck diff`. The earlier one acts as a baseline, so a failure that it lacks never
+ * gives exit code 0. Two runs with one seed send the same requests, but not at the same times. So a bug that
+ * needs a race can be listed as newly failing or fixed on an unchanged broker.
  */
 
 import { hasVerdict, isGone, isRandomScenario } from '../../judging/attempts.ts';

@@ -1,8 +1,6 @@
 /**
- * The data of a badge, as the endpoint badge of shields.io reads it.
- *
- * Shape   it shows the score. Grey if the run was incomplete or tested a selection: such a result says
- *         nothing about the whole.
+ * Writes the score of a run as JSON for an endpoint badge of shields.io. The badge is grey if the run was
+ * incomplete or tested a selection, because such a result says nothing about the whole.
  */
 
 import type { Report } from '../../judging/report.ts';

@@ -1,8 +1,7 @@
 /**
- * CTRF, a JSON format for test reports that many tools read.
+ * Writes a report as CTRF, a JSON format for test results. `crash` and `timeout` are `failed` like a violated
+ * MUST, and an undecided test is `other`. `rawStatus` is the verdict of ktck.
  *
- * Shape   `crash` and `timeout` are `failed` like a violated MUST; what could not be decided is `other`.
- *         `rawStatus` is the verdict of ktck.
  * Source  version 0.0.0 of the format's JSON schema
  */
 

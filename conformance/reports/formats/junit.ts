@@ -1,8 +1,8 @@
 /**
- * JUnit XML, for GitLab, Jenkins and most other CI servers.
+ * Writes a report as JUnit XML, for GitLab, Jenkins and most other CI servers. Each mechanism is a
+ * `testsuite`. A `failure` is a violated MUST, and an `error` any other end that decides nothing or ends the
+ * broker.
  *
- * Shape   one `testsuite` for each mechanism; `failure` is a violated MUST, `error` any other end that
- *         decides nothing or ends the broker.
  * Source  there is no official definition; spec/schemas/junit.xsd is the part that Jenkins, GitLab and GitHub
  *         actions read alike.
  */

@@ -1,9 +1,7 @@
 /**
- * A summary in Markdown, for the page of a GitHub workflow, a merge request or an issue.
- *
- * Shape   the summary, then the features, with a baseline as the compatibility statement; then the table of
- *         clients, the causes of failures, then at most fifty failures. GitHub refuses a summary of more than
- *         1 MiB.
+ * Writes a summary in Markdown, for the page of a GitHub workflow, a merge request or an issue. It has the
+ * features or the compatibility statement, the table of clients, and the causes of failures. It lists at most
+ * fifty failed tests, because GitHub refuses a summary of more than 1 MiB.
  */
 
 import type { Report } from '../../judging/report.ts';

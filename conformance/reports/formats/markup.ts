@@ -1,8 +1,7 @@
 /**
- * Templates that escape every value, for the formats that ktck writes as text.
- *
- * Shape   a string is always text. Only the literal parts of a template, and values that are `Markup`
- *         already, reach the document as they are.
+ * Text from a broker is not trusted. It must not change a page, or give commands to a CI server. So Markdown,
+ * XML and TAP are written with templates that escape every string, as preact does for HTML. Only the literal
+ * parts of a template, and values that are `Markup` already, reach the document as they are.
  */
 
 /** A piece of a document in which all text has been escaped. */

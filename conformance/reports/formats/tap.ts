@@ -1,8 +1,7 @@
 /**
- * TAP, for `prove`, `tap` and everything else that reads the Test Anything Protocol.
+ * Writes a report as TAP, with one test point for each test, and its details as YAML. The document is valid
+ * TAP 14, but says version 13, because `prove` before 3.48 fails on any other.
  *
- * Shape   one test point for each row; verdict, message and details follow as YAML. The document is valid
- *         TAP 14, but says version 13: `prove` before 3.48 fails on any other.
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../judging/report.ts';

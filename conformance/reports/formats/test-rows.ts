@@ -1,8 +1,7 @@
 /**
- * The results of a run in the terms that test reports share: passed, failed, error, skipped.
- *
- * Shape   one row for each result, and one for the whole run if it is undecided although no row failed: a
- *         report has a failure or an error exactly if the exit code says so.
+ * Translates the results of a run into the terms of CI servers: passed, failed, error and skipped. JUnit,
+ * CTRF and TAP all render these rows, so they agree with each other. They also agree with the exit code: a
+ * run that is undecided although no test has failed gets a row of its own.
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

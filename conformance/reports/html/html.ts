@@ -1,9 +1,7 @@
 /**
- * `report.html`: one self-contained file that needs no network. Overview, requirements, cases with evidence,
- * and the run itself.
- *
- * Shape   rendered once by preact to text; a small inline script routes by the hash and filters. The same
- *         report gives the same bytes.
+ * Renders `report.html`, one file that needs no network. It has an overview, the requirements, the cases with
+ * their evidence, and the run itself. A small inline script switches between these pages, and filters them.
+ * The same report gives the same bytes.
  */
 
 import type { VNode } from 'preact';

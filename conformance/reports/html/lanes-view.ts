@@ -1,9 +1,8 @@
 /**
- * The picture of a timeline: a lane for each node, roles and faults as bands, and the account as numbered
- * steps.
+ * Draws the timeline of a failure: a lane for each node, roles and faults as bands, and the events that
+ * explain it as numbered steps. Requests take milliseconds and failovers seconds, so the axis gives each step
+ * room and shortens waits.
  *
- * Shape   requests take milliseconds and failovers seconds, so the axis gives each step room and shortens
- *         waits.
  * Units   those of the view box.
  */
 import type { VNode } from 'preact';

@@ -1,4 +1,4 @@
-/** The report arranged for reading: cases with their runs and the worst verdict of each. */
+/** Groups the results of a report by case, each with its worst verdict, for the pages of the HTML report. */
 
 import type { Report } from '../../judging/report.ts';
 import type { CaseResult, Verdict } from '../../judging/result.ts';

@@ -1,7 +1,4 @@
-/**
- * The first page: the summary, the failures, the features, the table of clients, and the
- * skipped tests.
- */
+/** Renders the first page of the HTML report: summary, failures, features, clients and skipped tests. */
 
 import type { VNode } from 'preact';
 import { leftOutOf } from '../../judging/attempts.ts';

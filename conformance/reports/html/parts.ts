@@ -1,4 +1,4 @@
-/** Small pieces of the page that everything else is made of. */
+/** Renders the small parts that all pages of the HTML report use, such as tables, badges and links. */
 
 import type { ComponentChild, VNode } from 'preact';
 import type { Report, RequirementState } from '../../judging/report.ts';

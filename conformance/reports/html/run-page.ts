@@ -1,7 +1,4 @@
-/**
- * The page about the run itself: the subject, the tool, the machine, and the versions that the subject
- * advertises.
- */
+/** Renders the page about the run itself: the subject with its API versions, the tool and the machine. */
 import type { VNode } from 'preact';
 import type { Report } from '../../judging/report.ts';
 import { faultsText } from '../../judging/timeline/fault-counts.ts';

@@ -1,8 +1,7 @@
 /**
- * Joins reports, for example those of all shards of a run, into one, as if one run had made it.
+ * Joins the reports of all shards of a run into one, as if one run had made it. `whyNotOneRun` first checks
+ * that they belong together.
  *
- * Shape   pure functions. `whyNotOneRun` first says why reports do not belong together, with the names of their
- *         files.
  * Units   the times of a case count from the start of the earliest shard.
  */
 

@@ -1,9 +1,9 @@
 /**
- * The table that leads from the facts and the requirement of a failure to the part of a mechanism to check.
- * The facts come from responses, so an ISR or a controller may have changed unseen.
+ * Guesses from a failure which part of a broker has the bug. The facts come from responses, so an ISR or a
+ * controller may have changed unseen.
  *
- * Shape   the first rule that fits decides. Facts that point to one mechanism come first, then requirements
- *         that belong to one, and last the guarantees that several mechanisms can break.
+ * The first rule that fits decides. Facts that point to one mechanism come first, then requirements that
+ * belong to one, and last the guarantees that several mechanisms can break.
  */
 import type { FactName } from '../../judging/timeline/facts.ts';
 import type { PartName } from './parts.ts';

@@ -1,6 +1,6 @@
 /**
- * Checks of the ledger, for example that every MUST has code, a case and a mutant. Each check is a pure
- * function from the ledger to findings; `gates.test.ts` has a defect for each.
+ * Checks that no link of a requirement is missing, for example that every MUST has code, a case and a mutant.
+ * `npm run check` runs these checks, and `gates.test.ts` has a defect for each.
  *
  * Source  The rules follow those of duvet: resolve ids, hash texts, and report outdated exemptions.
  */

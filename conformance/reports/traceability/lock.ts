@@ -1,6 +1,6 @@
 /**
- * The lock: id → hash of its text. New ids are added automatically; a changed text only on request, after its
- * code and cases were read.
+ * Keeps a hash of each requirement's text, so that no text changes without a look at its code and cases. New
+ * ids are added automatically, and a changed text only on request.
  */
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { sentenceHash } from './gates.ts';

@@ -1,10 +1,7 @@
 /**
- * The matrix of committed verdicts: features against products, what clients can do on each product, and a
- * table of requirements for each feature.
- * `npm run verdicts` writes the page.
- *
- * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left
- *         out is never counted as checked.
+ * Writes the page that compares the published results of products: features against products, what clients
+ * can do on each, and a table of requirements for each feature. A requirement that a run left out is never
+ * counted as checked. `npm run verdicts` stores the page in `docs/generated`.
  */
 import type { Feature } from '../../../spec/features/index.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';

@@ -1,6 +1,7 @@
 /**
- * The ledger: for each requirement its text, chapter, code, cases, mutants and last verdicts. `collect.ts`
- * reads it from files, `gates.ts` checks it, `render.ts` writes its pages.
+ * Every requirement must be linked to its chapter, code, cases, mutants and published verdicts. The *ledger*
+ * has all these links. `collect.ts` reads it from files, `gates.ts` checks it, and `render.ts` writes its
+ * pages.
  */
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import type { Exemption } from '../../../spec/requirements/exemptions.ts';

@@ -1,8 +1,6 @@
 /**
- * A page for each tested product: what works and what does not, by feature. Pure: committed verdicts in,
- * Markdown out.
- *
- * Shape   failures with the same remedy have one cause and stand together, each cause with one example.
+ * Writes a page for each tested product from its published verdicts: what works and what does not, by
+ * feature. Failures with the same remedy have one cause, and stand together with one example.
  */
 
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
@@ -21,7 +19,7 @@ import { runsOf } from './renewed-verdicts.ts';
 import { staleMark } from './stale-results.ts';
 import type { ApiFacts, CommittedFailure } from './verdict-file.ts';
 
-/** As Markdown names a heading. */
+/** Returns the anchor that Markdown gives a heading. */
 export const anchorOf = (title: string): string =>
   title
     .toLowerCase()
@@ -41,7 +39,7 @@ export const brokerFeatures: readonly Feature[] = features.filter(({ id }) => id
 export const idsOf = ({ requirements }: Ledger, feature: Feature): string[] =>
   [...requirements].flatMap(([id, { status }]) => (!status && featureOf(id) === feature ? [id] : []));
 
-/** From a product's page to the root of the clone. */
+/** The path from a product's page to the root of the clone. */
 const toRoot = '../../../';
 const heads: Readonly<Record<string, string>> = {
   'covered-pass': 'met',

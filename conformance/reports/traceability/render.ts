@@ -1,7 +1,6 @@
 /**
- * The ledger as Markdown pages: a table of all requirements, and a page for each with its
- * explanation, code, cases and mutants. These are built with the site (`npm run docs`). Pure: ledger in,
- * files out; links are relative to their file.
+ * Writes the pages of the site about requirements: a table of all, and a page for each with its explanation,
+ * code, cases and mutants. Links are relative to their file.
  */
 
 import { markdownTable } from 'markdown-table';

@@ -1,6 +1,6 @@
 /**
- * Renews committed verdicts in part: says which cases have to run, and joins their results with those of the
- * others. Pure functions.
+ * A full run on a product takes long. So its published verdicts are renewed in part: this file says which
+ * cases have to run again, and joins their results with those of the others.
  */
 import { parseCaseLine, statesOfLines } from './case-line.ts';
 import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
@@ -84,7 +84,7 @@ type Cells = NonNullable<CommittedVerdicts['clients']>;
 function joinedCells(found: Cells, committed: Cells): Cells {
   const placeOf = ({ client, feature }: Cells[number]): string => `${client} ${feature}`;
   const cells = new Map([...committed, ...found].map((cell) => [placeOf(cell), cell]));
-  // In a column that has run again, the result of a client that is no longer played is dropped.
+  // For a feature that has run again, the result of a client that is no longer tested is dropped.
   const isOutdated = (cell: Cells[number]): boolean =>
     cell.case !== undefined && !found.includes(cell) && found.some(({ feature }) => feature === cell.feature);
   return [...cells.values()].filter((cell) => !isOutdated(cell));

@@ -1,7 +1,4 @@
-/**
- * Finds the committed results that are older than their cases, so that the pages can mark them. Pure
- * functions.
- */
+/** Finds the published results that are older than their cases, so that the pages can mark them. */
 import { parseCaseLine } from './case-line.ts';
 import type { CaseEntry, Product, StaleResults } from './model.ts';
 

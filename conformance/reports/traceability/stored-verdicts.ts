@@ -1,10 +1,10 @@
 /**
- * Converts between the verdicts of a product and their file. The file keeps runs and digests apart from the
- * results, so that the line of a case changes only with its verdicts.
+ * Converts between the published verdicts of a product and their file. The file keeps runs and digests apart
+ * from the results, so that the line of a case changes only with its verdicts.
  *
- * Shape   the first of `runs` has measured every case that no other run lists. The states of the requirements
- *         are derived from the cases when the file is read, because the deciding cases may have changed. The
- *         file of a client has these states instead of cases and runs.
+ * The first of `runs` has measured every case that no other run lists. The states of the requirements are
+ * derived from the cases when the file is read, because the deciding cases may have changed. The file of a
+ * client has these states instead of cases and runs.
  */
 import { parseCaseLine, statesOfLines } from './case-line.ts';
 import type { CommittedVerdicts } from './verdict-file.ts';

@@ -1,9 +1,7 @@
 /**
- * The results of one product as they are committed in `docs/generated/verdicts`: without times, ports and
- * names of topics, so that a repeated run changes a file only where a verdict changed.
- *
- * Shape   one failure for each requirement and kind of verdict, with one example: what was expected and
- *         found, and the exchange.
+ * Reduces a report to the results of a product that are published in `docs/generated/verdicts`. They have no
+ * times, ports or names of topics, so that a repeated run changes a file only where a verdict has changed.
+ * Each requirement and kind of verdict gets one failure, with one example.
  */
 
 import { isFollowUp, isGone } from '../../judging/attempts.ts';
@@ -61,7 +59,7 @@ export interface CommittedVerdicts {
     readonly release: string;
     readonly mode?: string | undefined;
   };
-  /** Of this project, in the latest run. Each of `cases` names its own run. */
+  /** The commit of this project in the latest run. Each of `cases` names its own run. */
   readonly commit?: string;
   /** The day of the latest run, for example `2026-12-26`. */
   readonly date?: string;
@@ -73,7 +71,7 @@ export interface CommittedVerdicts {
   /** The state of each requirement, by id; `known-fault` if only known bugs violate it. */
   readonly requirements: Readonly<Record<string, string>>;
   readonly failures: readonly CommittedFailure[];
-  /** The table of clients, if the run played them. */
+  /** The table of clients, if the run had their tests. */
   readonly clients?: readonly Omit<ClientCell, 'exchange'>[];
   /** What each case has contributed, by id (case-line.ts). The verdicts of a client lack it. */
   readonly cases?: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 /**
- * The clock of a subject, and the operations by which the runner has disturbed its current cluster.
+ * Records every fault and repair on a cluster, with its time on the subject's clock. Tests may share a
+ * cluster, so the record is kept below all of them, by wrapping the subject.
  *
- * Shape   it wraps the subject below all cases, so a shared fault has the time at which it was performed.
  * Units   milliseconds of the subject's clock; on a real one those of `performance.now()`.
  */
 

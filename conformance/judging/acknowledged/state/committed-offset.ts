@@ -1,7 +1,6 @@
 /**
- * The commits of one group for one partition, and the offsets that OffsetFetch may return after them.
- *
- * Shape   a commit without a response, or with an error, may take effect at any later time.
+ * Tracks the commits of one group for one partition, to tell whether OffsetFetch returns a permitted offset.
+ * A commit without a response, or with an error, may take effect at any later time.
  */
 import { limits } from '../../../driver/limits.ts';
 import type { Contradiction, TimelineEvent } from './events.ts';
@@ -23,7 +22,7 @@ interface Commit {
 const effectOf = ({ acknowledged, transaction }: Commit): TimelineEvent | undefined =>
   transaction ? (transaction.end?.isCommit ? transaction.end.event : undefined) : acknowledged;
 
-/** Older ones were replaced long ago, so an answer with their offset is wrong without them too. */
+/** How many acknowledged commits are kept. An answer with an older offset is wrong without its commit too. */
 const keptAcknowledged = 200;
 
 export class CommittedOffset {

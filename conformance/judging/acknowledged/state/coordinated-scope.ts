@@ -1,4 +1,7 @@
-/** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
+/**
+ * Tracks what the responses of a test say about one group or transactional id: its coordinators, generations,
+ * committed offsets, epochs and outcomes. It notes each response that contradicts an earlier one.
+ */
 import type { KeyType } from '../../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
@@ -18,7 +21,7 @@ export class CoordinatedScope extends Scope {
   readonly holders = new Holders();
   mayExpire = false;
   #openDeletions = 0;
-  /** By partition, or under `generation`, `producer` and `outcome`. */
+  /** The values that were seen, by partition or under `generation`, `producer` and `outcome`. */
   readonly #sightings = new Map<string, Sighting[]>();
   readonly #offsets = new Map<string, CommittedOffset>();
   /** The coordinator that each node has named last. */

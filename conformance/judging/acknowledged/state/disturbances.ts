@@ -1,9 +1,10 @@
 /**
- * The signs in the responses to one case that a node has stalled: a role that it has lost, its absence from
- * Metadata, a late response.
+ * Finds signs in the responses of a test that a node was stuck, although ktck has injected no fault there: it
+ * has lost a role, is absent from Metadata, or has answered late. Such a disturbance can explain a failure,
+ * so that a retry may clear it.
  *
- * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree
- *         show none.
+ * A role has moved only if the same node names another holder, or the leader epoch has risen. Nodes that
+ * always disagree show no move.
  */
 import { asList } from '../../../driver/client/destinations.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
@@ -16,14 +17,14 @@ export interface Sign {
   /** `absence`: the node has left an ISR or the list of brokers. */
   readonly kind: 'move' | 'absence' | 'delay';
   readonly node: number;
-  /** Without one it concerns all that the node serves. */
+  /** The partition or group. A sign without one concerns all that the node serves. */
   readonly scope?: Scope;
   readonly text: string;
   /** Returns the time after which the disturbance began, as far as the asked node knew. */
   sinceMs(askedNode: number | string): number;
 }
 
-/** By asked node, when it has last described a state. */
+/** For each node that was asked, the time at which it has last described a state. */
 type Sightings = Map<number | string, number>;
 
 /** Returns a `sinceMs` that gives each node's last sighting as of now, or 0. */
@@ -45,7 +46,7 @@ function permittedWaitMs({ api, request }: DecodedExchange): number {
 const movingApis: readonly string[] = ['ElectLeaders', 'AlterPartitionReassignments'];
 
 export class Disturbances {
-  /** The first of each kind for each node and scope. */
+  /** The first sign of each kind for each node and scope. */
   readonly #signs = new Map<string, Sign>();
   /** By scope and asked node, the leader or coordinator that it has named last. */
   readonly #holders = new Map<string, number>();

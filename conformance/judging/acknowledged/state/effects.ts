@@ -1,8 +1,8 @@
 /**
- * Derives from the responses of a cluster what its faults have shown. That the runner has performed a fault
- * says nothing about whether the cluster has reacted to it.
+ * Derives from the responses what the faults of a test have caused, such as a failover. That ktck has killed
+ * a node does not show that the cluster has reacted. To bound the memory, it keeps one observation of each
+ * kind for each node between two faults or repairs.
  *
- * Shape   bounded: of each kind it keeps one observation for each node between two faults or repairs.
  * Units   milliseconds of the journal.
  */
 import { NONE } from '../../../../spec/protocol/generated/error-codes.ts';
@@ -45,7 +45,7 @@ const isWithin = ({ fromMs, untilMs }: PerformedFault, { sentMs, atMs }: Observe
 
 export class Effects {
   readonly #lastWriters = new WeakMap<PartitionScope, number>();
-  /** By the former leader. */
+  /** The writes that another node has acknowledged, by the former leader. */
   readonly #takeovers = new Map<string, Observed>();
   readonly #reads = new Map<string, Observed & { readonly acknowledgedMs: number }>();
   readonly #creations = new Map<number | undefined, Observed>();

@@ -1,5 +1,6 @@
 /**
- * What the runner has observed of a cluster, one event at a time.
+ * Defines the events of a test, such as "node 2 acknowledges offset 7", and the contradictions between them.
+ * The check of acknowledged data and the timeline of a failure are both made from these.
  *
  * Units   times are milliseconds since the case began. No two exchanges or faults have the same time.
  */
@@ -32,7 +33,7 @@ export interface TimelineEvent {
   readonly text: string;
   /** A word or two for the picture. */
   readonly caption: string;
-  /** Of acknowledged records. */
+  /** The offsets of the records that it acknowledges. */
   readonly offsets?: readonly OffsetRange[];
   /** It ends a transaction, if one is open. */
   readonly isOutcome?: boolean;
@@ -40,12 +41,12 @@ export interface TimelineEvent {
   readonly isDeletion?: boolean;
   /** The log start offset that a DeleteRecords response has returned. */
   readonly logStartOffset?: number;
-  /** Of the acknowledgement of an idempotent write. */
+  /** The producer of the idempotent write that it acknowledges. */
   readonly producerId?: number;
   readonly producerEpoch?: number;
-  /** Of `role`: the label of the band that begins here. Without it no node has the role. */
+  /** The label of the band that a `role` event begins in the picture. Without it no node has the role. */
   readonly role?: string;
-  /** Of events that stand for several: their number, and the time of the first. */
+  /** The number of events that it stands for, and the time of the first. */
   readonly count?: number;
   readonly sinceMs?: number;
   /** The request and its response, unless they were dropped. */
@@ -86,7 +87,7 @@ export interface Contradiction {
   isLoss?: boolean;
   /** The offset that a response has returned as the latest one, and the higher one of an earlier response. */
   readonly latest?: { readonly returned: number; readonly earlier: number };
-  /** Without it the contradiction only explains a check that a case has failed. */
+  /** What is violated. Without this, the contradiction only explains a check that a case has failed. */
   readonly violates?: ViolationKind;
   /** Some correct brokers do this, so it explains only a failure of this requirement. */
   readonly onlyFor?: string;

@@ -1,7 +1,6 @@
 /**
- * The control calls of the runner as events, each fault with the time at which it was undone.
- *
- * Shape   pure functions. Calls that set several links of one node in a row are one event.
+ * Interprets the calls that ktck has made to the adapter: which are faults and which are repairs, which
+ * faults still last, and which had no effect.
  */
 import { boundaryFaults } from '../../../driver/subject/boundary-faults.ts';
 import type { ControlCall } from './cluster-watch.ts';

@@ -1,7 +1,7 @@
 /**
- * All exchanges of a journal in compressed form, so that they can be judged again.
+ * Keeps all requests and responses of a test in compressed form, so that they can be judged again. The file
+ * consists of gzip members, in which each frame is a line of JSON followed by its bytes.
  *
- * Shape   gzip members. Each frame is a line of JSON, followed by its bytes.
  * Units   at most 16 MiB, or 256 MiB before compression. Beyond that, or after a secret, nothing is kept.
  */
 import { gunzipSync, gzipSync } from 'node:zlib';

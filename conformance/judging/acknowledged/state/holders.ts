@@ -1,4 +1,7 @@
-/** Which nodes were seen to hold committed offsets, between each two faults or repairs. */
+/**
+ * Remembers which nodes were seen to hold the committed offsets between two faults or repairs. If other nodes
+ * took over while one was down, they had the commits, so a wipe of that node excuses no loss.
+ */
 import type { DecodedExchange } from './scope.ts';
 
 interface Sighting extends Pick<DecodedExchange, 'sentMs' | 'atMs'> {

@@ -1,8 +1,9 @@
 /**
- * The exchanges of one case, from which its acknowledged data and its timeline are derived.
+ * Records the requests and responses of one test, from which its acknowledged data and its timeline are
+ * derived. Most tests never need them, so they are decoded only on demand, or when they exceed 4 MiB.
  *
- * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The last 16 MiB that
- *         were asked for are kept. The events of others keep their frames only if they show a contradiction.
+ * The last 16 MiB that were asked for are kept. Other events keep their frames only if they show a
+ * contradiction.
  */
 
 import type { ExchangeObserver, TranscriptFrame } from '../../../driver/client/transcript.ts';
@@ -40,7 +41,7 @@ export class Journal implements ExchangeObserver {
   readonly #scopes = new Scopes();
   /** Requests, and requests with their responses, in the order of time. */
   readonly #pending: Frames[] = [];
-  /** Of the exchanges that have kept their frames, by their response. */
+  /** The decoded exchanges that have kept their frames, by their response. */
   readonly #exchangesDecoded = new Map<TranscriptFrame | undefined, DecodedExchange>();
   #pendingBytes = 0;
   #keptBytes = 0;
@@ -69,7 +70,7 @@ export class Journal implements ExchangeObserver {
       }));
   }
 
-  /** Those of `calls` that belong to the present attempt. They differ only in a sequence of steps. */
+  /** The faults and repairs of this attempt. They differ from `calls` only if steps share a journal. */
   get ownCalls(): ControlCall[] {
     return this.calls.filter(({ atMs }) => atMs > this.#attemptBeganMs);
   }

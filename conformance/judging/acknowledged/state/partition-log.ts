@@ -1,11 +1,10 @@
 /**
- * The records of one partition: what was acknowledged and served at each offset, and which of them it must
- * still have.
+ * Compares what a partition has acknowledged at each offset with what it serves there later.
  *
- * Shape   a record is settled once it was acknowledged with acks=-1 or served to a consumer, and required if
- *         it was acknowledged. Another record in its place is a violation at once. Its absence is one only in
- *         a final read, because a replica may lag. Either is a loss only if a read of the whole log finds the
- *         record at no other offset, or, until such a read, if the record is overwritten.
+ * A record is *settled* once it was acknowledged with acks=-1 or served to a consumer, and *required* if it
+ * was acknowledged. Another record in its place is a violation at once. Its absence is one only in a final
+ * read, because a replica may lag. Either is a loss only if a read of the whole log finds the record at no
+ * other offset, or, until such a read, if the record is overwritten.
  */
 import type { Contradiction, TimelineEvent } from './events.ts';
 import { type ServedRecord, type ShortRecord, valueText } from './records.ts';

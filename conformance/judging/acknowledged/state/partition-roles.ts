@@ -1,8 +1,6 @@
 /**
- * The leaders and in-sync replicas of one partition over time, and the writes that may have reached only a
- * leader.
- *
- * Shape   bounded: the oldest entries are dropped. It explains failures, and decides none.
+ * Remembers the leaders and in-sync replicas of one partition over time, and the writes that may have reached
+ * only a leader. This helps to explain a failure, and decides none. The oldest entries are dropped.
  */
 import type { DecodedExchange, Request } from './scope.ts';
 
@@ -10,7 +8,7 @@ import type { DecodedExchange, Request } from './scope.ts';
 export interface View {
   readonly atMs: number;
   readonly askedNode: number;
-  /** Both are −1 if there is none. */
+  /** The leader and its epoch. Both are −1 if there is none. */
   readonly leader: number;
   readonly epoch: number;
   readonly isr: readonly number[];
@@ -23,7 +21,7 @@ export interface UnconfirmedWrite {
   readonly values: readonly string[];
   /** It was sent with acks=-1. */
   readonly isDurable: boolean;
-  /** Of a retry: the first request with the same batch of an idempotent producer. */
+  /** If it is a retry, the first request with the same batch of an idempotent producer. */
   readonly firstAttempt: UnconfirmedWrite | undefined;
 }
 
@@ -54,15 +52,15 @@ export class PartitionRoles {
   firstDeletionMs = Infinity;
   /** The nodes that have led, and have not refused that role since. */
   readonly #presumedLeaders = new Set<number>();
-  /** By the time of the request. */
+  /** The unconfirmed writes, by the time of their request. */
   readonly #unconfirmed = new Map<number, UnconfirmedWrite>();
-  /** By the sequence and the values of their batch. */
+  /** The first attempts of writes, by the sequence and the values of their batch. */
   readonly #firstAttempts = new Map<string, UnconfirmedWrite>();
   /** The first attempts of acknowledged retries, by the time of that acknowledgement. */
   readonly #retried = new Map<number, UnconfirmedWrite>();
   /** The highest offset that each node has acknowledged. */
   readonly #highestAcknowledged = new Map<number, number>();
-  /** Oldest first. */
+  /** The fetches that were sent in place of a follower, oldest first. */
   readonly #followerFetches: FollowerFetch[] = [];
 
   described(view: View): void {
@@ -122,7 +120,7 @@ export class PartitionRoles {
     return [...this.#unconfirmed.values()].filter((write) => write.node === node);
   }
 
-  /** Of the last descriptions of each node up to this time, returns the newest with the highest epoch. */
+  /** Returns the newest view with the highest epoch, among the last ones of each node up to this time. */
   viewAt(ms: number): View | undefined {
     const last = new Map(this.views.filter(({ atMs }) => atMs <= ms).map((view) => [view.askedNode, view]));
     return [...last.values()].sort((a, b) => b.epoch - a.epoch || b.atMs - a.atMs)[0];

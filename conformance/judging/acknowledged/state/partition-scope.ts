@@ -1,5 +1,6 @@
 /**
- * One partition: its leaders, and the events of its writes and reads. partition-log.ts compares the records.
+ * Tracks what the responses of a test say about one partition: its leaders, writes, reads and offsets. It
+ * notes each response that contradicts an earlier one. `partition-log.ts` compares the records.
  */
 import {
   NOT_LEADER_OR_FOLLOWER,
@@ -34,10 +35,10 @@ export class PartitionScope extends Scope {
   readonly topic: TopicState;
   readonly index: number;
   log: PartitionLog;
-  /** They outlive the topic, because a model deletes its topics before its failure is explained. */
+  /** The leaders outlive the topic, because a model deletes its topics before its failure is explained. */
   readonly roles = new PartitionRoles();
   lastRead: TimelineEvent | undefined;
-  /** As Metadata has named them last. */
+  /** The replicas, as Metadata has named them last. */
   replicas: readonly number[] | undefined;
   fewestReplicas: number | undefined;
   /** The times of the faults and repairs after which all its replicas were described as in sync. */

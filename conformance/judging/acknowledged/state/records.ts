@@ -1,6 +1,6 @@
 /**
- * The records of a Produce request or a Fetch response, each reduced to a short text that tells it from
- * others.
+ * Reduces the records of a Produce request or a Fetch response to short texts, which are cheap to keep and
+ * compare.
  */
 import { asList } from '../../../driver/client/destinations.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';

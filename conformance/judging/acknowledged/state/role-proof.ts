@@ -1,11 +1,11 @@
 /**
- * Judges the answers of leaders or coordinators about one value that only moves forward, such as the latest
- * offset of a partition.
+ * Decides whether a leader's or coordinator's answer about a value that only moves forward, such as the
+ * latest offset, can be held against it.
  *
- * Shape   a node that has not noticed its replacement may answer from its old state. So an answer must
- *         include only what the node has stated itself, and what any node had stated before it last refused
- *         to answer. A wrong answer counts once the node proves its role by acknowledging a write, without a
- *         refusal, a fault or a repair in between.
+ * A node that has not noticed its replacement may answer from its old state. So an answer must include only
+ * what the node has stated itself, and what any node had stated before it last refused to answer. A wrong
+ * answer counts once the node proves its role by acknowledging a write, without a refusal, a fault or a
+ * repair in between.
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Tree } from '../../../wire/tree.ts';
@@ -35,7 +35,7 @@ export class RoleProof {
   #newest: Statement | undefined;
   /** By node, the newest statement that its answers must include. */
   readonly #required = new Map<number, Statement>();
-  /** Both of these at the time when a question was sent. */
+  /** The newest and the required statement at the time when each question was sent. */
   readonly #whenAsked = new WeakMap<Tree, Record<'newest' | 'required', Statement | undefined>>();
   /** By node, the answer that waits for a proof. */
   readonly #unproven = new Map<number, JudgedAnswer>();

@@ -1,7 +1,7 @@
 /**
- * The events of one partition, group or transactional id, and the contradictions among them.
- *
- * Shape   bounded: old events are condensed, then dropped. The first contradictions and their events stay.
+ * A *scope* is one partition, group or transactional id. It has the events that concern it, and the
+ * contradictions among them. A long test has too many events, so old ones are condensed and then dropped. The
+ * first contradictions and their events stay.
  */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
@@ -22,7 +22,7 @@ export interface Request {
 /** A request and what came back. */
 export interface DecodedExchange extends Request {
   readonly atMs: number;
-  /** Of the last fault or repair before the response. */
+  /** The time of the last fault or repair before the response. */
   readonly lastFaultMs: number | undefined;
   /** Absent if none came, or if it cannot be read. */
   readonly response: Tree | undefined;
@@ -57,7 +57,7 @@ const mostContradictions = 20;
 const eventsBefore = 200;
 
 export abstract class Scope {
-  /** For example `partition orders-0`. */
+  /** A name such as `partition orders-0`. */
   readonly name: string;
   /** The transactional ids that write to it. Their outcomes belong in its account. */
   readonly related = new Set<Scope>();

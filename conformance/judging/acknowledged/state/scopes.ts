@@ -1,5 +1,6 @@
 /**
- * Decodes exchanges, and passes each part to the partition, group or transactional id that it is about.
+ * Decodes the requests and responses of a test, and passes each part to its *scope*: the partition, group or
+ * transactional id that it is about.
  *
  * Errors  a request that cannot be decoded causes no event.
  */
@@ -25,7 +26,7 @@ import { producerOf, unknownTransaction } from './transactions.ts';
 interface PartitionRow {
   readonly topic: string;
   readonly index: number;
-  /** For example `orders-0`. */
+  /** The topic with the index, such as `orders-0`. */
   readonly name: string;
   readonly row: Tree;
 }

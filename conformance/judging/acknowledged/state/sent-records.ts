@@ -1,7 +1,6 @@
 /**
- * What was sent to one partition, with or without a response.
- *
- * Shape   bounded: beyond its limit it knows nothing, and permits everything. The test is then undecided.
+ * Remembers what was sent to one partition, with or without a response, to tell a duplicate from a value that
+ * was sent twice. Beyond its limit it knows nothing and permits everything, and the test is undecided.
  */
 import type { ParsedBatch } from '../../../wire/batch.ts';
 import { valueText } from './records.ts';

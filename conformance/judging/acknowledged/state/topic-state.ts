@@ -1,9 +1,7 @@
 /**
- * One topic: the partitions that the cluster has acknowledged, and the settings under which it may remove
- * records.
- *
- * Shape   a setting or a deletion counts from the moment at which it is sent, because it may take effect
- *         without a response.
+ * Tracks the partitions that the cluster has acknowledged for one topic, and the settings under which it may
+ * remove records. A setting or a deletion counts from the moment at which it is sent, because it may take
+ * effect without a response.
  */
 import type { Value } from '../../../wire/tree.ts';
 import type { TimelineEvent } from './events.ts';

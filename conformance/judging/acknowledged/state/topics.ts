@@ -1,4 +1,4 @@
-/** The topics that the requests of a case name, and what the responses say about each of them as a whole. */
+/** Tracks the topics of a test through their creation, changes of their settings, and their deletion. */
 import {
   NONE,
   NOT_CONTROLLER,
@@ -20,7 +20,7 @@ const endsDeletion: readonly unknown[] = [NONE, NOT_CONTROLLER, UNKNOWN_TOPIC_ID
 export class Topics {
   /** The removals that are permitted in all topics. */
   readonly defaults = new Removals();
-  /** By topic id. */
+  /** The names of the topics, by their ids. */
   readonly names = new Map<Value | undefined, string>();
   readonly states = new Map<string, TopicState>();
   readonly #partitions = new Map<string, Map<number, PartitionScope>>();

@@ -1,7 +1,6 @@
 /**
- * The transactions of one transactional id: to which of them a write belongs, and how each has ended.
- *
- * Shape   a write that overlaps an EndTxn may belong to either transaction, so its outcome stays unknown.
+ * Tracks to which transaction of a transactional id each write belongs, and how that has ended. A write that
+ * overlaps an EndTxn may belong to either transaction, so its outcome stays unknown.
  */
 import type { TimelineEvent } from './events.ts';
 import type { Request } from './scope.ts';

@@ -1,9 +1,7 @@
 /**
- * Lists what has gone wrong in a test. The exit code, baselines, `verify`, `diff` and all formats use this
- * one list.
- *
- * Shape   pure functions of the facts of a test. They know no excuse: every attempt and every wrong answer is
- *         listed, and excuses.ts says afterwards which of them count.
+ * Lists everything that has gone wrong in a test as problems: in every attempt, and in responses that the
+ * test has only seen. It knows no excuse; `problems.ts` says afterwards which problems count. The exit code,
+ * baselines, `verify`, `diff` and all formats use this one list.
  */
 
 import { clausesOf } from '../../../../spec/requirements/clauses.ts';

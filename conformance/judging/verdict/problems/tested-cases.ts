@@ -1,7 +1,7 @@
 /**
- * The tests and API versions that a baseline has recorded, so that a run notices when one of them is gone.
- *
- * Shape   pure functions. The id of a case stands for all values of its parameters.
+ * A broker that drops an API fails no test, because its tests are skipped. So a baseline records the tests
+ * and API versions of its run, and this file notices when one of them is gone. The id of a case stands for
+ * all values of its parameters.
  */
 
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';

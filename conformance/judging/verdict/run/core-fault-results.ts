@@ -1,4 +1,4 @@
-/** What a run has shown about the core faults. */
+/** Says for each core fault, such as a killed broker, whether the cluster was shown to survive it. */
 
 import { featureOf } from '../../../../spec/features/index.ts';
 import { failedChecks, hasRequiredGap, hasVerdict, isGone } from '../../attempts.ts';
@@ -20,7 +20,7 @@ export interface CoreFaultResult extends Pick<CoreFault, 'name' | 'tests'> {
 
 type Standing = Pick<CoreFaultResult, 'state' | 'reason'>;
 
-/** Of several results of one fault, the earliest state in this list stands. */
+/** If a fault has several results, the earliest state in this list stands. */
 const precedence: readonly CoreFaultResult['state'][] = ['failed', 'passed', 'not shown', 'skipped'];
 
 /**

@@ -1,7 +1,6 @@
 /**
- * Derives the exit code of a run: it is that of the worst problem which no excuse has accepted.
- *
- * Shape   pure functions. The tests have their problems already, and this file adds those of the whole run.
+ * Finds the problems that belong to a whole run, such as an early stop, and words the reason for its exit
+ * code. `../problems/problems.ts` decides that code.
  */
 
 import { isOwnCase } from '../../../case.ts';

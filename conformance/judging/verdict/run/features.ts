@@ -1,7 +1,6 @@
 /**
- * The result of each feature in a run.
- *
- * Shape   pure functions. The counts are of requirements, and a crash counts as one failure.
+ * Says for each feature whether the subject conforms, fails, lacks it, or was tested only in part, and why.
+ * The counts are of requirements, and a crash counts as one failure.
  */
 
 import { type Feature, featureOf, features } from '../../../../spec/features/index.ts';

@@ -1,4 +1,7 @@
-/** Finds the evidence that a run as a whole requires and lacks. */
+/**
+ * A run must not pass without its most important test, for example if no failover took place or the time
+ * ended before it. This file finds the evidence that a run as a whole requires and lacks.
+ */
 
 import { realLibrary } from '../../../testkit/emulated-clients/client-features.ts';
 import { hasVerdict } from '../../attempts.ts';

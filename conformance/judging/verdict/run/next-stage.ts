@@ -1,9 +1,7 @@
 /**
- * The next stage of a broker that is being built.
- *
- * Shape   pure functions. It is the first stage with a failed case, or for which the broker lacks an API or a
- *         version. A stage without APIs also counts if its first tests cannot run, unless the broker has gone
- *         on to a later stage.
+ * Tells the author of an unfinished broker what to build next: the first stage with a failed case, or for
+ * which the broker lacks an API or a version. A stage without APIs also counts if its first tests cannot run,
+ * unless the broker has gone on to a later stage.
  */
 
 import { type Feature, features } from '../../../../spec/features/index.ts';

@@ -1,7 +1,7 @@
 /**
- * The rule of `npm start`, whose header names the test that decides each requirement. Any other test can
- * still violate it. No flag of `ktck` selects this rule, because so few tests would miss many bugs of a
- * broker other than the reference.
+ * `npm start` saves time by running one test for each requirement, and the header of its report names these
+ * tests. This file says which requirements they meet. Any other test can still violate one. No flag of `ktck`
+ * selects this rule, because so few tests would miss many bugs of a broker other than the reference.
  */
 import type { NpmStart } from '../../report.ts';
 import { type CaseResult, caseName } from '../../result.ts';

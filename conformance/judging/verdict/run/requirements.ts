@@ -1,6 +1,7 @@
 /**
- * The state of each requirement in a run. Any case can violate a requirement, but only its deciding cases can
- * meet it. A requirement about faults must also have held under each of them, in any case.
+ * Says for each requirement whether a run has met it, violated it or left it undecided. Any case can violate
+ * a requirement, but only a case that fails on one of its mutants can meet it. A requirement about faults
+ * must also have held under each of them, in any case.
  */
 
 import { featureOf } from '../../../../spec/features/index.ts';
@@ -11,7 +12,7 @@ import { type CaseOutcomes, hasOnly } from '../case-outcomes.ts';
 import { decidingCases } from '../deciding-cases.ts';
 import { untestedText } from '../untested-faults.ts';
 
-/** The worst first. Only published results have `known-fault`. */
+/** The states of a violated requirement, the worst first. Only published results have `known-fault`. */
 const violations = ['covered-fail', 'known-fault', 'covered-warn'];
 
 interface Standing {

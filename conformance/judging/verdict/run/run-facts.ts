@@ -1,4 +1,4 @@
-/** The part of a report from which everything else follows. */
+/** Defines the parts of a report that its assessment needs, and says what has kept cases out of the run. */
 import type { ApiVersions } from '../../baseline.ts';
 import type { Claims } from '../../claims.ts';
 import type { Footer, Header, Summary } from '../../report.ts';
