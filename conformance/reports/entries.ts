@@ -32,10 +32,9 @@ import { type Entry, entryOf, isRepeatable, type Unranked } from './entry.ts';
 import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import { withListed } from './listed-failures.ts';
 import { withOpenWaits } from './open-waits.ts';
-import { byKeys } from './order.ts';
 import { representativesIn } from './same-contradiction.ts';
 import { sameRefusalsIn } from './same-error.ts';
-import { isLoss, isWrongData, severityOf } from './severity.ts';
+import { byKeys, isLoss, isWrongData, severityOf } from './severity.ts';
 
 /** The parts of a report from which its entries are made. */
 export interface EntrySource {
@@ -97,7 +96,7 @@ function failuresIn({ cases, header, summary }: EntrySource): Failure[] {
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
   for (const { key, requirement } of failures.filter(({ followUpOf }) => !followUpOf))
-    rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
+    rules.getOrInsert(key, new Set()).add(requirement);
 
   const generalCauses = [...rules].filter(([, ids]) => ids.size === 1 && ids.has(readableResponse));
   const apart = new Set(generalCauses.length > 1 ? generalCauses.map(([key]) => key) : []);
@@ -120,14 +119,10 @@ function withUnreadableApart(failures: readonly Failure[]): Failure[] {
 
 // ── 2. Failures with one cause are joined ──
 
-/**
- * The requirement to elect a new leader. Its violation explains records that are unreadable for lack of one.
- */
+/** A new leader must be elected. A violation explains records that are unreadable for lack of one. */
 const failover: RequirementId = 'GUA-013';
 
-/**
- * The requirement to keep a topic. Its violation explains whatever else its test has seen after the fault.
- */
+/** A topic must remain. A violation explains whatever else its test has seen after the fault. */
 const lostTopic: RequirementId = 'ACK-001';
 
 /**
@@ -234,7 +229,9 @@ function rankOf(entry: Unranked): number {
   return severityOf({ ...entry, trigger: isOfData ? 'fault' : 'invalid' });
 }
 
-/** Gives the sorted entries their numbers, their names, and the commands that check whether they are fixed. */
+/**
+ * Gives the sorted entries their numbers, their names, and the commands that check whether they are fixed.
+ */
 function numbered(entries: readonly Unranked[], header: EntrySource['header']): Entry[] {
   return entries.map((entry, at) => {
     const isFirst = entries.findIndex(({ requirement }) => requirement === entry.requirement) === at;

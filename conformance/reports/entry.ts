@@ -3,6 +3,7 @@
  * simplest of its worst failures as the example, and names a quick one for `ktck verify` to repeat.
  * `entries.ts` decides which failures belong together.
  */
+
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import type { Harm } from '../judging/problem.ts';
@@ -13,7 +14,7 @@ import { lacksText } from './causes.ts';
 import { type Failure, failuresOf, harmsAcknowledged } from './failures.ts';
 import { signatureLines } from './known-bugs.ts';
 import { unreadKey } from './open-waits.ts';
-import { isLoss, isWrongData, severityOf } from './severity.ts';
+import { byKeys, isLoss, isWrongData, severityOf } from './severity.ts';
 import { diagnose } from './suggestions/suggestion.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */
@@ -155,40 +156,31 @@ export function entryOf(
  * depend on chance.
  */
 function sampleOf(failures: readonly Failure[]): Entry['sample'] {
-  const byChance = ({ frequency, result }: Failure): number =>
-    Number(frequency !== undefined || result?.isDrawn === true);
-  return failures
-    .flatMap(({ result, ...failure }) => (result ? [{ ...failure, result }] : []))
-    .sort(
-      (a, b) =>
-        severityOf(a) - severityOf(b) ||
-        byChance(a) - byChance(b) ||
-        needsFault(a) - needsFault(b) ||
-        a.result.durationMs - b.result.durationMs,
-    )[0];
+  const withResult = failures.flatMap(({ result, ...failure }) => (result ? [{ ...failure, result }] : []));
+  const bestFirst = byKeys<NonNullable<Entry['sample']>>([
+    severityOf,
+    ({ frequency, result }) => frequency !== undefined || result.isDrawn === true,
+    needsFault,
+    ({ result }) => result.durationMs,
+  ]);
+  return withResult.sort(bestFirst)[0];
 }
 
-/** Returns 1 if ordinary traffic does not trigger the failure, and otherwise 0, for sorting. */
-const needsFault = ({ trigger }: Failure): number => Number(trigger !== 'ordinary');
+const needsFault = ({ trigger }: Failure): boolean => trigger !== 'ordinary';
 
-/**
- * Returns 1 if the case is about another requirement than the failure, for sorting. A case is about its first
- * requirement.
- */
-const isIncidental = ({ result, requirement }: Failure): number => Number(result?.reqs[0] !== requirement);
-
-/**
- * Orders failures by how simple they are to understand. An emulated client is simpler than a case, and a case
- * with few requirements simpler than a drawn one.
- */
-const simplerFirst = (a: Failure, b: Failure): number =>
-  needsFault(a) - needsFault(b) ||
-  Number(!!a.comesAfter) - Number(!!b.comesAfter) ||
-  Number(!a.cell) - Number(!b.cell) ||
-  Number(a.result?.isDrawn ?? false) - Number(b.result?.isDrawn ?? false) ||
-  (a.call?.steps ?? 0) - (b.call?.steps ?? 0) ||
-  isIncidental(a) - isIncidental(b) ||
-  (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
+/** Orders failures by their harm, and equally harmful ones by how simple they are to understand. */
+const worstAndSimplestFirst = byKeys<Failure>([
+  severityOf,
+  needsFault,
+  ({ comesAfter }) => !!comesAfter,
+  // An emulated client is simpler than a case, and a fixed case simpler than a generated one.
+  ({ cell }) => !cell,
+  ({ result }) => result?.isDrawn ?? false,
+  ({ call }) => call?.steps ?? 0,
+  // A case is about its first requirement.
+  ({ result, requirement }) => result?.reqs[0] !== requirement,
+  ({ result }) => result?.reqs.length ?? 0,
+]);
 
 /**
  * Chooses the failure that an entry shows: the simplest of the worst. Only wrong data is more telling than a
@@ -196,9 +188,7 @@ const simplerFirst = (a: Failure, b: Failure): number =>
  */
 function exampleOf(failures: readonly Failure[]): Failure {
   const violations = failures.filter(({ verdict }) => verdict !== 'warn');
-  const sorted = (violations.length > 0 ? violations : failures).toSorted(
-    (a, b) => severityOf(a) - severityOf(b) || simplerFirst(a, b),
-  );
+  const sorted = (violations.length > 0 ? violations : failures).toSorted(worstAndSimplestFirst);
   const wrongField = sorted.find((each) => each.isWrongResponse && !isHarmless(each.consequence));
   return (
     sorted.find(isLoss) ??

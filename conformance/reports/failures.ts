@@ -27,7 +27,7 @@ import type { Account } from '../judging/timeline/account.ts';
 import { printedCause } from '../judging/timeline/node-output.ts';
 import { isOutage } from '../judging/verdict/crashes.ts';
 import { isOfChecker } from '../judging/verdict/data-checks.ts';
-import { harmOf as harmOfCheck, violatedChecks } from '../judging/verdict/problems/find-problems.ts';
+import { harmOfCheck, violatedChecks } from '../judging/verdict/problems/find-problems.ts';
 import { accountLines, accountOf } from './account-text.ts';
 import { frequencyText } from './attempts-text.ts';
 import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';

@@ -10,8 +10,7 @@ import type { LogContradiction } from '../driver/responses/contradictions.ts';
 import { ofLogs } from '../judging/diagnosis/dependence.ts';
 import { isOfChecker } from '../judging/verdict/data-checks.ts';
 import type { Failure } from './failures.ts';
-import { byKeys } from './order.ts';
-import { severityOf } from './severity.ts';
+import { byKeys, severityOf } from './severity.ts';
 
 interface Kind {
   /** The entry has this requirement, if it is among the violated ones. */

@@ -96,7 +96,9 @@ export async function readWithoutFault(data: CaseData): Promise<void> {
 
 // ── 1. The cluster recovers ──
 
-/** Reads until all data is decided, the deadline passes, or a node has ended. The deadline 0 grants no time. */
+/**
+ * Reads until all data is decided, the deadline passes, or a node has ended. The deadline 0 grants no time.
+ */
 async function awaitRecovery(data: CaseData, read: FinalRead, deadlineMs: number): Promise<void> {
   let mayRecover = deadlineMs > 0;
   let endLateWait: (() => void) | undefined;

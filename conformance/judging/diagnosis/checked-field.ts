@@ -3,6 +3,7 @@
  * response is the newest one of the check's API that has the wrong value. Only the choice among several
  * fields with this value looks at the label of the check, and only for display.
  */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Difference } from '../../driver/checks/difference.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -10,9 +11,7 @@ import { show } from '../../driver/checks/values.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { writtenVersion } from '../../wire/request.ts';
 import { type Trace, type TraceNode, traceRequest, traceResponse } from '../../wire/trace.ts';
-
-/** A request and its response. */
-type Frames = readonly TranscriptFrame[];
+import type { Frames } from '../acknowledged/state/events.ts';
 
 export function checkedFrames({ after = [], api, difference }: Partial<Observation>): Frames {
   const ofApi = after.filter((frames) => frames.at(-1)?.api === api);

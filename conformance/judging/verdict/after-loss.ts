@@ -8,16 +8,14 @@
 
 import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
-import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Unexpected } from '../../driver/endings.ts';
 import type { Violation } from '../acknowledged/acknowledged-data.ts';
+import type { Frames } from '../acknowledged/state/events.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import { checkedFrames } from '../diagnosis/checked-field.ts';
 import { ofLogs } from '../diagnosis/dependence.ts';
 import type { Trace } from './attempt.ts';
-
-type Frames = readonly TranscriptFrame[];
 
 /** Returns the time of the first response that has contradicted the data of a violation. */
 function firstSeenMs({ scope, earlier, event }: Violation): number {

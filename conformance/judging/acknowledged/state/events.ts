@@ -22,6 +22,9 @@ export type EventKind =
   | 'refusal'
   | 'other';
 
+/** A request, or a request and its response. */
+export type Frames = readonly TranscriptFrame[];
+
 type OffsetRange = readonly [first: number, last: number];
 
 export interface TimelineEvent {

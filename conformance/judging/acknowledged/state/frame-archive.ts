@@ -4,12 +4,12 @@
  *
  * Units   at most 16 MiB, or 256 MiB before compression. Beyond that, or after a secret, nothing is kept.
  */
+
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { TranscriptFrame } from '../../../driver/client/transcript.ts';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
 import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
-
-type Frames = readonly TranscriptFrame[];
+import type { Frames } from './events.ts';
 
 interface FrameLine extends Omit<TranscriptFrame, 'bytes'> {
   readonly sizeBytes: number;

@@ -11,11 +11,10 @@ import type { Session } from '../../../driver/subject/session.ts';
 import { isZkWrite } from '../../../wire/zookeeper.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
 import type { Shown } from './effects.ts';
+import type { Frames } from './events.ts';
 import type { FrameArchive } from './frame-archive.ts';
 import type { DecodedExchange } from './scope.ts';
 import { Scopes } from './scopes.ts';
-
-type Frames = readonly TranscriptFrame[];
 
 const budgetBytes = 4 * 1024 * 1024;
 const mostKeptBytes = 16 * 1024 * 1024;

@@ -97,7 +97,7 @@ function violationsOf(attempt: Attempt, result: CaseResult): FoundProblem[] {
 /** Returns what tells the violation of this check from others. */
 export function identityOf(check: CheckResult, result: CaseResult): Identity {
   const { req: requirement, clause, exchange } = check;
-  const harm = harmOf(check);
+  const harm = harmOfCheck(check);
   const fault = harm === 'lost' && faultOf(check, result);
   return {
     requirement,
@@ -135,7 +135,7 @@ export const harms: Readonly<Record<Consequence, Harm>> = {
 const positioningApis: readonly (string | undefined)[] = ['ListOffsets', 'OffsetFetch'];
 
 /** Names the harm of a failed check. A consumer that gets too high an offset, or none, skips records. */
-export function harmOf(check: CheckResult): Harm {
+export function harmOfCheck(check: CheckResult): Harm {
   const { difference, exchange } = check;
   const harm = harms[consequenceOfCheck(check)];
   if (harm === 'wrong-records' && difference?.records?.repeated) return 'repeated';
