@@ -113,7 +113,7 @@ function ownSteps(root: string, changed: Changed): Step[] {
 }
 
 function stepsOfTools(root: string, changed: Changed): Step[] {
-  const formatted = scopeOf(changed, 'biome.json') ?? ['.'];
+  const formatted = scopeOf(changed, 'biome.json', 'tools/awaited-properties.grit') ?? ['.'];
   const sources = scopeOf(changed, '.dependency-cruiser.cjs')?.filter(
     (path) => /\.(tsx?|[cm]?js)$/.test(path) && folders.includes(path.split('/')[0]!),
   );

@@ -2,7 +2,7 @@
  * Tests the selection of cases with properties over random lists of patterns and with examples, and the
  * grouping by configuration.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/subject/subject.ts';
@@ -25,7 +25,7 @@ const ids = (cases: readonly CaseDefinition[]): string[] => cases.map((definitio
 const pattern = fc.constantFrom('fetch/*', 'produce/*', '*/a', 'log/c', 'produce', '*');
 
 describe('selection', () => {
-  test('the order of patterns does not matter', () => {
+  test('the order of patterns does not matter', async () => {
     const property = fc.property(
       fc.array(pattern, { minLength: 1 }),
       fc.array(pattern, { minLength: 1 }),
@@ -40,7 +40,7 @@ describe('selection', () => {
         expect(one).toEqual([...new Set(apart)].sort());
       },
     );
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   test('a pattern or id without a match is an error', () => {

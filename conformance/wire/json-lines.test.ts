@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { jsonLines } from './json-lines.ts';
 
 test('writes one line for each item', () =>
   expect(jsonLines({ a: { b: [1] }, c: 2, d: undefined }, 1)).toBe('{\n  "a": {"b":[1]},\n  "c": 2\n}\n'));
 
-test('keeps any value at any depth', () =>
-  fc.assert(
+test('keeps any value at any depth', async () =>
+  await fc.assert(
     fc.property(
       fc.jsonValue(),
       fc.nat(4),

@@ -3,7 +3,7 @@
  * Method  the values and bytes of spec/fixtures/batches/varints.json and checksums.json, and round trips of
  *         random values.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromHex } from './bytes.ts';
 import { crc32, crc32c } from './crc32c.ts';
@@ -46,11 +46,11 @@ test('accepts padded varints of up to five bytes and varlongs of up to ten', () 
   expect(() => reader('80').uvarint()).toThrow('the input ends');
 });
 
-test('encodes and decodes every int64 as varlong', () => {
+test('encodes and decodes every int64 as varlong', async () => {
   const property = fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
     expect(reader(written((writer) => writer.varlong(value))).varlong()).toBe(value);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('golden checksums', () => {

@@ -72,11 +72,11 @@ test.each([
   ['returns false', 'return n < 5;', 'OWN-001'],
   ['stops at an expectation', "expect('PRD-007', n, 'n').atMost(4).orStop();", 'PRD-007'],
 ])('a property that %s fails its case, with the counterexample', (_, body, requirement) => {
-  const property = `fc.assert(fc.property(fc.nat(), (n) => { ${body} }), { seed: 7 });`;
+  const property = `await fc.assert(fc.property(fc.nat(), (n) => { ${body} }), { seed: 7 });`;
   const code = example
     .replace("checks: ['OWN-001']", "checks: ['OWN-001', 'PRD-007']")
     .replace('const topic =', `${property} $&`);
-  writeFileSync(join(folder, 'property.mjs'), `import fc from 'fast-check';\n${code}`);
+  writeFileSync(join(folder, 'property.mjs'), `import * as fc from 'fast-check';\n${code}`);
   expect(ktck('run builtin:reference --cases property.mjs --select own/* --out property').status).toBe(1);
   const [{ verdict, checks }] = JSON.parse(readFileSync(join(folder, 'property/report.json'), 'utf8')).cases;
   const failed = checks.filter((check) => check.verdict === 'fail');

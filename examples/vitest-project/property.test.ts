@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { batchArbitrary } from 'kafka-tck/properties';
 import { test } from 'vitest';
 import { batchAt } from './log.ts';
 
-test('a batch without its last byte is invalid', () => {
-  fc.assert(fc.property(batchArbitrary(), ({ bytes }) => !batchAt(Buffer.from(bytes.slice(0, -1)))));
+test('a batch without its last byte is invalid', async () => {
+  await fc.assert(fc.property(batchArbitrary(), ({ bytes }) => !batchAt(Buffer.from(bytes.slice(0, -1)))));
 });

@@ -4,7 +4,7 @@
  * Method: five controllers in the simulator, of which three vote at first. Again and again the leader is
  *         asked to add or remove one that is drawn. A failure prints its seed.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Fault } from '../hosts/sim/faults.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
@@ -46,7 +46,7 @@ function change(cluster: SimCluster, leader: number, voters: readonly number[], 
   return answer?.errorCode === 0;
 }
 
-test('the voters change while nodes fail', { timeout: 120_000 }, () => {
+test('the voters change while nodes fail', { timeout: 120_000 }, async () => {
   let changes = 0;
   const check = (seed: number): void => {
     const random = new SimRandom(seed);
@@ -66,6 +66,6 @@ test('the voters change while nodes fail', { timeout: 120_000 }, () => {
     expect(history.violations).toEqual([]);
     expect(history.counts.committed).toBeGreaterThan(committed);
   };
-  fc.assert(fc.property(fc.nat(), check), { numRuns: 2 });
+  await fc.assert(fc.property(fc.nat(), check), { numRuns: 2 });
   expect(changes).toBeGreaterThan(20);
 });

@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { planRun, type RunPlan } from './run-plan.ts';
 import { minimize, ruleOf, shrink } from './shrink.ts';
 import type { SimulationResult } from './simulation.ts';
 
 describe('minimize', () => {
-  test('keeps exactly what is needed', () => {
+  test('keeps exactly what is needed', async () => {
     const needed = fc.uniqueArray(fc.nat(40), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(needed, (wanted) => {
         const items = Array.from({ length: 41 }, (_, at) => at);
         const kept = minimize(items, (some) => wanted.every((item) => some.includes(item)));

@@ -20,6 +20,6 @@ test.each([
   [240, 'an entry of the offset index beyond the records, after a clean stop'],
   [2128, 'an entry of the time index beyond the records, after a clean stop'],
   [2901, 'a header that cannot stand there, below the recovery point'],
-])('seed %i, a former crash: %s', (seed) => {
-  expect(directoryCampaign(1, seed, () => undefined).started).toBe(1);
+])('seed %i, a former crash: %s', async (seed) => {
+  expect((await directoryCampaign(1, seed, () => undefined)).started).toBe(1);
 });

@@ -11,7 +11,7 @@
  * Errors  the message names the damage and the command that repeats it.
  */
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
 import type { SimDisk } from '../../reference/hosts/sim/sim-disk.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
@@ -226,15 +226,15 @@ export interface DirectoryEndings {
 }
 
 /** Checks all directories. */
-export function directoryCampaign(
+export async function directoryCampaign(
   lives: number,
   seed: number,
   tell: (line: string) => void,
-): DirectoryEndings {
+): Promise<DirectoryEndings> {
   const files = wellKept();
   const endings: DirectoryEndings = { started: 0, refused: 0 };
   for (let life = seed; life < seed + lives; life += 1) {
-    const [drawn] = fc.sample(someDamage, { seed: life, numRuns: 1 });
+    const [drawn] = await fc.sample(someDamage, { seed: life, numRuns: 1 });
     const { damages, clean } = drawn!;
     try {
       endings[live(files, damages, clean)] += 1;
@@ -256,5 +256,5 @@ if (import.meta.main) {
   const options = { lives: { type: 'string' }, seed: { type: 'string' } } as const;
   const { lives = '5000', seed = '1' } = parseArgs({ options }).values;
   const tell = (line: string): void => void process.stdout.write(`${line}\n`);
-  tell(JSON.stringify(directoryCampaign(Number(lives), Number(seed), tell)));
+  tell(JSON.stringify(await directoryCampaign(Number(lives), Number(seed), tell)));
 }

@@ -6,7 +6,7 @@
  * Units   `at` is a position in the frame, in 65,536ths of its length, so that the same damage fits smaller
  *         frames.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32c } from '../../conformance/wire/crc32c.ts';
 import { aMessage } from '../../reference/core/protocol/arbitraries.ts';
 import { encodeRequest } from '../../reference/core/protocol/headers.ts';
@@ -88,28 +88,31 @@ export interface Damage {
 }
 
 /** Valid requests of every API and version that the reference serves as that release. */
-export function wellFormed(
+export async function wellFormed(
   seed: number,
   topicId: string,
   release: ReleaseName = newestRelease,
-): WellFormed[] {
+): Promise<WellFormed[]> {
   const random = seededRandom(seed);
   const draw = (bound: number): number => random.draw('requests', bound);
   const versions = [...advertisedVersions(`${release}-kraft`).values()].flatMap(({ name, min, max }) =>
     SERVED.has(name) ? Array.from({ length: max - min + 1 }, (_, i) => ({ name, version: min + i })) : [],
   );
-  return versions.flatMap(({ name, version }) => {
+
+  const requests: WellFormed[] = [];
+  for (const { name, version } of versions) {
     const plan = planMessage(`${name}Request`, version);
-    if (plan === undefined) return [];
-    return fc.sample(aMessage(plan), { seed: seed + version, numRuns: FRAMES_A_VERSION }).map((body) => {
+    if (plan === undefined) continue;
+    for (const body of await fc.sample(aMessage(plan), { seed: seed + version, numRuns: FRAMES_A_VERSION })) {
       const batch = release === '3.9.2' && draw(2) === 0 ? anOldSet(draw) : aBatch(draw);
       const message = steered(body, plan, { draw, batch, topicId });
       const header = { correlationId: draw(1_000), clientId: draw(4) === 0 ? null : 'hostile' };
       const frame = encodeRequest(name as never, version, header, message as never);
       const found = Buffer.from(frame.buffer, frame.byteOffset, frame.length).indexOf(batch);
-      return { name: `${name} v${version}`, frame, batchAt: found < 0 ? undefined : found };
-    });
-  });
+      requests.push({ name: `${name} v${version}`, frame, batchAt: found < 0 ? undefined : found });
+    }
+  }
+  return requests;
 }
 
 interface Steering {

@@ -4,7 +4,7 @@
  * Method  the messages of each mechanism with random damage, in both versions of the handshake, and requests
  *         of any API instead of a login.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { mechanismOf } from '../../adapters/common/secured-cluster.ts';
 import { oauthBearer, unsecuredToken } from '../../conformance/driver/sasl/oauth-bearer.ts';
@@ -98,7 +98,7 @@ test.each([0, 1])('undamaged logins succeed after handshake v%i', (version) => {
   ]);
 });
 
-test('damaged messages end no broker, and make no wrong password right', () => {
+test('damaged messages end no broker, and make no wrong password right', async () => {
   const logins = [
     fc.constantFrom(...right, ...wrong),
     fc.array(edit, { minLength: 1, maxLength: 3 }),
@@ -108,10 +108,10 @@ test('damaged messages end no broker, and make no wrong password right', () => {
     const isServed = isLoggedInBy(edited(mechanism, edits), version);
     if (wrong.includes(mechanism)) expect(isServed).toBe(false);
   });
-  fc.assert(property, { numRuns: 120 });
+  await fc.assert(property, { numRuns: 120 });
 });
 
-test('tokens with claims of any type end no broker', () => {
+test('tokens with claims of any type end no broker', async () => {
   const claim = fc.oneof(
     fc.jsonValue({ maxDepth: 1 }),
     fc.constantFrom(1e308, -1e308, 2 ** 53, FAR_SECONDS + 0.5, 'x'.repeat(40_000)),
@@ -125,11 +125,11 @@ test('tokens with claims of any type end no broker', () => {
         askOn(cluster.sim, line, ['CreateDelegationToken', 2, { maxLifetimeMs: 1 }]);
     });
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
-test('no frame in the place of a login opens the connection', () => {
-  const requests = wellFormed(1, '12'.repeat(16), newestRelease);
+test('no frame in the place of a login opens the connection', async () => {
+  const requests = await wellFormed(1, '12'.repeat(16), newestRelease);
   const property = fc.property(someDamage, fc.constantFrom(undefined, 0, 1), (damage, handshakeVersion) => {
     const { sim } = cluster;
     const isServed = isServedAfter((line) => {
@@ -140,7 +140,7 @@ test('no frame in the place of a login opens the connection', () => {
     });
     expect(isServed).toBe(false);
   });
-  fc.assert(property, { numRuns: 120 });
+  await fc.assert(property, { numRuns: 120 });
 });
 
 test('afterwards no connection is left, and a login succeeds', () => {

@@ -3,7 +3,7 @@
  *         code.
  * Method  random requests from the schemas, in every version.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { aMessage } from '../../reference/core/protocol/arbitraries.ts';
 import { messageCodec } from '../../reference/core/protocol/codec.ts';
@@ -22,7 +22,7 @@ const hasCode = (value: unknown): boolean =>
     ([name, inner]) => (/[eE]rrorCode$/.test(name) && inner === ERROR_CODE) || hasCode(inner),
   );
 
-test('the refusal of each API has the error code in each version', () => {
+test('the refusal of each API has the error code in each version', async () => {
   const cluster = simulated({ brokers: 1 }, { seed: 1 });
   cluster.startNode(1, {});
   const without: string[] = [];
@@ -30,7 +30,10 @@ test('the refusal of each API has the error code in each version', () => {
     const [api] = Object.entries(apiKeys).find(([, key]) => key === apiKey)!;
     for (let version = minVersion; version <= maxVersion; version++) {
       const response = messageCodec(`${api}Response`, version)!;
-      const requests = fc.sample(aMessage(planMessage(`${api}Request`, version)!), { seed: 1, numRuns: 6 });
+      const requests = await fc.sample(aMessage(planMessage(`${api}Request`, version)!), {
+        seed: 1,
+        numRuns: 6,
+      });
       const refusals = requests.map((body) => response.encode(refusalOf(api, body, version, ERROR_CODE)));
       if (!refusals.some((bytes) => hasCode(response.decode(bytes).value)))
         without.push(`${api} v${version}`);

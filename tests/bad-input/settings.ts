@@ -12,7 +12,7 @@
  *         the command that repeats it.
  */
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { shrink } from '../../conformance/properties/shrink.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../reference/core/config/broker-config.ts';
 import { isConfigError } from '../../reference/core/config/config-value.ts';
@@ -271,7 +271,7 @@ export async function settingsCampaign(
     boundaryValues(tried.release, scope).map((setting) => ({ scope, ...setting })),
   );
   const order = fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length });
-  const [dealt = []] = fc.sample(order, { seed: tried.seed, numRuns: 1 });
+  const [dealt = []] = await fc.sample(order, { seed: tried.seed, numRuns: 1 });
   let written = 0;
   for (let first = 0; first < dealt.length; first += SETTINGS_A_LIFE) {
     const hand = dealt.slice(first, first + SETTINGS_A_LIFE);

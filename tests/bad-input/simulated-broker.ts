@@ -10,7 +10,7 @@
  * Errors  `BrokerFailure`, whose message says what the broker did wrong.
  */
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { shrink } from '../../conformance/properties/shrink.ts';
 import { codec } from '../../reference/core/protocol/codec.ts';
 import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
@@ -172,8 +172,8 @@ export async function campaign(asked: Campaign): Promise<Endings> {
   const endings = noEndings();
   const rounds = fc.array(someDamage, { minLength: FRAMES_PER_ROUND, maxLength: FRAMES_PER_ROUND });
   for (let roundSeed = seed; total(endings) < frames; roundSeed += 1) {
-    const [damages = []] = fc.sample(rounds, { seed: roundSeed, numRuns: 1 });
-    const requests = wellFormed(roundSeed, new Rig(roundSeed, maker).createTopic(), release);
+    const [damages = []] = await fc.sample(rounds, { seed: roundSeed, numRuns: 1 });
+    const requests = await wellFormed(roundSeed, new Rig(roundSeed, maker).createTopic(), release);
     const failure = failureOf(new Rig(roundSeed, maker), damages, requests, endings);
     tell(`${total(endings)} frames`);
     if (failure === undefined) continue;

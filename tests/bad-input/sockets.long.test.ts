@@ -9,7 +9,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeRequest } from '../../reference/core/protocol/headers.ts';
 import { WireClient } from '../../reference/testing/wire-client.ts';
@@ -144,8 +144,8 @@ test('answers a flood of requests completely and in order', limits, async () => 
 });
 
 test(`survives ${FRAMES} damaged frames, seed ${SEED}`, limits, async () => {
-  const requests = wellFormed(SEED, topicId);
-  const damages = fc.sample(someDamage, { seed: SEED, numRuns: FRAMES });
+  const requests = await wellFormed(SEED, topicId);
+  const damages = await fc.sample(someDamage, { seed: SEED, numRuns: FRAMES });
   for (let at = 0; at < FRAMES; at += WAVE) {
     const sockets = await rudes(WAVE);
     for (const [i, socket] of sockets.entries()) socket.end(damaged(requests, damages[at + i]!));

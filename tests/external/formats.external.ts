@@ -75,9 +75,8 @@ async function resultOf([kind, ...args]: Input): Promise<unknown> {
 
 await conclude(async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-formats-'));
-  const inputs = [propertiesInputs, variableInputs, jaasInputs, storeInputs, tokenInputs].flatMap((make) =>
-    make(folder),
-  );
+  const makers = [propertiesInputs, variableInputs, jaasInputs, storeInputs, tokenInputs];
+  const inputs = (await Array.fromAsync(makers, (make) => make(folder))).flat();
   writeFileSync(join(folder, 'inputs.json'), JSON.stringify(inputs));
   const source = join(import.meta.dirname, 'formats/Formats.java');
   run(folder, 'java', ['-XX:TieredStopAtLevel=1', '-cp', javaTools(), source, 'inputs.json', 'java.json']);

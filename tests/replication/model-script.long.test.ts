@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readBugs } from '../../conformance/mutants/source/catalogue.ts';
 import type { Step } from '../../spec/model-checker/explore.ts';
@@ -32,9 +32,9 @@ function walk(choices: readonly number[]): Step<State>[] {
   return steps;
 }
 
-test('replicas keep committed records in random steps of the model', () => {
+test('replicas keep committed records in random steps of the model', async () => {
   const choices = fc.array(fc.nat(), { minLength: 10, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(choices, (chosen) => {
       const replicas = new ScriptedReplicas(smallBounds);
       const steps = walk(chosen);

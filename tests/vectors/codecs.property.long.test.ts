@@ -2,7 +2,7 @@
  * Tests with random values that the codecs of the runner and of the reference broker, which share only the
  * schemas, encode and decode every message and version in the same way.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { draftArbitrary } from '../../conformance/properties/arbitraries/messages.ts';
 import { decodeMessage, encodeMessage } from '../../conformance/wire/codec.ts';
@@ -60,7 +60,7 @@ function expectAgreement(message: Message, version: number, tree: Tree): void {
   expect(sameValue(first.value, decoded.value)).toBe(true);
 }
 
-test('both codecs agree on every message and version', () => {
+test('both codecs agree on every message and version', async () => {
   let pairs = 0;
   for (const name of messageNames) {
     const message = messageOf(name);
@@ -68,7 +68,7 @@ test('both codecs agree on every message and version', () => {
       const tree = draftArbitrary(message, version);
       const label = fc.constant(`${name} v${version}`); // Printed with a counterexample.
       const property = fc.property(label, tree, (_, value) => expectAgreement(message, version, value));
-      fc.assert(property, { numRuns: runsPerVersion });
+      await fc.assert(property, { numRuns: runsPerVersion });
       pairs += 1;
     }
   }

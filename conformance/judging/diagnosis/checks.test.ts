@@ -4,7 +4,7 @@
  */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { triggers } from '../../../spec/requirements/define.ts';
 import challengeSchema from '../../../spec/schemas/challenge.schema.json' with { type: 'json' };
@@ -20,7 +20,7 @@ test('the schema has every cause, consequence and trigger', () => {
   expect([consequence.enum, trigger.enum]).toEqual([consequences, triggers]);
 });
 
-test('any two values give a valid result', () => {
+test('any two values give a valid result', async () => {
   const isResult = new Ajv2020({ strictRequired: false })
     .addSchema([resultSchema, challengeSchema])
     .getSchema(`${resultSchema.$id}#/$defs/case`);
@@ -32,7 +32,7 @@ test('any two values give a valid result', () => {
     key: fc.constantFrom('offset', 'value', 'errorCode', 'kind'),
   });
   const quantity = fc.constantFrom(...quantities);
-  fc.assert(
+  await fc.assert(
     fc.property(
       value,
       value,

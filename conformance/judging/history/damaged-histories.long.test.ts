@@ -3,7 +3,7 @@
  * Method  generates what clients see of a correct broker, with lost responses, retries and truncated records.
  *         Then damages it at a random place.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type AnomalyKind, anomalies } from './anomalies.ts';
 import { HistoryChecker } from './check-history.ts';
@@ -25,8 +25,7 @@ class Workload {
   #count = 0;
   #committedOffset = 0;
 
-  constructor(seed: number) {
-    const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 1_000 });
+  constructor(numbers: number[]) {
     this.pick = (choices) => {
       fc.pre(choices.length > 0);
       return choices[numbers.pop() % choices.length];
@@ -229,16 +228,20 @@ const damages: Record<AnomalyKind, (workload: Workload) => void> = {
   },
 };
 
-function expectAfter(change: (workload: Workload) => void, kinds: readonly string[], numRuns: number): void {
-  const holds = (seed: number): void => {
-    const workload = new Workload(seed);
+async function expectAfter(
+  change: (workload: Workload) => void,
+  kinds: readonly string[],
+  numRuns: number,
+): Promise<void> {
+  const holds = async (seed: number): Promise<void> => {
+    const workload = new Workload(await fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 1_000 }));
     change(workload);
     const checker = new HistoryChecker();
     for (const operation of workload.operations) checker.take(operation);
     const { counts, anomalies: found } = checker.end();
     expect(Object.keys(counts), JSON.stringify(found)).toEqual(kinds);
   };
-  fc.assert(fc.property(fc.noShrink(fc.noBias(fc.nat())), holds), { numRuns });
+  await fc.assert(fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), holds), { numRuns });
 }
 
 test('a correct history has no anomaly', () => expectAfter(() => undefined, [], 200));
@@ -246,14 +249,14 @@ test('a correct history has no anomaly', () => expectAfter(() => undefined, [], 
 test('a correct history has no anomaly if it ends early', () =>
   expectAfter((w) => w.operations.splice(w.pick([...w.operations.keys()])), [], 100));
 
-test('a correct history has no anomaly if records were deleted before they were read', () => {
+test('a correct history has no anomaly if records were deleted before they were read', async () => {
   const deleteRecords = (w: Workload): void => {
     const before = w.pick([...w.logs[0].keys()]);
     for (const poll of w.all('poll', ({ partition }) => partition === 0))
       poll.records = poll.records.filter(([offset]) => offset >= before);
     w.operations.push({ op: 'delete', topic, partition: 0, before });
   };
-  expectAfter(deleteRecords, [], 100);
+  await expectAfter(deleteRecords, [], 100);
 });
 
 test.each(Object.keys(anomalies))('%s is found at a random place', (kind) =>

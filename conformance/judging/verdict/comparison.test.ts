@@ -3,7 +3,7 @@
  * failing and not tested.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { changed, linesOf } from '../../reports/baseline/changed-baseline.ts';
 import { baselineChanges } from '../../reports/baseline/comparison-text.ts';
@@ -238,7 +238,7 @@ function runOf(cases, bugs, circumstancesOf) {
   return results;
 }
 
-test('between runs with other selections, faults and failed preparations, only the fix is fixed and nothing is new', () => {
+test('between runs with other selections, faults and failed preparations, only the fix is fixed and nothing is new', async () => {
   const bug = fc
     .tuple(fc.constantFrom(...ids), fc.constantFrom('a', 'b'), fc.boolean())
     .map((parts) => parts.join(' '));
@@ -246,7 +246,7 @@ test('between runs with other selections, faults and failed preparations, only t
     .record({ plain: script, first: circumstances, second: circumstances })
     .map(({ plain, ...rest }) => ({ ...plain, ...rest }));
   let recognised = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(drawn, { minLength: 2, maxLength: 5 }),
       fc.array(bug, { minLength: 3, maxLength: 8 }),

@@ -27,7 +27,7 @@ export async function drawn<Value>(
   of: (fc: FastCheck) => Arbitrary<Value>,
 ): Promise<Value> {
   const fc = await import('fast-check');
-  return fc.sample(fc.noBias(of(fc)), { seed: random(2 ** 31), numRuns: 1 })[0]!;
+  return (await fc.sample(fc.noBias(of(fc)), { seed: random(2 ** 31), numRuns: 1 }))[0]!;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Generates messages from the schemas of spec/protocol, in the form of the runner's codec. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FieldVersions } from '../../../spec/protocol/generated/message-types.ts';
 import { defaultOf, type Field, type Message } from '../../wire/schema.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -33,7 +33,7 @@ type InVersion<Part, Table, Version> = Part extends readonly (infer Item)[]
  * @example
  * ```ts
  * import { messageArbitrary } from 'kafka-tck/properties';
- * fc.assert(fc.property(messageArbitrary('FetchRequest', 12), (request) => {
+ * await fc.assert(fc.property(messageArbitrary('FetchRequest', 12), (request) => {
  *   expect(myCodec.encodeFetch(12, request)).toEqual(encode('FetchRequest', 12, request));
  * }));
  * ```

@@ -1,5 +1,5 @@
 /** Generates records, and the batches in which a producer sends them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { buildBatch } from '../../wire/batch.ts';
 
 /**
@@ -43,7 +43,7 @@ const latestTimestampMs = 1_700_000_000_000n;
  * @example
  * ```ts
  * import { recordArbitrary } from 'kafka-tck/properties';
- * fc.assert(fc.property(recordArbitrary(), (record) => myPartitioner(record.key, 12) < 12));
+ * await fc.assert(fc.property(recordArbitrary(), (record) => myPartitioner(record.key, 12) < 12));
  * ```
  */
 export function recordArbitrary(): fc.Arbitrary<GeneratedRecord> {
@@ -67,7 +67,7 @@ export function recordArbitrary(): fc.Arbitrary<GeneratedRecord> {
  * @example
  * ```ts
  * import { batchArbitrary } from 'kafka-tck/properties';
- * fc.assert(
+ * await fc.assert(
  *   fc.property(batchArbitrary(), ({ bytes, records }) =>
  *     myCodec.readBatch(bytes).length === records.length),
  * );

@@ -25,7 +25,7 @@ export async function drawSteps(model: AnyModel, seed: number, withFaults: boole
     });
   const faults = withFaults ? (model.faults?.steps ?? {}) : {};
   const all = fc.tuple(...placed(model.steps, 0), ...placed(faults, places / 3));
-  const [drawn] = fc.sample(fc.noBias(all), { seed, numRuns: 1 });
+  const [drawn] = await fc.sample(fc.noBias(all), { seed, numRuns: 1 });
   return drawn!.toSorted(([a], [b]) => a - b).map(([, step]) => step);
 }
 

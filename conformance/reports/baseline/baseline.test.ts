@@ -3,7 +3,7 @@
  * Method  results made here. `KTCK_SEED` draws those of the properties.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { emptyBaseline } from '../../judging/baseline.ts';
 import { assess } from '../../judging/verdict/assessment.ts';
@@ -412,17 +412,17 @@ describe('with drawn results and rows', () => {
     }));
   const anyRow = fc.constantFrom(...ids, 'crash', 'undecided', 'unread').chain(rowOf);
 
-  test('an empty baseline gives the same exit code as none', () => {
+  test('an empty baseline gives the same exit code as none', async () => {
     const seen = new Set();
     const property = fc.property(run, (results) => {
       seen.add(exitCodeOf(undefined, ...results));
       expect(exitCodeOf(emptyBaseline, ...results)).toBe(exitCodeOf(undefined, ...results));
     });
-    fc.assert(property, { numRuns: 150 });
+    await fc.assert(property, { numRuns: 150 });
     expect(seen).toEqual(new Set([0, 1, 2]));
   });
 
-  test('a row for one requirement never changes the outcome for another', () => {
+  test('a row for one requirement never changes the outcome for another', async () => {
     const property = fc.property(
       run,
       fc.array(anyRow, { maxLength: 4 }),
@@ -440,6 +440,6 @@ describe('with drawn results and rows', () => {
         if (results.some(isOpen)) expect([1, 2]).toContain(exitCode);
       },
     );
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 });

@@ -5,7 +5,7 @@
  *           to an image, as a broker does it. The oracle keeps four plain objects and looks through them; it
  *           shares no code with the rooms.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
 import type { ResourceChange } from '../../core/config/change-config.ts';
@@ -58,7 +58,7 @@ function asked({ place, replace, key, remove, other }: AChange) {
   return { resource, mean };
 }
 
-test('CFG-007, CFG-009, CFG-017: random changes give the same configuration as a simple model', () => {
+test('CFG-007, CFG-009, CFG-017: random changes give the same configuration as a simple model', async () => {
   const file = parseBrokerConfig({ 'message.max.bytes': '9' });
   if (isConfigError(file)) throw new TypeError(file.message);
   const property = fc.property(fc.array(aChange, { maxLength: 12 }), (changes) => {
@@ -94,5 +94,5 @@ test('CFG-007, CFG-009, CFG-017: random changes give the same configuration as a
     const log = parseTopicConfig(Object.fromEntries(image.topicConfig('t')), broker);
     expect(log).toMatchObject({ maxMessageBytes: Number(expected[0]?.[0]) });
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -4,7 +4,7 @@
  * Method: the changes that a recorded cluster wrote into its metadata log, one row each; and random
  *         partitions.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch, partitionEpoch } from '../../core/base/ids.ts';
 import type { PartitionImage } from '../metadata/image.ts';
@@ -155,8 +155,8 @@ test('ELE-004: without eligible leaders the last replica stays in the ISR', () =
 
 const brokers = fc.subarray(all);
 
-test('a clean election only takes a fit replica that holds all acknowledged records', () => {
-  fc.assert(
+test('a clean election only takes a fit replica that holds all acknowledged records', async () => {
+  await fc.assert(
     fc.property(brokers, brokers, brokers, fc.boolean(), (isr, left, fit, keepsEligibleLeaders) => {
       const leader = isr[0] ?? -1;
       const wanted = { isr: isr.filter((id) => left.includes(id)) };

@@ -4,7 +4,7 @@
  *           what was committed. A frozen image does not change.
  * Method    random records are decided, committed, taken back and read by a slow reader, in any order.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { partitionRecord } from '../../testing/partition-record.ts';
 import type { MetadataImage } from './image.ts';
@@ -86,7 +86,7 @@ const replayed = (batches: readonly MetadataBatch[]): unknown => {
   return shown(loader.image);
 };
 
-test('an image ahead of another has every change, and the other only those that were committed', () => {
+test('an image ahead of another has every change, and the other only those that were committed', async () => {
   const property = fc.property(fc.array(aStep, { maxLength: 60 }), (steps) => {
     const committed: MetadataBatch[] = [];
     let undecided: MetadataBatch[] = [];
@@ -121,5 +121,5 @@ test('an image ahead of another has every change, and the other only those that 
       expect(shown(below.image)).toEqual(replayed(committed));
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });

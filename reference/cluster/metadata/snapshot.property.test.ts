@@ -3,7 +3,7 @@
  * Method    random records of every type that 3.9 and 4.3 keep in an image, framed as the metadata.version
  *           writes them.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { offset } from '../../core/base/ids.ts';
 import { aMessage } from '../../core/protocol/arbitraries.ts';
@@ -99,7 +99,7 @@ const levels = [4, 7, 14, 21, 30].map((featureLevel) => {
   return records.map(([cluster, kept]) => [level as MetadataRecord, ...cluster, ...kept].map(stored));
 });
 
-test('SNP-001: the records of an image make an equal image', () => {
+test('SNP-001: the records of an image make an equal image', async () => {
   const property = fc.property(fc.oneof(...levels), (records) => {
     const first = new MetadataLoader();
     first.apply({ baseOffset: 0, nextOffset: records.length, records });
@@ -111,5 +111,5 @@ test('SNP-001: the records of an image make an equal image', () => {
     });
     expect(second.image).toEqual(first.image);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });

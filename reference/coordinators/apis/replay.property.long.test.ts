@@ -5,7 +5,7 @@
  *         each restart the state before is compared with the state after it. `REPLAY_RUNS=3000 KTCK_SEED=7`
  *         runs for longer.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { batchesIn } from '../../core/records/batch-cursor.ts';
 import { baseOffset } from '../../core/records/batch-header.ts';
@@ -179,7 +179,7 @@ const step = fc.tuple(
 
 test('memory equals a replay of the log', {
   timeout: 3_600_000,
-}, () => {
+}, async () => {
   let compactedRuns = 0;
   const holds = (compacts, steps) => {
     const client = new CoordinatorClient(SETTINGS);
@@ -189,7 +189,7 @@ test('memory equals a replay of the log', {
     STEPS.restart(client);
     if (isCompacted(client)) compactedRuns += 1;
   };
-  fc.assert(fc.property(fc.boolean(), fc.array(step, { maxLength: 80, size: 'max' }), holds), {
+  await fc.assert(fc.property(fc.boolean(), fc.array(step, { maxLength: 80, size: 'max' }), holds), {
     numRuns,
   });
   expect(compactedRuns).toBeGreaterThan(0);

@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ASSIGNORS } from './assignors.ts';
 
@@ -39,16 +39,16 @@ function expectComplete(readers, topics, division) {
   }
 }
 
-test.each([...ASSIGNORS.keys()])('%s gives each partition to one reader of its topic', (name) => {
+test.each([...ASSIGNORS.keys()])('%s gives each partition to one reader of its topic', async (name) => {
   const drawn = fc.array(reader(some), { minLength: 1, maxLength: 8 });
   const run = (members, counts) => {
     const [readers, topics] = [readersOf(members), new Map(Object.entries(counts))];
     expectComplete(readers, topics, ASSIGNORS.get(name)(readers, topics));
   };
-  fc.assert(fc.property(drawn, topicsOf, run), { numRuns: 300, seed: 1 });
+  await fc.assert(fc.property(drawn, topicsOf, run), { numRuns: 300, seed: 1 });
 });
 
-test('uniform gives equally many partitions to members with the same topics, and moves as few as it can', () => {
+test('uniform gives equally many partitions to members with the same topics, and moves as few as it can', async () => {
   const uniform = ASSIGNORS.get('uniform');
   const drawn = fc.array(reader(same), { minLength: 1, maxLength: 8 });
   const run = (members, leaving, counts) => {
@@ -65,7 +65,7 @@ test('uniform gives equally many partitions to members with the same topics, and
       for (const [topicId, partitions] of target)
         for (const partition of partitions) expect(second.get(id).get(topicId)?.has(partition)).toBe(true);
   };
-  fc.assert(fc.property(drawn, fc.nat(7), topicsOf, run), { numRuns: 300, seed: 1 });
+  await fc.assert(fc.property(drawn, fc.nat(7), topicsOf, run), { numRuns: 300, seed: 1 });
 });
 
 test('range gives members with the same topics the same numbers, and the first ones one more', () => {

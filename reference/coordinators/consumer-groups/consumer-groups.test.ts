@@ -4,7 +4,7 @@
  * Method  the coordinator over a simulated disk; random members that join, leave, restart, fall silent or are
  *         slow to give up partitions.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { codec } from '../../core/protocol/codec.ts';
 import { RigMember } from '../../testing/group-member.ts';
@@ -145,8 +145,10 @@ const step = fc.record({
 });
 const SUBSCRIPTIONS = [['t'], ['t', 'u'], ['u'], []];
 
-test('no partition has two members at any time, and in the end each has one', { timeout: 60_000 }, () => {
-  fc.assert(fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), runSteps), {
+test('no partition has two members at any time, and in the end each has one', {
+  timeout: 60_000,
+}, async () => {
+  await fc.assert(fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), runSteps), {
     numRuns: 200,
     seed: 1,
   });

@@ -4,7 +4,7 @@
  * Method  the coordinator over a simulated disk; random members that join, sync, leave, restart or fall
  *         silent, in any order.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { codec } from '../../core/protocol/codec.ts';
@@ -38,7 +38,9 @@ const step = fc.record({
   ),
 });
 
-test('each request is answered once, and each transition of the table is taken', { timeout: 60_000 }, () => {
+test('each request is answered once, and each transition of the table is taken', {
+  timeout: 60_000,
+}, async () => {
   const taken = new Set();
   const move = Group.prototype.move;
   Group.prototype.move = function (event, now) {
@@ -46,7 +48,7 @@ test('each request is answered once, and each transition of the table is taken',
     move.call(this, event, now);
   };
   try {
-    fc.assert(fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), runSteps), {
+    await fc.assert(fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), runSteps), {
       numRuns: 150,
       seed: 1,
     });

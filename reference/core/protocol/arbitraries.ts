@@ -5,7 +5,7 @@
  * Shape   `aMessage(plan)` is a fast-check arbitrary. For tests only.
  * Units   as in codec.ts.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { int64 } from './int64.ts';
 import type { UnknownTag } from './reader.ts';
 import type { FieldPlan, Scalar, StructPlan, TypePlan } from './schema.ts';

@@ -3,7 +3,7 @@
  *           piece of it is malformed. What was decoded can be encoded.
  * Method:   random values of every message and every version; the schemas are the only list of what there is.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { messageNames } from '../../../spec/protocol/messages.ts';
 import { aMessage } from './arbitraries.ts';
@@ -13,7 +13,7 @@ import type { Struct } from './tags.ts';
 
 const HIGHEST_VERSION = 30;
 
-test('encodes and decodes every message in every version', () => {
+test('encodes and decodes every message in every version', async () => {
   let pairs = 0;
   for (const name of messageNames) {
     for (let version = 0; version < HIGHEST_VERSION; version++) {
@@ -31,7 +31,7 @@ test('encodes and decodes every message in every version', () => {
         const piece = bytes.subarray(0, cut % bytes.length);
         expect(() => message.decode(piece)).toThrow(MalformedMessage);
       });
-      fc.assert(property, { numRuns: 6 });
+      await fc.assert(property, { numRuns: 6 });
     }
   }
   expect(pairs).toBe(861);
@@ -52,7 +52,7 @@ function marked(value: unknown, type: TypePlan, mark: string): unknown {
   );
 }
 
-test('encodes whatever it has decoded, also from damaged bytes', () => {
+test('encodes whatever it has decoded, also from damaged bytes', async () => {
   const counts = { accepted: 0, refused: 0 };
   const check = (message: MessageCodec<unknown>, bytes: Uint8Array): void => {
     let value: never;
@@ -83,7 +83,7 @@ test('encodes whatever it has decoded, also from damaged bytes', () => {
           if (at >= 0) check(message, long.fill(0xff, at, at + mark.length));
         }
       });
-      fc.assert(property, { numRuns: 1 });
+      await fc.assert(property, { numRuns: 1 });
     }
   }
   expect(Math.min(counts.accepted, counts.refused)).toBeGreaterThan(300);

@@ -3,7 +3,7 @@
  * random starts, cancels and steps of the clock, with deadlines from the next millisecond to far beyond the
  * third level; the model is a plain array that is searched from end to end.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { monotonicMs } from '../base/ids.ts';
 import { type TimerEntry, TimingWheel } from './timing-wheel.ts';
@@ -17,7 +17,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('jump' as const) }),
 );
 
-test('expires timers in the same order as a simple list', () => {
+test('expires timers in the same order as a simple list', async () => {
   const property = fc.property(fc.nat(100_000), fc.array(step, { maxLength: 120 }), (startMs, steps) => {
     let now = startMs;
     const wheel = new TimingWheel<number>(monotonicMs(now));
@@ -58,5 +58,5 @@ test('expires timers in the same order as a simple list', () => {
     { kind: 'start' as const, delay: -1 },
     { kind: 'advance' as const, ms: 0 },
   ];
-  fc.assert(property, { numRuns: 500, examples: [[0, overdue]] });
+  await fc.assert(property, { numRuns: 500, examples: [[0, overdue]] });
 });

@@ -3,7 +3,7 @@
  *           change what they say and nothing else.
  * Method:   random records, some with timestamps and ids at the ends of 64 bits.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeCompression } from '../../hosts/node/ports/compression.ts';
 import { nodeDigest } from '../../hosts/node/ports/digest.ts';
@@ -45,7 +45,7 @@ const aDraft: fc.Arbitrary<BatchDraft> = fc.record({
   baseSequence: fc.integer({ min: -1 }),
 });
 
-test('reads the batches that it builds', () => {
+test('reads the batches that it builds', async () => {
   const property = fc.property(aDraft, (draft) => {
     const batch = buildBatch(draft, ports);
     expect(header.sizeInBytes(batch, 0)).toBe(batch.length);
@@ -66,10 +66,10 @@ test('reads the batches that it builds', () => {
       })),
     );
   });
-  fc.assert(property, { numRuns: 400 });
+  await fc.assert(property, { numRuns: 400 });
 });
 
-test('changes offsets, epoch and timestamps of a batch with a valid CRC', () => {
+test('changes offsets, epoch and timestamps of a batch with a valid CRC', async () => {
   const property = fc.property(aDraft, anInt64, fc.boolean(), (draft, maxTimestamp, logAppendTime) => {
     const batch = buildBatch(draft, ports);
     const before = batch.slice();
@@ -83,7 +83,7 @@ test('changes offsets, epoch and timestamps of a batch with a valid CRC', () => 
     expect(header.isLogAppendTime(batch, 0)).toBe(logAppendTime);
     expect(isIntact(batch, 0, batch.length, ports.digest)).toBe(true);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('a transaction marker', () => {

@@ -3,7 +3,7 @@
  *         before a login end a node, stay in it, or get a request served. @requirement AUN-039
  * Method  the simulator. The test uses a PLAINTEXT listener beside the secured one.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { codec } from '../../core/protocol/codec.ts';
@@ -115,14 +115,14 @@ const frame = fc.oneof(
   fc.uint8Array({ minLength: 1, maxLength: 6 }),
 );
 
-test('malformed logins are never served, and leave no connection behind', () => {
+test('malformed logins are never served, and leave no connection behind', async () => {
   const cluster = startSimulated(
     { brokers: 1 },
     { seed: 1, config: { ...settings('PLAIN'), 'connections.max.idle.ms': '500' } },
   );
   addScramUser(cluster);
   const mechanisms = fc.constantFrom('PLAIN', 'SCRAM-SHA-256', 'OAUTHBEARER');
-  fc.assert(
+  await fc.assert(
     fc.property(
       mechanisms,
       fc.constantFrom(0, 1),

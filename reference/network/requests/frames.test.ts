@@ -2,7 +2,7 @@
  * Goal: however the network cuts a stream, the same frames come out; a refused size costs nothing. Method:
  * one stream cut at every byte boundary, random cuts against a plain parser, and the limits themselves.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FramePool, FrameReader } from './frames.ts';
 
@@ -55,7 +55,7 @@ test('reads two frames split at every byte', () => {
   expect(frames([...stream].map((byte) => Uint8Array.of(byte)))).toEqual(payloads);
 });
 
-test('reads random frames with random splits', () => {
+test('reads random frames with random splits', async () => {
   const sizes = fc.array(
     fc.oneof(
       fc.nat(40),
@@ -78,7 +78,7 @@ test('reads random frames with random splits', () => {
       for (const [i, bytes] of found.entries()) expect(Buffer.compare(bytes, payloads[i]!)).toBe(0);
     },
   );
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 test.each([0x80000000, 0xffffffff, 0x7fffffff, 0x47455420, MAX_BYTES + 1])(

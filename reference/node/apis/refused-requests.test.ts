@@ -5,7 +5,7 @@
  *         simulator that is otherwise idle.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
@@ -99,7 +99,7 @@ test.each([
 ])(
   `in %s mode no request of a user without permissions changes a file, seed ${seed}`,
   { timeout: 120_000 },
-  (_, size) => {
+  async (_, size) => {
     const small = { 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' };
     const config = { ...SETTINGS_WITH_INTRUDER, ...small, 'allow.everyone.if.no.acl.found': 'false' };
     const cluster = startSimulated(size, { seed, config });
@@ -119,7 +119,7 @@ test.each([
     for (const { apiKey, minVersion, maxVersion } of ask(cluster, 1, 'ApiVersions', 0, {})!.apiKeys) {
       const name = nameOfKey.get(apiKey)!;
       for (let version = minVersion; version <= maxVersion; version++) {
-        const bodies = fc.sample(aMessage(planMessage(`${name}Request`, version)!), {
+        const bodies = await fc.sample(aMessage(planMessage(`${name}Request`, version)!), {
           seed: seed + version,
           numRuns: version === maxVersion ? 5 : 1,
         });

@@ -5,7 +5,7 @@
  *         and one
  * without a session asks for all partitions.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Messages } from '../../core/protocol/codec.ts';
 import { batchesIn } from '../../core/records/batch-cursor.ts';
@@ -123,10 +123,10 @@ class Client {
   }
 }
 
-test.each([7, 12, 13, 17])('Fetch version %i reads the same with a session as without', (version) => {
+test.each([7, 12, 13, 17])('Fetch version %i reads the same with a session as without', async (version) => {
   const property = fc.property(fc.array(command, { maxLength: 25 }), (commands) => {
     const client = new Client(version);
     for (const one of commands) client.play(one);
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

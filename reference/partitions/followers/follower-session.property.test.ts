@@ -3,7 +3,7 @@
  * Method: random commands on two replicas with the real handler and fetcher; then some undisturbed Fetches,
  *         and both are compared.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
@@ -148,13 +148,13 @@ class Replicas {
 
 test.each([0, 1000])(
   'with up to %i fetch sessions a follower ends with the log of its leader',
-  (sessions) => {
+  async (sessions) => {
     const property = fc.property(fc.array(command, { maxLength: 30 }), (commands) => {
       const replicas = new Replicas(sessions);
       for (const one of commands) replicas.perform(one);
       const [leader, follower] = replicas.logs;
       expect(follower).toEqual(leader);
     });
-    fc.assert(property, { numRuns: 100 });
+    await fc.assert(property, { numRuns: 100 });
   },
 );

@@ -2,7 +2,7 @@
  * Goal:   the index decides as a search through all ACLs would, and its work does not grow with their number.
  * Method: a property against that search, over few names so that patterns overlap.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { THIS_NODE, userPrincipal } from '../../core/base/principal.ts';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
@@ -55,7 +55,7 @@ function isAllowed(acls: readonly Acl[], operation: number, name: string, withou
 /** One name for each way in which the patterns can apply. */
 const names = ['a', 'ab', 'abc', 'b', '*', 'c'].flatMap((name) => [name, `${name}x`]);
 
-test('decides as a search through all ACLs, after any additions and removals', () => {
+test('decides as a search through all ACLs, after any additions and removals', async () => {
   const changes = fc.array(fc.tuple(anAcl, fc.option(fc.nat(), { freq: 2 })), { maxLength: 25, size: 'max' });
   const property = fc.property(changes, fc.boolean(), (steps, withoutAcls) => {
     const [index, stored] = [new AclIndex(), new Map<string, Acl>()];
@@ -79,7 +79,7 @@ test('decides as a search through all ACLs, after any additions and removals', (
       if (operation === 'Write') expect(access.allowsAny(operation, 'Topic')).toBe(expected.includes(true));
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 const read = {
@@ -145,7 +145,7 @@ test('the filters of one request match a limited number of ACLs', () => {
   ]);
 });
 
-test('a filter deletes what a search through all ACLs finds', () => {
+test('a filter deletes what a search through all ACLs finds', async () => {
   const aFilter = fc
     .tuple(anAcl, fc.subarray(Object.entries(EVERY_ACL)), fc.constantFrom({}, { patternType: 2 }))
     .map(([acl, open, pattern]) => ({ ...acl, ...Object.fromEntries(open), ...pattern }));
@@ -159,7 +159,7 @@ test('a filter deletes what a search through all ACLs finds', () => {
         .sort(),
     );
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('filters that are compared with too many ACLs are refused', () => {

@@ -1,5 +1,5 @@
 /** Goal: what cases cannot wait for or cannot see: long runs, many clients, and limits of listeners. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { userPrincipal } from '../../core/base/principal.ts';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
@@ -25,7 +25,7 @@ function tableOf(...quotas) {
   return () => table;
 }
 
-test('a producer that waits for its throttle times gets its quota in the long run', () => {
+test('a producer that waits for its throttle times gets its quota in the long run', async () => {
   const property = fc.property(fc.integer({ min: 1_000, max: 20_000 }), (requestBytes) => {
     const quotas = new ClientQuotas(tableOf([{ user: 'ann' }, 'producer_byte_rate', 10_000]), defaults);
     let sent = 0;
@@ -34,7 +34,7 @@ test('a producer that waits for its throttle times gets its quota in the long ru
     expect(sent / 300).toBeGreaterThan(8_000);
     expect(sent / 300).toBeLessThan(12_000);
   });
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });
 
 test('fetches that are throttled use nothing of the quota', () => {

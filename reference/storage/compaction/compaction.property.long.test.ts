@@ -8,7 +8,7 @@
  *           then the disk fails at its n-th call, which ends the life of the process in the middle of
  *           whatever it does.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch } from '../../core/base/ids.ts';
 import {
@@ -322,7 +322,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('wait' as const) }) },
 );
 
-test('cleaning keeps all required records through crashes, appends and transactions', () => {
+test('cleaning keeps all required records through crashes, appends and transactions', async () => {
   const property = fc.property(
     fc.array(command, { minLength: 5, maxLength: 40 }),
     fc.integer(),
@@ -339,5 +339,5 @@ test('cleaning keeps all required records through crashes, appends and transacti
       world.checkLookups();
     },
   );
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
 }, 60_000);

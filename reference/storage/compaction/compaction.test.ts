@@ -4,7 +4,7 @@
  * Method  transcripts; the emptied batch against the golden bytes of Apache Kafka.
  */
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { offset } from '../../core/base/ids.ts';
 import { writeInt32 } from '../../core/protocol/int64.ts';
@@ -37,7 +37,7 @@ import { md5 } from './md5.ts';
 import { OffsetMap } from './offset-map.ts';
 import { emptiedBatch } from './rewrite-batch.ts';
 
-test('computes the MD5 digest for any length and alignment', () => {
+test('computes the MD5 digest for any length and alignment', async () => {
   const words = new Int32Array(4);
   const property = fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(9), (bytes, before) => {
     const moved = new Uint8Array(bytes.length + before);
@@ -45,11 +45,11 @@ test('computes the MD5 digest for any length and alignment', () => {
     md5(moved, before, bytes.length, words);
     expect(Buffer.from(words.buffer).toString('hex')).toBe(createHash('md5').update(bytes).digest('hex'));
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 describe('the offset map', () => {
-  test('property: stores the last offset of each key like a plain map', () => {
+  test('property: stores the last offset of each key like a plain map', async () => {
     const entry = fc.tuple(fc.integer({ min: 0, max: 60 }), fc.integer({ min: 0, max: 2 ** 45 }));
     const property = fc.property(fc.array(entry, { maxLength: 200 }), (entries) => {
       const map = new OffsetMap(100 * 24, 0.9);
@@ -63,7 +63,7 @@ describe('the offset map', () => {
       }
       expect(map.size).toBe(model.size);
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
   test('CMP-013: is full at the load factor', () => {

@@ -6,7 +6,7 @@
  *           of those that must survive. A killed process loses nothing; a power cut may lose any unflushed
  *           tail, and torn sectors with it.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { offset } from '../../core/base/ids.ts';
 import { lastOffset, maxTimestamp } from '../../core/records/batch-header.ts';
@@ -180,7 +180,7 @@ const commands = fc.array(fc.oneof({ weight: 4, arbitrary: append }, { weight: 1
   maxLength: 50,
 });
 
-test('a log survives crashes and damage', () => {
+test('a log survives crashes and damage', async () => {
   const property = fc.property(fc.integer({ min: 0, max: 1 << 30 }), commands, (seed, list) => {
     const world = new World(seed);
     for (const command of list) {
@@ -190,7 +190,7 @@ test('a log survives crashes and damage', () => {
     world.obey({ do: 'crash' });
     world.check();
   });
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 /** Found by the property: names made by a process that was killed were taken for durable by the next one. */

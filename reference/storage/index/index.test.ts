@@ -2,7 +2,7 @@
  * Goal    lookups, truncation and files of both indexes are Kafka's (IDX-006, LOG-007).
  * Method  transcripts on the simulated disk, then a property against an array that is searched from its end.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { offset } from '../../core/base/ids.ts';
 import { SimDisk } from '../../hosts/sim/sim-disk.ts';
@@ -112,7 +112,7 @@ describe('time index', () => {
   });
 });
 
-test('property: a lookup finds the same entry as a linear search', () => {
+test('property: a lookup finds the same entry as a linear search', async () => {
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 99 })), {
     maxLength: 40,
   });
@@ -130,5 +130,5 @@ test('property: a lookup finds the same entry as a linear search', () => {
     expect(index.lookup(offset(100 + at))).toEqual(expected);
     expect(index.lookupPosition(offset(100 + at))).toBe(expected.position);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -3,7 +3,7 @@
  * Method  transcripts of the finer rules, then a property against a simple model that deletes one segment at
  *         a time and asks again whether it was allowed to.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { expiredSegments, type RetentionLimits, type RetentionView } from './retention.ts';
 
@@ -75,7 +75,7 @@ function oneByOne(log: RetentionView, limits: RetentionLimits, nowMs: number): n
   return log.segments.length - left.length;
 }
 
-test('property: deletes the same segments at once as one by one', () => {
+test('property: deletes the same segments at once as one by one', async () => {
   const segment = fc.record({ span: fc.nat(5), sizeBytes: fc.nat(4), largestTimestampMs: fc.nat(9) });
   const property = fc.property(
     fc.array(segment, { minLength: 1, maxLength: 6 }),
@@ -102,5 +102,5 @@ test('property: deletes the same segments at once as one by one', () => {
       expect(expiredSegments(log, limits, 9)).toBe(oneByOne(log, limits, 9));
     },
   );
-  fc.assert(property, { numRuns: 5_000 });
+  await fc.assert(property, { numRuns: 5_000 });
 });

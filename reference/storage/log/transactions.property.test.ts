@@ -5,7 +5,7 @@
  * Method    random stories on the simulated disk with stops of every kind; the model reads the whole log from
  *           its first batch each time and keeps nothing.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
 import {
@@ -226,9 +226,9 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   },
 );
 
-test('transactions match a simple scan of all batches', () => {
+test('transactions match a simple scan of all batches', async () => {
   const stories = fc.tuple(fc.integer(), fc.array(command, { minLength: 1, maxLength: 80 }));
-  fc.assert(
+  await fc.assert(
     fc.property(stories, ([seed, commands]) => {
       const world = new World(seed);
       for (const one of commands) {

@@ -5,7 +5,7 @@
  * Method    random batches, transactions and leaders in one log. It is truncated at a random offset; a second
  *           log gets only the batches before that offset, as a follower.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch, offset } from '../../core/base/ids.ts';
 import { lastOffset } from '../../core/records/batch-header.ts';
@@ -90,7 +90,7 @@ function readAt(log: PartitionLog, from: number, limits: Parameters<PartitionLog
   return read;
 }
 
-test('a truncated log is the log that never had the rest', () => {
+test('a truncated log is the log that never had the rest', async () => {
   const property = fc.property(steps, fc.nat(), fc.boolean(), (list, where, restarts) => {
     const disk = newDisk();
     let manager = startManager(disk, { config });
@@ -131,5 +131,5 @@ test('a truncated log is the log that never had the rest', () => {
     expect(put(log, next.slice(), epoch + 1)).toEqual(put(other, next.slice(), epoch + 1));
     expect(seen(log)).toEqual(seen(other));
   });
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
 });

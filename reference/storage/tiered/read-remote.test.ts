@@ -4,7 +4,7 @@
  * Method: a real log is copied to objects in a map, and loses its local segments. Then every object is
  *         damaged in turn.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { leaderEpoch, monotonicMs, offset } from '../../core/base/ids.ts';
 import { parseTopicConfig } from '../../core/config/topic-config.ts';
@@ -130,7 +130,7 @@ const anyStep = fc.oneof(
   { weight: 5, arbitrary: fc.tuple(fc.nat(2), fc.constantFrom('writes', 'writes', 'commits', 'aborts')) },
 );
 
-test('records, aborted transactions and lookups by time are those of the local log', () => {
+test('records, aborted transactions and lookups by time are those of the local log', async () => {
   const history = fc.array(anyStep, { minLength: 15, maxLength: 45, size: 'max' });
   const property = fc.property(history, fc.nat(500), fc.boolean(), (steps, maxBytes, hasSnapshots) => {
     const rig = tieredLog(steps as Step[]);
@@ -148,7 +148,7 @@ test('records, aborted transactions and lookups by time are those of the local l
       expect(found).toEqual(rig.local.offsetForTimestamp(target));
     }
   });
-  fc.assert(property, { numRuns: 25 });
+  await fc.assert(property, { numRuns: 25 });
 });
 
 /**

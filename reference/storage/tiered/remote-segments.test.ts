@@ -3,7 +3,7 @@
  * Method: examples for lineages; random events against a list; a count of the segments that a lookup looks
  *         at.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch, offset } from '../../core/base/ids.ts';
 import { epochsOf, newSegment, SOME_PARTITION } from '../../testing/remote-segment.ts';
@@ -72,7 +72,7 @@ test('a deleted segment leaves a gap, and its highest offset', () => {
   expect([...segments.unfinished()].map(({ state }) => state)).toEqual(['delete-started']);
 });
 
-test('events in any order give the finished segments of a plain list', () => {
+test('events in any order give the finished segments of a plain list', async () => {
   const shape = fc.tuple(fc.nat(30), fc.integer({ min: 1, max: 12 }), fc.nat(20));
   const event = fc.tuple(fc.nat(11), fc.constantFrom(0, 0, 1, 1, 1, 2, 3));
   const states = ['copy-started', 'copy-finished', 'delete-started', 'delete-finished'] as const;
@@ -96,7 +96,7 @@ test('events in any order give the finished segments of a plain list', () => {
     expect(found).toEqual(found.toSorted((one, other) => one.startOffset - other.startOffset));
     expect(segments.count).toBe(reached.filter((state) => state !== 3).length);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a lookup among ten times as many segments looks at fewer than twice as many', () => {

@@ -4,7 +4,7 @@
  * Method:   random sets in every format and codec through validation and back; random batches in a region
  *           that is cut anywhere, against a simple model that converts everything at once.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch, offset } from '../../core/base/ids.ts';
 import type { DiskFile } from '../../core/ports/disk.ts';
@@ -38,8 +38,8 @@ function seenIn(set: Uint8Array): OldRecord[] {
 
 const shown = ({ offset: at, timestamp, key, value }: OldRecord) => ({ at, timestamp, key, value });
 
-test('conversion to format 2 and back keeps all fields of the old format', () => {
-  fc.assert(
+test('conversion to format 2 and back keeps all fields of the old format', async () => {
+  await fc.assert(
     fc.property(
       aFormat,
       aFormat,
@@ -97,7 +97,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
   return new Uint8Array(Buffer.concat(parts));
 }
 
-test('a converted region has the same bytes in every read size, and nothing readable after it', () => {
+test('a converted region has the same bytes in every read size, and nothing readable after it', async () => {
   const aBatch = fc.tuple(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 0, max: 90 }), aCodec);
   const property = fc.property(
     fc.array(aBatch, { minLength: 1, maxLength: 6 }),
@@ -139,7 +139,7 @@ test('a converted region has the same bytes in every read size, and nothing read
       expect(released).toBe(1);
     },
   );
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 /** Everything converted at once, and the length that is promised. */

@@ -4,7 +4,7 @@
  * Method:   the same random requests of two clients, in memory and over the network of the simulator. Times
  *           are left out.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeCompression } from '../../hosts/node/ports/compression.ts';
 import { nodeDigest } from '../../hosts/node/ports/digest.ts';
@@ -103,9 +103,9 @@ function play({ clients, work }, steps) {
   });
 }
 
-test('clients in memory hear the same as clients of a server', () => {
+test('clients in memory hear the same as clients of a server', async () => {
   const property = fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
     expect(play(inMemory(), steps)).toEqual(play(overTheNetwork(), steps));
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

@@ -5,7 +5,7 @@
  * Method:   valid requests with changed, missing and repeated bytes, in pieces of any size. In the second
  *           test the power of the simulated server fails at a random moment.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeCompression } from '../../hosts/node/ports/compression.ts';
 import { nodeDigest } from '../../hosts/node/ports/digest.ts';
@@ -46,7 +46,7 @@ function damaged(bytes, { kind, at, length, value }) {
   return changed;
 }
 
-test('damaged requests harm nobody but their sender', () => {
+test('damaged requests harm nobody but their sender', async () => {
   const { server, sent } = zooKeeperRig();
   let lastId = 0;
   let now = momentOf(0);
@@ -75,12 +75,12 @@ test('damaged requests harm nobody but their sender', () => {
       sent.clear();
     },
   );
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 const SERVER = 2;
 
-test('a power failure loses nothing that was answered', () => {
+test('a power failure loses nothing that was answered', async () => {
   const property = fc.property(fc.nat(1_000_000), fc.integer({ min: 20, max: 120 }), (seed, crashMs) => {
     const clients = [];
     const cluster = new SimCluster({
@@ -119,5 +119,5 @@ test('a power failure loses nothing that was answered', () => {
     ]);
     expect(new Set(answered).size).toBe(answered.length);
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

@@ -5,7 +5,7 @@
  * Method:   random writes, multis and closed sessions on few paths. The model copies all of its state before
  *           each step.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isZkFailure } from '../api/zookeeper.ts';
 import { nameOf, parentOf } from './paths.ts';
@@ -102,7 +102,7 @@ const listed = (database) =>
     }))
     .sort((a, b) => (a.path < b.path ? -1 : 1));
 
-test('writes, multis and sessions agree with a simple model, also after a restart', () => {
+test('writes, multis and sessions agree with a simple model, also after a restart', async () => {
   const property = fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), (steps, drawn) => {
     const transactions = [];
     const database = new ZkDatabase((transaction) => transactions.push(transaction));
@@ -165,5 +165,5 @@ test('writes, multis and sessions agree with a simple model, also after a restar
     expect([...copy.sessions.keys()]).toEqual([...database.sessions.keys()]);
     expect(copy.lastZxid).toBe(database.lastZxid);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });

@@ -3,7 +3,7 @@
  *         versions, and never throws.
  * Method: texts that Apache Kafka 3.9.2 wrote; older versions; and drawn damage.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { wallMs } from '../../core/base/ids.ts';
 import { uuidFromBase64 } from '../../core/protocol/uuid.ts';
@@ -172,7 +172,7 @@ test.each(Object.entries(DECODERS))('%s answers undefined for malformed data', (
   expect(decode(Uint8Array.of(0xff, 0xfe))).toBeUndefined();
 });
 
-test('no data makes a decoder throw', () => {
+test('no data makes a decoder throw', async () => {
   const fields = [
     'version',
     'partitions',
@@ -191,7 +191,7 @@ test('no data makes a decoder throw', () => {
     fc.constant({ a: [null] }),
   );
   const record = fc.dictionary(fc.constantFrom(...fields), value);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.values(DECODERS)), record, (decode, json) => {
       decode(bytes(JSON.stringify(json)));
     }),

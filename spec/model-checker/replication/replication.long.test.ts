@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { replicationLayout } from './layout.ts';
 import { checkReplication, smallBounds } from './model.ts';
@@ -68,9 +68,9 @@ const reachable = fc.array(fc.nat(), { maxLength: 30 }).map((choices) => {
 });
 
 describe('the layout of a state', () => {
-  it('gives back the state that was packed', () => {
+  it('gives back the state that was packed', async () => {
     const { words, pack, unpack } = replicationLayout(smallBounds, false);
-    fc.assert(
+    await fc.assert(
       fc.property(reachable, (state) => {
         const packed = new Uint32Array(words);
         pack(state, packed);
@@ -79,9 +79,9 @@ describe('the layout of a state', () => {
     );
   });
 
-  it('is the same for states that differ in the names of replicas', () => {
+  it('is the same for states that differ in the names of replicas', async () => {
     const { words, pack } = replicationLayout(smallBounds);
-    fc.assert(
+    await fc.assert(
       fc.property(reachable, fc.constantFrom([1, 0, 2], [1, 2, 0], [2, 1, 0]), (state, names) => {
         const [one, other] = [new Uint32Array(words), new Uint32Array(words)];
         pack(state, one);

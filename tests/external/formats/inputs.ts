@@ -7,7 +7,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SubjectUnavailable } from '../../../conformance/driver/subject/subject.ts';
 
 export type Input = readonly [
@@ -35,12 +35,12 @@ export function run(folder: string, tool: string, args: readonly string[]): void
   }
 }
 
-const texts = (pieces: readonly string[], maxLength: number, numRuns: number): string[] =>
-  fc
-    .sample(fc.array(fc.constantFrom(...pieces), { maxLength, size: 'max' }), { seed: SEED, numRuns })
-    .map((all) => all.join(''));
+async function texts(pieces: readonly string[], maxLength: number, numRuns: number): Promise<string[]> {
+  const lists = fc.array(fc.constantFrom(...pieces), { maxLength, size: 'max' });
+  return (await fc.sample(lists, { seed: SEED, numRuns })).map((all) => all.join(''));
+}
 
-export function propertiesInputs(folder: string): Input[] {
+export async function propertiesInputs(folder: string): Promise<Input[]> {
   const pieces = [
     ...'abü=:#! \t\f\n\n\r\\\\',
     '\r\n',
@@ -51,7 +51,7 @@ export function propertiesInputs(folder: string): Input[] {
     '\\u12',
     '\u0085',
   ];
-  return texts(pieces, 14, 2000).map((text) => ['properties', written(folder, `${text}\nlast=1`)]);
+  return (await texts(pieces, 14, 2000)).map((text) => ['properties', written(folder, `${text}\nlast=1`)]);
 }
 
 export function variableInputs(folder: string): Input[] {
@@ -76,7 +76,7 @@ export function variableInputs(folder: string): Input[] {
   ]);
 }
 
-export function jaasInputs(): Input[] {
+export async function jaasInputs(): Promise<Input[]> {
   const options = [
     ' a=b',
     ' a = "c"',
@@ -90,8 +90,8 @@ export function jaasInputs(): Input[] {
   ];
   const quoted = [...'a7 ;=/*ü', '\\\\', '\\"', "\\'", '\\n', '\\a', '\\v', '\\q', '\\0', '\\47', '\\101'];
   return [
-    ...texts(options, 4, 300).map((text) => `a.B required${text};`),
-    ...texts(quoted, 6, 300).map((text) => `a.B Optional a="${text}" ; // end`),
+    ...(await texts(options, 4, 300)).map((text) => `a.B required${text};`),
+    ...(await texts(quoted, 6, 300)).map((text) => `a.B Optional a="${text}" ; // end`),
     ...[
       'a.B required',
       'a.B needed;',

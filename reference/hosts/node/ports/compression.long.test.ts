@@ -3,7 +3,7 @@
  *         damage is `DecompressionFailed`, and an output over the limit is refused before it is made.
  * Method: properties with random and repetitive content, frames made by hand, bombs, and seeded mutations.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type CompressionCodec, DecompressionFailed } from '../../../core/ports/codecs.ts';
 import { nodeCompression } from './compression.ts';
@@ -20,12 +20,12 @@ const content = fc.oneof(
     .map(([piece, times]) => new Uint8Array(Buffer.concat(Array.from({ length: times }, () => piece)))),
 );
 
-test.each(codecs)('%s gives back what it took', (codec) => {
+test.each(codecs)('%s gives back what it took', async (codec) => {
   const property = fc.property(content, (bytes) => {
     const packed = compression.compress(codec, bytes);
     expect(hex(compression.decompress(codec, packed, bytes.length))).toBe(hex(bytes));
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test.each(codecs)('%s never makes more than the limit', (codec) => {
@@ -38,15 +38,15 @@ test.each(codecs)('%s never makes more than the limit', (codec) => {
 /** The system's library makes a new context for every call, so those two get fewer rounds. */
 const rounds = { gzip: 250, zstd: 250, snappy: 2_000, lz4: 2_000 };
 
-test.each(codecs)('%s survives any damage', (codec) => {
+test.each(codecs)('%s survives any damage', async (codec) => {
   const good = compression.compress(codec, new TextEncoder().encode('damage me, please. '.repeat(40)));
   const property = fc.property(fc.nat(good.length - 1), fc.integer({ min: 0, max: 255 }), (at, byte) => {
     const damaged = good.slice();
     damaged[at] = byte;
     for (const bytes of [damaged, damaged.subarray(0, at)]) unpackOrRefuse(codec, bytes);
   });
-  fc.assert(property, { numRuns: rounds[codec] });
-  fc.assert(
+  await fc.assert(property, { numRuns: rounds[codec] });
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => unpackOrRefuse(codec, bytes)),
     { numRuns: rounds[codec] },
   );

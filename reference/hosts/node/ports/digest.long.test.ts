@@ -4,7 +4,7 @@
  *         alignment and length.
  */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32 } from '../../../core/records/crc32.ts';
 import { nativeCrc32c, nodeDigest } from './digest.ts';
@@ -40,7 +40,7 @@ function bitByBit(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-test('agrees with the definition and with native code for every alignment and length', () => {
+test('agrees with the definition and with native code for every alignment and length', async () => {
   const digest = nodeDigest();
   const property = fc.property(fc.uint8Array({ maxLength: 700, size: 'max' }), fc.nat(7), (content, skip) => {
     const bytes = new Uint8Array(content.length + 8).fill(0xaa);
@@ -51,5 +51,5 @@ test('agrees with the definition and with native code for every alignment and le
     expect(digest.crc32c(view)).toBe(expected);
     expect(nativeCrc32c(view)).toBe(expected);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
