@@ -1,10 +1,8 @@
 /**
- * Retention, compaction and tiering run in the background of a broker. A case that waits for them gets broker
- * settings that make them frequent, or waits as long as the subject states.
- *
- * Units   milliseconds of the subject's clock.
+ * Retention, compaction and tiering run in the background of a broker, by default only every few minutes. A
+ * case that waits for such work gets broker settings that make it frequent. If the subject takes no settings,
+ * the case waits as long as the subject file states. Times are milliseconds of the subject's clock.
  */
-
 import type { BackgroundWork, CaseOutline } from '../case.ts';
 import { remoteTierSetting, type Subject, type Waits } from '../driver/subject/subject.ts';
 import { thresholds } from '../driver/thresholds.ts';
@@ -16,7 +14,9 @@ type Offers = Pick<Subject, 'capabilities' | 'waits' | 'excessiveWaits' | 'confi
 // A broker that does not know the second setting keeps its own initial delay.
 const frequentRetention = { 'log.retention.check.interval.ms': '200', 'log.initial.task.delay.ms': '200' };
 
-/** The first setting of each kind is its interval. */
+/**
+ * For each kind of work, its key under `waits`, and the settings that make it frequent, the interval first.
+ */
 const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; readonly config: Config }>> = {
   retention: { wait: 'retentionMs', config: frequentRetention },
   compaction: { wait: 'compactionMs', config: { 'log.cleaner.backoff.ms': '100' } },
@@ -31,13 +31,13 @@ export const acceptsSetting = (subject: Offers, name: string): boolean =>
 
 const needsTier = ({ needs = [] }: CaseOutline): boolean => needs.includes('remote');
 
-/** The work that the case waits for. */
+/** Returns the work that the case waits for. */
 export const workOf = (definition: CaseOutline): readonly BackgroundWork[] => [
   ...(definition.waitsFor ?? []),
   ...(needsTier(definition) ? (['tiering'] as const) : []),
 ];
 
-/** The broker settings that the case itself needs on this subject. */
+/** Returns the broker settings that the case itself needs on this subject. */
 export function configOf(definition: CaseOutline, subject: Offers): Config {
   const { config = {}, optionalConfig = {} } = definition;
   const quicker = workWithoutStatedWait(definition, subject).flatMap((work) =>
@@ -99,7 +99,7 @@ const isUnseen = (work: BackgroundWork, { remoteTier }: Offers): boolean =>
 const workWithoutStatedWait = (definition: CaseOutline, { waits = {} }: Offers): BackgroundWork[] =>
   workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);
 
-/** By how much the stated times extend the time limit of the case. */
+/** Returns by how much the subject's stated waits extend the time limit of the case. */
 function waitingMsOf(definition: CaseOutline, { waits = {} }: Offers): number {
   const { destructive = false, nodes = 1 } = definition;
   const failoversMs =
@@ -114,7 +114,9 @@ function waitingMsOf(definition: CaseOutline, { waits = {} }: Offers): number {
 export const timeLimitOf = (definition: CaseOutline, subject: Offers, timeoutScale: number): number =>
   (thresholds.caseMs + waitingMsOf(definition, subject)) * Math.max(1, timeoutScale);
 
-/** The longest time that the subject needs for a failover, or for the work that the case waits for. */
+/**
+ * Returns the longest time that the subject needs for a failover, or for the work that the case waits for.
+ */
 export const usualWaitMsOf = (definition: CaseOutline, { waits = {} }: Offers): number =>
   Math.max(
     waits.failoverMs ?? thresholds.failoverMs,

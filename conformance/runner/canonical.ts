@@ -1,12 +1,11 @@
 /**
- * JSON as the reports write it: keys sorted, LF, int64 as decimal strings, bytes as base64. The same value
- * gives the same bytes.
+ * Writes JSON so that the same value always gives the same bytes, which reports need for their digests and
+ * diffs. Keys are sorted, an int64 is a decimal string, and bytes are base64.
  */
-
-/** One line of canonical JSON, without the line feed. */
+/** Returns one line of canonical JSON, without the line feed. */
 export const canonical = (value: unknown): string => JSON.stringify(sorted(value));
 
-/** Canonical JSON that is indented by two spaces, with a final line feed. */
+/** Returns canonical JSON that is indented by two spaces, with a final line feed. */
 export const canonicalPretty = (value: unknown): string => `${JSON.stringify(sorted(value), null, 2)}\n`;
 
 /** Copies a value with sorted keys, and with bigints and bytes as strings. */

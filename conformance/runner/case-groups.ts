@@ -1,9 +1,10 @@
 /**
  * Divides cases into groups that each run on one cluster.
  *
- * Cases share clusters, because a start takes longer than most cases, and most cases spend their time waiting.
- * They can share one if they need the same broker settings, number of nodes and security. A *destructive* case
- * injects faults, which would disturb the others. It gets its own cluster, unless it can share its faults.
+ * Cases share clusters, because a start takes longer than most cases, and most cases spend their time
+ * waiting. They can share one if they need the same broker settings, number of nodes and security. A
+ * *destructive* case injects faults, which would disturb the others. It gets its own cluster, unless it can
+ * share its faults.
  */
 import type { CaseDefinition, CaseOutline } from '../case.ts';
 import { securityCapabilities } from '../driver/subject/capabilities.ts';
@@ -19,7 +20,9 @@ export interface ClusterSpec {
   readonly nodes: number;
   /** The number of nodes that are only controllers, if the cases ask for one. */
   readonly controllers?: number | undefined;
-  /** Its tests run one at a time, because they share accounts, and some ACLs and quotas apply to all of them. */
+  /**
+   * Its tests run one at a time, because they share accounts, and some ACLs and quotas apply to all of them.
+   */
   readonly secured?: boolean | undefined;
 }
 

@@ -1,8 +1,7 @@
 /**
- * The cases without their code. Commands select, list and explain cases by this index, and load only those
- * that run.
- *
- * Shape   `npm run update` writes `case-index.json` (tools/case-index.ts).
+ * Importing a thousand case files takes longer than most commands. So commands select, list and explain cases
+ * by an index of their *outlines*, which are the cases without their code, and load only those that run.
+ * `npm run update` writes the index (tools/case-index.ts).
  */
 import type { CaseOutline } from '../case.ts';
 import generated from './case-index.json' with { type: 'json' };

@@ -1,10 +1,11 @@
 /**
- * Compares what a case needs with what its subject offers.
+ * Decides whether a case can run on a subject. A case may need three brokers, a kill or a broker setting, and
+ * the subject may not offer that. The case then runs in a less demanding form, its `fallback`, or is
+ * *refused*: it gets the verdict `inapplicable` or `untestable` without running.
  *
- * Shape   pure functions. A reason names the key of the subject file that removes it. That ktck has not
- *         started the broker is the reason only if nothing else is lacking.
+ * A reason names the key of the subject file that removes it. That ktck has not started the broker is the
+ * reason only if nothing else is lacking.
  */
-
 import { type FeatureId, featureOfCase, features } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
@@ -19,8 +20,8 @@ import { missingWaits, neededMaxWait, workOf } from './background-work.ts';
 /** Returns why the subject cannot run the case in one respect, or `undefined` if it can. */
 type Lack = (definition: CaseOutline, subject: Subject) => string | undefined;
 
-/** What a broker has as soon as ktck starts it. */
-const ofStartedBrokers: readonly Capability[] = ['restart', 'kill', 'pause'];
+/** The capabilities that a broker has as soon as ktck starts it. */
+const capabilitiesWhenStarted: readonly Capability[] = ['restart', 'kill', 'pause'];
 const outsideMetadata = 'add topology.controllers or topology.externalMetadata to the subject file';
 
 /**
@@ -71,7 +72,7 @@ function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability)
   if (need === 'isolate') return capabilities.has('partition');
   // Under `needs`, `controllers` only asks that no broker is the controller.
   if (need === 'controllers') return linksCarryMetadata === false && !capabilities.has('zookeeper');
-  return !capabilities.has('restart') && ofStartedBrokers.includes(need);
+  return !capabilities.has('restart') && capabilitiesWhenStarted.includes(need);
 }
 
 const lackOfCapabilities: Lack = ({ needs = [], config = {} }, subject) => {
@@ -106,11 +107,11 @@ const lackOfWaits: Lack = (definition, subject) => {
 };
 
 /** Refuses a case that may stop nodes if ktck has not started the subject. */
-const lackOfLifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabilities }) => {
+const lackOfRestart: Lack = ({ destructive, mayCrash, needs = [] }, { capabilities }) => {
   const mayStopNodes =
     destructive ||
     mayCrash ||
-    needs.some((need) => ofStartedBrokers.includes(need) && !capabilities.has(need));
+    needs.some((need) => capabilitiesWhenStarted.includes(need) && !capabilities.has(need));
   return mayStopNodes && !capabilities.has('restart')
     ? 'the case may stop nodes, and ktck stops only brokers that it has started'
     : undefined;
@@ -118,7 +119,7 @@ const lackOfLifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabili
 
 const originals = new WeakMap<object, CaseFacts>();
 
-/** The case as its file defines it. */
+/** Returns the case as its file defines it, given its fallback or the case itself. */
 export const originalOf = <Form extends object>(form: Form): Form | CaseFacts => originals.get(form) ?? form;
 
 /**
@@ -139,7 +140,7 @@ export function formFor(definition: CaseDefinition, subject: Subject): CaseDefin
   return form;
 }
 
-/** What the subject lacks for the case, or `undefined`. */
+/** Returns what the subject lacks for the case, or `undefined`. */
 export function lackOf(definition: CaseOutline, subject: Subject): string | undefined {
   for (const lack of [
     lackOfRemoteTier,
@@ -149,7 +150,7 @@ export function lackOf(definition: CaseOutline, subject: Subject): string | unde
     lackOfLinks,
     lackOfSettings,
     lackOfWaits,
-    lackOfLifecycle,
+    lackOfRestart,
   ]) {
     const reason = lack(definition, subject);
     if (reason !== undefined) return reason;
@@ -157,17 +158,17 @@ export function lackOf(definition: CaseOutline, subject: Subject): string | unde
   return undefined;
 }
 
-/** Like `formFor`, for a case without its code. */
+/** Returns the case or its fallback as `formFor` does, for a case without its code. */
 export function outlineFor(outline: CaseOutline, subject: Subject): CaseOutline {
   const { id, why, checks, fallback } = outline;
   return fallback && lackOf(outline, subject) ? { id, why, checks, ...fallback } : outline;
 }
 
-/** What the subject lacks even for the fallback of the case. */
+/** Returns what the subject lacks even for the fallback of the case. */
 export const lackOfEveryForm = (outline: CaseOutline, subject: Subject): string | undefined =>
   lackOf(outlineFor(outline, subject), subject);
 
-/** By feature, what the subject lacks for its first test. */
+/** Returns, for each feature whose first test cannot run, what the subject lacks. */
 export function untestableFeaturesOf(
   suite: readonly CaseOutline[],
   subject: Subject,
@@ -196,7 +197,7 @@ export interface Permission {
   readonly allowCrash: boolean;
 }
 
-/** Why the case is not for this release, mode or profiles; otherwise `undefined`. */
+/** Returns why the case is not for this release, mode or profiles; otherwise `undefined`. */
 export function whyInapplicable(
   definition: CaseOutline,
   { release, profiles }: Pick<Permission, 'release' | 'profiles'>,
@@ -211,15 +212,15 @@ export function whyInapplicable(
   }
 
   if (definition.needs?.includes('zookeeper') && !hasZooKeeper) return 'the case applies to ZooKeeper mode';
-  const isOfKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
-  if (isOfKraft && hasZooKeeper) return 'the case applies to KRaft mode';
+  const needsKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
+  if (needsKraft && hasZooKeeper) return 'the case applies to KRaft mode';
 
   const needed = [...new Set(definition.checks.map((id) => requirements[id].profile))];
   if (profiles === undefined || needed.some((profile) => isClaimed(profile, { profiles }))) return undefined;
   return `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
 }
 
-/** Why the case cannot run, as far as this can be decided without a connection; otherwise `undefined`. */
+/** Returns why the case cannot run, as far as this can be decided without a connection. */
 export function refusalOf(
   definition: CaseOutline,
   subject: Subject,

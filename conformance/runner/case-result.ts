@@ -1,5 +1,7 @@
-/** Builds the `CaseResult` of a case for the reports. */
-
+/**
+ * Builds the result of one attempt as a report stores it: the verdict and the checks without secrets, the
+ * known bugs of Apache Kafka that it shows, and the command that repeats it.
+ */
 import { quoted } from '../../spec/protocol/shell-word.ts';
 import type { CaseFacts, CaseOutline } from '../case.ts';
 import { isOwnCase } from '../case.ts';
@@ -16,7 +18,6 @@ import { originalOf, type Refusal } from './case-needs.ts';
 import { type AxisValues, extentOf } from './parameters.ts';
 import { levelOf } from './selection.ts';
 
-/** Everything that the result of one execution contains. */
 export interface ResultParts {
   readonly definition: CaseFacts;
   readonly axis?: AxisValues;
@@ -27,7 +28,7 @@ export interface ResultParts {
   readonly run: RunFacts;
 }
 
-/** What the command that repeats a case contains. */
+/** The facts of a run that the command to repeat a test needs. */
 export interface RunFacts extends Identifiable {
   readonly seed: number;
   readonly claims: Claims;
@@ -41,10 +42,7 @@ const causesOfMissedTests: readonly (Cause | undefined)[] = [
   'subject-gone',
 ];
 
-/**
- * Builds the result of one attempt from its judgement, without secrets, and with the known bugs that it
- * shows.
- */
+/** Builds the result of one attempt from its judgement. */
 export function caseResult({
   definition,
   axis = {},
@@ -111,7 +109,7 @@ export const checkWithoutSecrets = ({
   }),
 });
 
-/** The result of a case that was not run, with the reason. */
+/** Builds the result of a case that was not run, with the reason. */
 export function refusedResult(
   definition: CaseFacts,
   axis: AxisValues,
@@ -125,14 +123,14 @@ export function refusedResult(
   return caseResult({ definition, axis, judgement, timing, run });
 }
 
-/** A digest of the case's definition and code. */
+/** Returns a digest of the case's definition and code. */
 export const caseDigest = (definition: CaseOutline): string => {
   if (definition.digest !== undefined) return definition.digest;
   const { run, ...data } = originalOf(definition as CaseFacts);
   return digest(JSON.stringify(data) + run.toString());
 };
 
-/** The command that repeats the case with the same seed and claims. */
+/** Returns the command that repeats the test with the same seed and claims. */
 function reproCommand(definition: CaseFacts, axis: AxisValues, run: RunFacts): string {
   const { subject, seed, claims } = run;
   const crash = definition.mayCrash ? ' --allow-crash' : '';

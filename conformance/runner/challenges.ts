@@ -1,14 +1,13 @@
 /**
- * Disagreements with verdicts, as they are filed in spec/challenges.json. A report shows those about its
- * failures.
- *
- * Source  spec/schemas/challenge.schema.json
+ * A user who thinks that a verdict is wrong can file a dispute in spec/challenges.json, in the format of
+ * spec/schemas/challenge.schema.json. This file finds the disputes about the failures of a run, so that its
+ * report can show them.
  */
 import filed from '../../spec/challenges.json' with { type: 'json' };
 import type { Challenge } from '../judging/report.ts';
 import type { CaseResult, CheckResult } from '../judging/result.ts';
 
-/** The challenges about failed checks of these results. */
+/** Returns the disputes about failed checks of these results. */
 export const challengesTo = (
   results: readonly CaseResult[],
   all: readonly Challenge[] = filed,

@@ -1,9 +1,9 @@
 /**
- * The kinds of cluster for the cases that need broker settings, and can run beside other cases. A kind joins
- * settings that concern different features, so that one start serves all their cases.
+ * Many cases need a broker setting, and a cluster for each of them would cost a start each. So settings that
+ * concern different features are joined into a few *kinds* of cluster, and one start serves all their cases.
  *
- * Shape   data and pure functions. A simulated cluster costs no start, so there each case gets only its own
- *         settings. That shows that no case depends on the other settings of its kind.
+ * A simulated cluster costs no start, so there each case gets only its own settings. That shows that no case
+ * depends on the other settings of its kind.
  */
 import { type CaseOutline, isOwnCase } from '../case.ts';
 

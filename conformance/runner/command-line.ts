@@ -1,16 +1,19 @@
-/** Builds the commands that a report offers, such as the one that repeats a case, from the arguments of its run. */
+/**
+ * Builds the commands that a report offers, such as the one that repeats a case, from the arguments of its
+ * run.
+ */
 import { quoted } from '../../spec/protocol/shell-word.ts';
 import { asTyped } from '../driver/as-typed.ts';
 import { publicAddress } from '../driver/security/public-address.ts';
 
-/** The command line of a whole run. */
+/** Returns the command line with these arguments, as the user would type it. */
 export const runCommand = (argv: readonly string[]): string => asTyped(`ktck ${argv.map(quoted).join(' ')}`);
 
 /** Removes these flags and their values from the arguments, as `--flag value` and as `--flag=value`. */
 export const withoutFlags = (argv: readonly string[], flags: readonly string[]): string[] =>
   argv.filter((word, at) => !flags.includes(word.split('=')[0]!) && !flags.includes(argv[at - 1] ?? ''));
 
-/** The command of a run for readers who lack the report from which it took its selection and seed. */
+/** Returns the command of a run for readers who lack the report from which it took its selection and seed. */
 export function wholeRunCommand(
   invocation: Readonly<
     Record<'argv' | 'select' | 'skip', readonly string[]> & {
@@ -49,10 +52,10 @@ const carried = [
 /** The commands in which these flags mean the same. */
 const carrying = ['run', 'fuzz', 'smoke', 'verify'];
 
-/** Where a repeated case writes its report, so that the report of the whole run stays. */
+/** The folder to which a repeated test writes its report, so that the report of the whole run stays. */
 export const repeatFolder = '.ktck/repeat';
 
-/** The command that repeats one case of a run, from `repro.command` of its result. */
+/** Returns the command that repeats one test of a run, from `repro.command` of its result. */
 export function repeatCommand(command: string, argv: readonly string[]): string {
   // The test of a known bug may be one that `ktck run` cannot select.
   if (argv[0] === 'repro' && argv.some((word) => /^FAULT-\d+$/i.test(word))) return runCommand(argv);
@@ -63,15 +66,15 @@ export function repeatCommand(command: string, argv: readonly string[]): string 
 
 const longestName = 100;
 
-/** Where a run without `--out` writes its report. */
+/** Returns the folder to which a run without `--out` writes its report. */
 export const defaultFolder = (address: string): string =>
   `.ktck/${publicAddress(address)
     .replace(/[^A-Za-z0-9.-]+/g, '-')
     .slice(0, longestName)}`;
 
 /**
- * The command that checks one entry of a report again, or all, without the words that it assumes anyway.
- * Returns `undefined` if the run names no report folder, or its command is not in `carrying`.
+ * Returns the command that checks one entry of a report again, or all, without the words that it assumes
+ * anyway. Returns `undefined` if the run names no report folder, or its command is not in `carrying`.
  */
 export function verifyCommandOf(
   entry: string | undefined,

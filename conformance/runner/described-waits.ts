@@ -1,10 +1,8 @@
 /**
- * Derives the waits for compaction and retention from the settings that the brokers describe.
- *
- * Units   milliseconds.
- * Errors  a broker that refuses DescribeConfigs, or does not have a setting, gives no wait.
+ * A case that waits for compaction or retention must know how long that can take. If the subject file does
+ * not say so, these functions derive it from the settings that the brokers describe. A broker that refuses
+ * DescribeConfigs, or does not have a setting, gives no wait.
  */
-
 import { askOnce, type Session } from '../driver/subject/session.ts';
 import type { Waits } from '../driver/subject/subject.ts';
 import { decodeResponse } from '../wire/request.ts';
@@ -71,20 +69,20 @@ export async function describedSettings(
 ): Promise<Settings | undefined> {
   const version = session.common('DescribeConfigs')?.max;
   if (version === undefined) return undefined;
-  return await settingsOf(session, node, version, names).catch(() => undefined);
-}
 
-async function settingsOf(
-  { subject, deadlines }: Session,
-  node: number,
-  version: number,
-  configurationKeys: readonly string[],
-): Promise<Settings | undefined> {
-  const resources = [{ resourceType: brokerResource, resourceName: String(node), configurationKeys }];
-  const reply = await askOnce(subject, node, deadlines.probeMs, ['DescribeConfigs', version, { resources }]);
-  if (typeof reply === 'string') return undefined;
-
-  const results = decodeResponse('DescribeConfigs', version, reply).body.results as readonly Tree[];
-  const configs = (results.find(({ errorCode }) => errorCode === 0)?.configs ?? []) as readonly Tree[];
-  return Object.fromEntries(configs.map(({ name, value }) => [name, value]));
+  const { subject, deadlines } = session;
+  const resources = [{ resourceType: brokerResource, resourceName: String(node), configurationKeys: names }];
+  try {
+    const reply = await askOnce(subject, node, deadlines.probeMs, [
+      'DescribeConfigs',
+      version,
+      { resources },
+    ]);
+    if (typeof reply === 'string') return undefined;
+    const results = decodeResponse('DescribeConfigs', version, reply).body.results as readonly Tree[];
+    const configs = (results.find(({ errorCode }) => errorCode === 0)?.configs ?? []) as readonly Tree[];
+    return Object.fromEntries(configs.map(({ name, value }) => [name, value]));
+  } catch {
+    return undefined;
+  }
 }

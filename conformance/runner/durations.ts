@@ -1,9 +1,9 @@
 /**
- * How long each case takes, for planning: shards of equal length, and the cases that fit into a time limit.
+ * Estimates how long each case takes, in milliseconds for all its tests together. The runner needs that to
+ * begin with the longest cases, and to make shards of equal length.
  *
- * Shape   `durations.json` has the times of a run on real processes; generate-durations.ts
- *         writes it. The durations of any report can be used in its place.
- * Units   milliseconds for all axis values of a case together.
+ * `durations.json` has the times of a run on real processes, and generate-durations.ts writes it. The
+ * durations of any report can be used in its place.
  */
 import type { CaseOutline } from '../case.ts';
 import type { Report } from '../judging/report.ts';
@@ -33,7 +33,7 @@ export const recordedDurations: Durations = durationsIn(recorded);
  */
 const apacheNodeMs = 15_000;
 
-/** The duration of a case, with the start of its nodes if it has a cluster of its own. */
+/** Returns the duration of a case, with the start of its nodes if it has a cluster of its own. */
 export function plannedMs(facts: CaseOutline, durations: Durations): number {
   const { destructive, sharesFaults, nodes = 1, controllers = 0 } = facts;
   const { nodeMs = apacheNodeMs } = durations;

@@ -1,10 +1,10 @@
 /**
- * Writes `durations.json`, the recorded durations of all cases, from reports. Of a case that ran in several,
- * the first report counts.
+ * Writes `durations.json`, the recorded durations of all cases, from reports:
  *
- * Shape   `node conformance/runner/generate-durations.ts [--add]
- *         REPORT…`, best with a run of Apache Kafka first. `--add` keeps the recorded durations, and adds
- *         those of new cases.
+ *     node conformance/runner/generate-durations.ts [--add] REPORT…
+ *
+ * If a case ran in several reports, the first one counts, so name a run of Apache Kafka first. `--add` keeps
+ * the recorded durations, and adds those of new cases.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * The mechanisms in the order of the chapters. Chapter, reference folder and suite of a mechanism have the
- * same slug.
+ * Maps cases and requirements to the mechanisms of Kafka, by which a report groups its counts. The chapter,
+ * the reference folder and the suite of a mechanism have the same slug. `areas` are the prefixes of its
+ * requirements.
  */
 const mechanisms = [
   { slug: 'protocol', areas: ['WIRE', 'RSP'] },
@@ -48,10 +49,10 @@ const mechanisms = [
   { slug: 'tiered', areas: ['TIR'] },
 ] as const;
 
-/** The mechanism of a case: the first part of its id. */
+/** Returns the mechanism of a case, which is the first part of its id. */
 export const mechanismOf = (caseId: string): string => caseId.split('/')[0] ?? caseId;
 
-/** The mechanism of a requirement, by the area in its id. */
+/** Returns the mechanism of a requirement, by the prefix of its id. */
 export function mechanismOfRequirement(id: string): string {
   const area = id.split('-')[0] ?? '';
   return (

@@ -1,10 +1,10 @@
 /**
- * Plans a run: groups the cases that can share a cluster, and expands their axes. Cases that cannot run
- * get a verdict and a reason.
+ * Expands a case into its tests. A case declares its parameters under `axes`, and has one test for each
+ * combination of their values. A parameter is a list of values, or the versions of an API. Those depend on
+ * what the broker advertises, so they are known only once a cluster runs.
  *
- * Shape   `valuesOnCluster` needs a session, because an axis can be the common versions of an API.
+ * The parameters under `optionalAxes` have a value only if a pattern or an option asks for it.
  */
-
 import type { Axis, CaseDefinition, CaseFacts, CaseOutline } from '../case.ts';
 import { onlyRemovedVersions, specifiedRange, zstdApis } from '../driver/subject/ranges.ts';
 import type { Session } from '../driver/subject/session.ts';
@@ -19,7 +19,7 @@ export interface Test {
   readonly axis: AxisValues;
 }
 
-/** The first of these APIs that the subject lacks in this version and all later ones, such as `Fetch v7`. */
+/** Names the first API that the subject lacks in this version and all later ones, such as `Fetch v7`. */
 export const missingApi = (
   apis: Readonly<Record<string, number>>,
   { common }: Pick<Session, 'common'>,
@@ -28,7 +28,7 @@ export const missingApi = (
     .find(([api, lowest]) => (common(api)?.max ?? -1) < lowest)
     ?.join(' v');
 
-/** All combinations of the axis values, or the reason why there is none. */
+/** Returns the values of each test of the case on this cluster, or the reason why it has no test. */
 export function valuesOnCluster(definition: CaseDefinition, session: Session): AxisValues[] | Refusal {
   const nodes = definition.nodes ?? 1;
   if (session.nodes.length < nodes) {
@@ -38,7 +38,7 @@ export function valuesOnCluster(definition: CaseDefinition, session: Session): A
   return valuesOnSubject(definition, session);
 }
 
-/** Like `valuesOnCluster`, for a session of any size. */
+/** Returns the values of each test by the APIs of the subject, whatever the size of this cluster. */
 export function valuesOnSubject(definition: CaseDefinition, session: Session): AxisValues[] | Refusal {
   const missing = missingApi(definition.apis ?? {}, session);
   if (missing !== undefined) {
@@ -46,35 +46,35 @@ export function valuesOnSubject(definition: CaseDefinition, session: Session): A
     return { verdict: 'inapplicable', reason: removed ?? `the subject does not offer ${missing}` };
   }
 
-  let product: AxisValues[] = [{}];
-  for (const [name, axis] of Object.entries(definition.axes ?? {})) {
-    const values = axisValues(axis, session);
-    if (values.length === 0) {
-      return {
-        verdict: 'inapplicable',
-        reason: `the subject offers none of the API versions that the case tests`,
-      };
-    }
-    product = product.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));
-  }
+  const tests = combinationsOf(definition.axes, (axis) => axisValues(axis, session));
+  const reason = 'the subject offers none of the API versions that the case tests';
+  return tests.length > 0 ? tests : { verdict: 'inapplicable', reason };
+}
+
+/** Returns every combination of one value for each parameter. */
+export function combinationsOf<Parameter, Value>(
+  parameters: Readonly<Record<string, Parameter>> | undefined,
+  valuesOfOne: (parameter: Parameter) => readonly Value[],
+): Record<string, Value>[] {
+  let product: Record<string, Value>[] = [{}];
+  for (const [name, parameter] of Object.entries(parameters ?? {}))
+    product = product.flatMap((point) =>
+      valuesOfOne(parameter).map((value) => ({ ...point, [name]: value })),
+    );
   return product;
 }
 
-/** All combinations of the axis values of a case, or `undefined` if they depend on the versions of an API. */
+/** Returns the values of each test of a case, or `undefined` if they depend on the versions of an API. */
 export function listedValuesOf({ axes = {} }: CaseOutline): AxisValues[] | undefined {
-  let product: AxisValues[] = [{}];
-  for (const [name, axis] of Object.entries(axes)) {
-    if ('api' in axis) return undefined;
-    product = product.flatMap((point) => axis.map((value) => ({ ...point, [name]: value })));
-  }
-  return product;
+  if (Object.values(axes).some((axis) => 'api' in axis)) return undefined;
+  return combinationsOf(axes, (axis) => ('api' in axis ? [] : axis));
 }
 
-/** How often the case runs on a broker with all versions. */
+/** Counts the tests of the case on a broker with all versions. */
 export const valuesOf = ({ axes = {} }: CaseOutline, release: string): number =>
   Object.values(axes).reduce((product, axis) => product * Math.max(1, lengthOf(axis, release)), 1);
 
-/** Counts the values of an axis on a broker with all versions of this release. */
+/** Counts the values of a parameter on a broker with all versions of this release. */
 function lengthOf(axis: Axis, release: string): number {
   if (!('api' in axis)) return axis.length;
   const range = specifiedRange(axis.api, release);
@@ -84,7 +84,8 @@ function lengthOf(axis: Axis, release: string): number {
 }
 
 /**
- * Returns the values of an axis that the subject supports: the listed ones, or the common versions of an API.
+ * Returns the values of a parameter that the subject supports: the listed ones, or the common versions of an
+ * API.
  */
 function axisValues(axis: Axis, session: Session): readonly (string | number | boolean)[] {
   if (!('api' in axis)) return axis.filter((value) => value !== 'zstd' || !missingApi(zstdApis, session));
@@ -98,22 +99,22 @@ function axisValues(axis: Axis, session: Session): readonly (string | number | b
 /** Whether `firstOfEachAxis` has left only the lowest version that the subject offers. */
 const hasOnlyLowest = (axis: Axis): boolean => 'onlyLowest' in axis;
 
-/** The short form of a long case, which `[form=short]` also selects. Other cases stay as they are. */
+/** Returns the short form of a long case, which `[form=short]` also selects. Other cases stay as they are. */
 export function shortFormOf(definition: CaseDefinition): CaseDefinition {
   const form = definition.optionalAxes?.form;
   return form ? { ...definition, axes: { ...definition.axes, form } } : definition;
 }
 
 /**
- * Returns the form of a drawn case that plays its sequence to the end, however long that takes. Other cases
- * stay as they are.
+ * Returns the form of a generated case that runs its sequence to the end, however long that takes. Other
+ * cases stay as they are.
  */
 export function wholeFormOf(definition: CaseDefinition): CaseDefinition {
   const length = definition.optionalAxes?.length;
   return length ? { ...definition, axes: { ...definition.axes, length } } : definition;
 }
 
-/** The case with only the first value of each axis, for short runs over many cases. */
+/** Returns the case with only the first value of each parameter, for short runs over many cases. */
 export function firstOfEachAxis(definition: CaseDefinition, release: string): CaseDefinition {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]): [string, Axis] => {
     if (!('api' in axis)) return [name, axis.slice(0, 1)];

@@ -1,11 +1,10 @@
 /**
- * Cases that another case or a cell of `situations/*` has replaced. Stored reports and baselines may still
- * have their ids.
+ * Stored reports and baselines may have the ids of cases that no longer exist. This table says which case has
+ * replaced each of them. That may be one *cell* of a situation: one check of a partition in one state.
  */
-
 interface Replacement {
   readonly caseId: string;
-  /** The result that has the cell in a default run. */
+  /** The name of the test that has the cell in a default run. */
   readonly result: string;
   /** The pattern that selects the cell alone. */
   readonly cell: string;

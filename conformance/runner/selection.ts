@@ -1,7 +1,7 @@
 /**
- * Selects cases and the values of their axes, by patterns, requirements and levels.
- *
- * Errors  a pattern that matches no case throws `BadSelection` (exit code 64).
+ * Selects cases and tests by `--select`, `--skip`, `--req` and `--level`. A pattern is a case id with `*`,
+ * and may name values of parameters, as in `produce/*[version=9]`. A pattern that matches no case throws
+ * `BadSelection`, so that a typing error does not look like a run that has passed.
  */
 import { type Feature, featureNamed, featureOf, featureOfCase } from '../../spec/features/index.ts';
 import type { Level } from '../../spec/requirements/define.ts';
@@ -16,10 +16,7 @@ export class BadSelection extends Error {
   override readonly name = 'BadSelection';
 }
 
-/**
- * The selection options. Patterns are case ids with `*`, optionally followed by `[axis=value,…]`. `select`
- * also takes features.
- */
+/** The selection options. `select` and `skip` are patterns, and `select` also takes features. */
 export interface Selection {
   readonly select: readonly string[];
   readonly skip: readonly string[];
@@ -27,7 +24,6 @@ export interface Selection {
   readonly levels: readonly Level[];
 }
 
-/** A parsed pattern. */
 export interface Pattern {
   readonly id: RegExp;
   readonly axes: ReadonlyMap<string, string>;
@@ -59,13 +55,12 @@ export function parsePattern(text: string): Pattern {
   return { id: new RegExp(`^${escaped}(?:/.*)?$`), axes, feature: featureNamed(text.trim()) };
 }
 
-/** Parses several patterns. */
 export const parsePatterns = (texts: readonly string[]): Pattern[] => texts.map(parsePattern);
 
 const matchesId = (patterns: readonly Pattern[], id: string): boolean =>
   patterns.some((pattern) => pattern.id.test(id));
 
-/** Whether a pattern selects the case with these axis values. */
+/** Whether a pattern selects the case with these parameter values. */
 export function wantsAxis(patterns: readonly Pattern[], id: string, axis: AxisValues): boolean {
   return patterns.some(
     (pattern) =>
@@ -92,8 +87,8 @@ const wantedFaults = (patterns: readonly Pattern[]): CoreFault[] =>
   patterns.flatMap(({ feature }) => faultsOfFeature(feature?.id));
 
 /**
- * The values that the patterns select, each with the optional axes that its pattern names. Without patterns,
- * or with one for the case's feature, all values are selected.
+ * Returns the values that the patterns select, each with the optional parameters that its pattern names.
+ * Without patterns, or with one for the case's feature, all values are selected.
  */
 export function selectedAxes(
   patterns: readonly Pattern[],
@@ -120,7 +115,7 @@ export function selectedAxes(
 type Patterns = Pick<Selection, 'select' | 'skip'>;
 
 /**
- * Whether an earlier selection has restricted the axis values of a case, and the present one differs from it.
+ * Whether an earlier selection has restricted the parameters of a case, and the present one differs from it.
  */
 export function mayLackValues(caseId: string, earlier: Patterns, present: Patterns): boolean {
   const textOf = ({ select, skip }: Patterns): string => JSON.stringify([select, skip]);
@@ -128,7 +123,7 @@ export function mayLackValues(caseId: string, earlier: Patterns, present: Patter
   return matchesId(restricting, caseId) && textOf(earlier) !== textOf(present);
 }
 
-/** The level of a case: the strictest level of its requirements. */
+/** Returns the level of a case, which is the strictest level of its requirements. */
 export function levelOf(definition: Pick<CaseFacts, 'checks'>): Level {
   const levels = definition.checks.map((id) => requirements[id]?.level);
   return levels.includes('MUST') ? 'MUST' : levels.includes('SHOULD') ? 'SHOULD' : 'MAY';
@@ -151,9 +146,11 @@ export function selectCases<Case extends CaseOutline>(all: readonly Case[], sele
     requireKnownAxes(patterns, all);
   }
 
-  const ofFaults = wantedFaults(select).map(({ caseId }) => caseId);
+  const casesOfFaults = wantedFaults(select).map(({ caseId }) => caseId);
   const isNamed = (definition: Case): boolean =>
-    matchesId(select, definition.id) || wantsFeature(select, definition) || ofFaults.includes(definition.id);
+    matchesId(select, definition.id) ||
+    wantsFeature(select, definition) ||
+    casesOfFaults.includes(definition.id);
   const chosen = all.filter(
     (definition) =>
       (select.length === 0 || isNamed(definition)) &&
@@ -182,7 +179,7 @@ function requireKnownAxes(patterns: readonly Pattern[], cases: readonly CaseOutl
   if (mistakes.length > 0 && !mistakes.includes(undefined)) throw new BadSelection(mistakes[0]);
 }
 
-/** Why the pattern can select no value of the case. Versions depend on the subject. */
+/** Returns why the pattern can select no test of the case. Versions depend on the subject. */
 function unknownAxis(pattern: Pattern, facts: CaseOutline): string | undefined {
   const { axes, optionalAxes } = facts;
   const all = new Map(Object.entries({ ...axes, ...optionalAxes }));

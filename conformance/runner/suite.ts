@@ -1,8 +1,6 @@
 /**
- * Loads cases from `suites/**` and `properties/property-cases.ts`.
- *
- * Shape   `loadSuite()` returns the definitions in the order of their ids.
- * Errors  `BrokenSuite` if a case file does not load or its id differs from its path.
+ * Loads the cases for brokers: the files in `suites`, the generated cases of `properties`, and the user's
+ * own. A case file that does not load, or whose id differs from its path, throws `BrokenSuite`.
  */
 import type { CaseDefinition, CaseOutline } from '../case.ts';
 import { caseFiles, importCase } from './case-files.ts';
@@ -13,7 +11,7 @@ export class BrokenSuite extends Error {
   override readonly name = 'BrokenSuite';
 }
 
-/** The id that a case must have: its path below `suites/`. */
+/** Returns the id that a case must have, which is its path below `suites/`. */
 export const idOfFile = (file: string): string => file.replace(/^suites\//, '').replace(/\.case\.ts$/, '');
 
 const ownCases: CaseDefinition[] = [];

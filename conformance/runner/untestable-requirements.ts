@@ -1,10 +1,10 @@
 /**
- * The requirements of the profile `isr` that a broker cannot meet, grouped by what it lacks for their cases.
+ * Tells a user before the first run which requirements of the profile `isr` the broker cannot be shown to
+ * meet, grouped by what it lacks for their cases.
  *
- * Shape   pure functions. Only a deciding case can meet a requirement. A case may still find at run time that
- *         the broker lacks something, so a run can leave more requirements untested.
+ * Only certain cases can meet such a requirement (`decidingCases`). A case may still find at run time that
+ * the broker lacks something, so a run can leave more requirements untested.
  */
-
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { type CaseOutline, zooKeeperFormOf } from '../case.ts';
 import type { Subject } from '../driver/subject/subject.ts';
@@ -31,7 +31,7 @@ function lackFor(
 }
 
 /**
- * Returns the lines that say what each gap costs; none if the subject does not claim `isr`, or has no gap.
+ * Returns a line for each lack with its requirements, or none if the subject does not claim `isr`.
  */
 export function untestableLines(
   suite: readonly CaseOutline[],

@@ -326,7 +326,10 @@ async function withLossesAndExits(
   return { ...observers, executed: { ...executed, trace, scenarios }, nextRound };
 }
 
-/** Whether settings can be restored now. Otherwise the host does it at the end, after it has started the nodes. */
+/**
+ * Whether settings can be restored now. Otherwise the host does it at the end, after it has started the
+ * nodes.
+ */
 const isClusterIntact = ({ host, cutOff }: Attempt, { executed }: Observations): boolean =>
   !cutOff.isDue && executed.trace.ending?.kind !== 'gone' && lastingFaults(host.watch.calls).length === 0;
 

@@ -1,10 +1,11 @@
 /**
- * Waits for a case within its time limit, and finds out why it has ended early.
+ * Waits for a case within its time limit, and finds out why it has ended early. A timeout or a closed
+ * connection counts against a requirement only if the nodes still answer. Otherwise the broker has crashed or
+ * hangs.
  *
- * Units   the time limit is real milliseconds, without the time in which nodes stop and start or the case is
- *         throttled.
- * Errors  an unexpected exception is a fault of the kit until unusable-answers.ts finds otherwise;
- *         an operation that failed although the subject is running is a `harness-fault`.
+ * The time limit is real time, without the time in which nodes stop and start or the case is throttled. An
+ * unexpected exception is an error of ktck, until unusable-answers.ts finds otherwise. An operation that has
+ * failed although the subject is running is an error of the adapter.
  */
 import { performance } from 'node:perf_hooks';
 import { CaseEnded, type Ending, endingOf, OperationFailed } from '../../driver/endings.ts';
@@ -130,8 +131,8 @@ export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
 }
 
 /**
- * Turns the exception of a case into its ending, or into a fault of the kit or the adapter. Before it accepts
- * a failure, it checks that the nodes still answer.
+ * Turns the exception of a case into its ending, or into an error of ktck or of the adapter. Before it
+ * accepts a failure, it checks that the nodes still answer.
  */
 async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
   if (error instanceof AdapterError) return { error: { of: 'harness', message: error.message } };
@@ -148,45 +149,37 @@ async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
 
   if (error instanceof OperationFailed) return await outcomeOfFailedOperation(error, run);
   if (error instanceof SubjectUnavailable) {
-    return {
-      ending: {
-        kind: 'inconclusive',
-        cause: 'not-started',
-        reason: `a node did not start again: ${error.message}`,
-      },
-    };
+    const reason = `a node did not start again: ${error.message}`;
+    return { ending: { kind: 'inconclusive', cause: 'not-started', reason } };
   }
 
   const ending = endingOf(error);
-  if (ending) return { ending };
+  return ending ? { ending } : outcomeOfException(error);
+}
+
+/** Turns an unexpected exception of a case into an error of ktck. */
+export function outcomeOfException(error: unknown): Outcome {
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return { error: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
 }
 
 /**
  * Turns a failed operation of the adapter into an ending if the subject or the machine has caused it, and
- * otherwise into a fault of the adapter.
+ * otherwise into an error of the adapter.
  */
 async function outcomeOfFailedOperation(error: OperationFailed, run: CaseRun): Promise<Outcome> {
-  if (error.error.code === 'HUNG')
-    return { ending: { kind: 'gone', how: 'timeout', message: error.message } };
-  if (error.error.code === 'OTHER_BROKER_ID' || error.error.code === 'OTHER_CLUSTER_ID')
-    return {
-      ending: {
-        kind: 'unexpected',
-        diagnosis: 'missing',
-        message: error.error.message,
-        requirement: error.error.code === 'OTHER_BROKER_ID' ? 'GUA-008' : 'META-014',
-      },
-    };
-  if (error.error.code === 'START_REFUSED') {
-    const message = `a node did not start again: ${error.error.message}`;
-    return { ending: { kind: 'gone', how: 'crash', message } };
+  const { code, message } = error.error;
+  if (code === 'HUNG') return { ending: { kind: 'gone', how: 'timeout', message: error.message } };
+  if (code === 'OTHER_BROKER_ID' || code === 'OTHER_CLUSTER_ID') {
+    const requirement = code === 'OTHER_BROKER_ID' ? 'GUA-008' : 'META-014';
+    return { ending: { kind: 'unexpected', diagnosis: 'missing', message, requirement } };
   }
+  if (code === 'START_REFUSED')
+    return { ending: { kind: 'gone', how: 'crash', message: `a node did not start again: ${message}` } };
 
   const ending = await silenceEnding(run, error.message);
-  if (!ending && error.error.code === 'CONNECTION_SLOW') {
-    const reason = `${error.error.message}; the subject or the machine was too busy to accept it`;
+  if (!ending && code === 'CONNECTION_SLOW') {
+    const reason = `${message}; the subject or the machine was too busy to accept it`;
     return { ending: { kind: 'inconclusive', cause: 'machine', reason } };
   }
   return ending ? { ending } : { error: { of: 'harness', message: error.message } };

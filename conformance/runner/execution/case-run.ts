@@ -1,5 +1,7 @@
-/** One run of a case: the context that the case gets, and what it has observed so far. */
-
+/**
+ * Builds the context that the code of a case gets, with its client, its control of the cluster and `expect`,
+ * and collects all that the case observes through it.
+ */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
@@ -30,7 +32,7 @@ import { Examples } from './examples.ts';
 import { mayEndNode } from './exits/exit-causes.ts';
 import { withFailedSetup } from './failed-setup.ts';
 
-/** The input of one execution. */
+/** A test, with the cluster and the limits under which its code runs. */
 export interface Execution {
   readonly definition: CaseDefinition;
   readonly axis: AxisValues;
@@ -41,18 +43,18 @@ export interface Execution {
   /** Whether to delete the topics of the case, because the cluster continues to run. */
   readonly tidy: boolean;
   readonly limitMs: number;
-  /** Without them every requirement counts. */
+  /** The profiles and features that the subject claims. Without them every requirement counts. */
   readonly claims?: Claims;
-  /** If it returns an ending, the case ends so at its next pause. */
+  /** Returns an ending if the cluster is lost. The case then ends so at its next sleep. */
   readonly loss?: () => Ending | undefined;
   /** Is called after the last step, and returns the ending for a node that has ended by itself. */
   readonly exitAfterSteps?: () => Ending | undefined;
   readonly cutOff?: CutOff;
   readonly waitWatcher?: WaitWatcher;
-  /** Called after each failed check of a MUST, with all that the case has seen. */
+  /** Is called after each failed check of a MUST, with all that the case has seen. */
   readonly onViolation?: ((trace: Trace) => void) | undefined;
   readonly debugging?: Debugging | undefined;
-  /** Called when the case has ended, before the topics in `names` are deleted. It may change that set. */
+  /** Is called when the case has ended, before the topics in `names` are deleted. It may change that set. */
   readonly afterCase?: (trace: Trace, names: Set<string>, unmet: readonly UnmetSetting[]) => Promise<void>;
 }
 
@@ -71,7 +73,7 @@ export class CaseRun {
   readonly execution: Execution;
   readonly caseSubject: CaseSubject;
   readonly session: Session;
-  /** For the runner's own probes, which go on when the case is halted. */
+  /** The session for the runner's own probes, which go on when the case is halted. */
   readonly watched: Session;
   readonly transcript: CheckedTranscript;
   readonly client: KafkaClient;
@@ -82,8 +84,8 @@ export class CaseRun {
   readonly positions: number[] = [];
   readonly scenarios: { readonly model: string }[] = [];
   /**
-   * The valid requests that have failed in a drawn case, which goes on to its other checks. The key is the
-   * message.
+   * The valid requests that have failed in a generated case, which goes on to its other checks. The key is
+   * the message.
    */
   readonly failedRequests = new Map<string, Unexpected>();
   /** Makes the checks that the case has put off. */
@@ -120,7 +122,7 @@ export class CaseRun {
     this.client = new KafkaClient(this.session, this.transcript);
     this.client.preconditions = preconditions;
     this.client.readsFiles = definition.needs?.includes('dataDir') ?? false;
-    // A drawn case makes its checks at its end, so they do not tell what it has waited for.
+    // A generated case makes its checks at its end, so they do not tell what it has waited for.
     if (!definition.isDrawn) this.client.waits.shorten(overdue, definition.checks);
     this.client.waits.watcher = execution.waitWatcher;
 
@@ -211,7 +213,7 @@ export class CaseRun {
         return false;
       },
       topicName: this.names.next,
-      // A sequence is the same whether or not it is played to its end.
+      // A sequence is the same whether or not it runs to its end.
       random: chanceOf(
         seed,
         `${definition.id}${JSON.stringify(axis.length === 'whole' ? { ...axis, length: undefined } : axis)}`,
@@ -258,7 +260,7 @@ export class CaseRun {
    * Adds a check to the trace, and tells the waits about it. A violated MUST is reported, and halts the
    * subject if debugging asks for that. The check is dropped if the subject is halted, or `canCheck` has
    * excluded its requirement. If a failed valid request has caused the failure, it throws `CaseEnded` with
-   * that request instead, or only notes the request in a drawn case.
+   * that request instead, or only notes the request in a generated case.
    */
   #record(observation: Observation): void {
     const { passed, requirement } = observation;

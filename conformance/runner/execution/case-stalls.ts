@@ -1,4 +1,8 @@
-/** Applies the rule for stalls to one run of a case. */
+/**
+ * A wait that times out may only show a slow machine. It shows a *stall*, and so a bug, if the promised state
+ * stays absent although all nodes answer promptly (driver/stall-rule.ts). This file tells that rule what it
+ * needs to know about a running case.
+ */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { grantedMsOf, type StallRule } from '../../driver/stall-rule.ts';

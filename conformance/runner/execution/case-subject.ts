@@ -1,12 +1,8 @@
 /**
- * Wraps the subject for one case: rejects calls after the case has ended, and records which nodes the runner
- * itself stopped.
- *
- * Units   `restartMs` is real milliseconds.
- * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit
- *         cannot disturb the next one.
+ * Wraps the subject for one case. It notes which nodes the case itself has stopped, so that their silence is
+ * not taken for a crash. And after the case has ended every operation throws `CaseEnded`, so that a case that
+ * has exceeded its time limit cannot disturb the next one.
  */
-
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import { type BoundaryFault, boundaryFaults } from '../../driver/subject/boundary-faults.ts';
 import type { Answer, OperationName } from '../../driver/subject/operations.ts';
@@ -33,7 +29,7 @@ const alreadyEnded: Ending = {
   reason: 'the case has already ended',
 };
 
-/** What tells a case that its cluster is lost. */
+/** The ways in which a case learns that its cluster is lost. */
 interface Watching {
   /** The nodes that the case starts itself. */
   readonly notStarted?: readonly number[];
@@ -134,7 +130,7 @@ export class CaseSubject {
     if (isControl) this.#restartMs += performance.now() - beganMs;
     if ('error' in answer && answer.error.code === 'ANSWERS_AGAIN')
       this.#undoneStop = { kind: 'inconclusive', cause: 'not-reached', reason: answer.error.message };
-    // Also after a failed start: from now on it is the subject's fault that the node is down.
+    // Also after a failed start: from now on the subject is to blame if the node is down.
     if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
     // A fault at the disk freezes or ends the node at a moment of its own.
     const begun = operation === 'fault.begin' && 'ok' in answer ? (args as BoundaryFault) : undefined;
@@ -153,7 +149,7 @@ export class CaseSubject {
     if (ending) throw new CaseEnded(ending);
   }
 
-  /** The time that the case has spent on stopping and starting nodes. */
+  /** The real time that the case has spent on stopping and starting nodes. */
   get restartMs(): number {
     return this.#restartMs;
   }

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { crashingSubject } from '../testing/crashing.ts';
 import { ClusterHost } from './cluster-host.ts';
 
-test.each([true, false])('a closed host gives no new cluster (lifecycle: %s)', async (lifecycle) => {
-  const subject = crashingSubject({ lifecycle });
+test.each([true, false])('a closed host gives no new cluster (canRestart: %s)', async (canRestart) => {
+  const subject = crashingSubject({ canRestart });
   const operations: string[] = [];
   const watched: typeof subject = {
     ...subject,

@@ -1,14 +1,12 @@
 /**
- * Ends the attempts that are under way when a run is interrupted or its time is up.
- *
- * Shape   they get a moment to delete their topics. After it they only report what they have seen.
- * Units   real milliseconds.
+ * Ends the attempts that are under way when a run is interrupted or its time is up. They get a moment of real
+ * time to delete their topics. After it they only report what they have seen.
  */
 import type { Ending } from '../../driver/endings.ts';
 import { pollInRealTime } from '../../driver/real-time-waits.ts';
 
 const graceMs = 3_000;
-/** Enough to judge the data of an attempt, but not to wait for a disturbed cluster. */
+/** This time is enough to judge the data of an attempt, but not to wait for a disturbed cluster. */
 const shortGraceMs = 500;
 
 export const cutOffEnding: Ending = {
@@ -17,6 +15,7 @@ export const cutOffEnding: Ending = {
   reason: 'the run ended during the case',
 };
 
+/** Tells one attempt that the run has ended. */
 export class CutOff {
   isDue = false;
   #onDue = (): void => undefined;

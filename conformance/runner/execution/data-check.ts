@@ -1,8 +1,11 @@
 /**
- * Joins the checker of acknowledged data to one attempt of a case: the final read after it, and the facts for
- * its result.
+ * A case checks only its own requirements, and could overlook that the broker has lost a record. So every
+ * attempt keeps a journal of the records and offsets that the broker has acknowledged. This file decides when
+ * they are read back, and turns the verdict of judging/acknowledged/check-data.ts into facts for the
+ * attempt's result.
+ *
+ * A test with faults may run for minutes, so a failure that is already certain is announced before its end.
  */
-
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import type { CaseDefinition, CaseFacts } from '../../case.ts';
@@ -36,26 +39,27 @@ import { judge, type Trace } from '../../judging/verdict/attempt.ts';
 import { asDataChecks, type DataFacts, withData } from '../../judging/verdict/data-checks.ts';
 import { classifyResponse, silences } from '../../judging/verdict/retry-rule.ts';
 import { caseResult, checkWithoutSecrets } from '../case-result.ts';
+import type { Test } from '../parameters.ts';
 import { type Execution, topicStemOf } from './case-run.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import type { CutOff } from './cut-off.ts';
 import type { JudgedRun, RunOptions } from './run-options.ts';
 import type { EarlierStep } from './step-sequence.ts';
 
-/** In real time. A quicker read is awaited, because it tells whether records are lost or have only moved. */
+/** A failure waits so long for the final read, which tells whether records are lost or have only moved. */
 const slowReadMs = 1_000;
 
 /** The checker makes no check without its data, so its gaps need not name requirements. */
 const gapOfChecker = (text: string): Gap => ({ cause: 'not-occurred', text, requirements: [] });
 
-type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly keepsData?: boolean };
+type Attempted = Test & { readonly keepsData?: boolean };
 
 interface Surroundings {
   readonly options: RunOptions;
   readonly prefix: string;
   /** The subject through which the data is read. */
   readonly subject: Subject;
-  /** Waits for the cases with which it shares its faults. */
+  /** Waits for the tests with which it shares its faults. */
   readonly awaitOthers: (() => Promise<void>) | undefined;
   readonly cutOff: CutOff;
   readonly waitWatcher: WaitWatcher;
@@ -152,7 +156,7 @@ export class DataCheck {
       hadFault || this.#attempted.definition.isOpenEnded === true || this.#mayHideLoss(trace, failed);
     if (isRead) {
       const timer = setTimeout(() => this.announce(trace), slowReadMs);
-      // The other cases of its cohort may still need the fault.
+      // The tests that share its faults may still need them.
       if (awaitOthers) await Promise.race([awaitOthers(), cutOff.due]);
       if (!cutOff.isDue) await Promise.race([this.#read(crashed), cutOff.due]);
       clearTimeout(timer);
@@ -202,9 +206,8 @@ export class DataCheck {
 
     const executed = { trace: seen, frames: [] };
     const evidence = options.listener.keepEvidence({ executed, judgement, observed: this.observed });
-    const timing = { startedAt: 0, durationMs: 0, attempt: 1 };
     const run = { ...options, recognisedAs: this.observed.session.recognisedAs };
-    const own = caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run });
+    const own = caseResult({ definition, axis, judgement, evidence, run });
     const result = withData(own, this.facts());
     if (!hasFailed(result) || result.knownFault) return;
 
@@ -212,7 +215,7 @@ export class DataCheck {
     options.listener.failing?.(result);
   };
 
-  /** Returns the number of findings about acknowledged data, and announces each new kind of wrong answer. */
+  /** Returns the number of violations of acknowledged data, and announces each new kind of wrong answer. */
   readonly pollViolations = (): number => {
     const { violations, answers } = this.data.acknowledged;
     const wrong = answers?.().filter(({ passed }) => !passed).length ?? 0;
@@ -249,8 +252,8 @@ export class DataCheck {
   }
 
   /**
-   * Whether the data must be read although no fault was injected: after a move, a failed check about data, or
-   * a failure that may not count.
+   * Whether the data must be read although no fault was injected: after a change of leader, a failed check
+   * about data, or a failure that may not count.
    */
   #mayHideLoss({ ending, earlierEndings = [] }: Trace, failed: readonly Observation[]): boolean {
     const { data } = this;

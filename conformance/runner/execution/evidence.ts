@@ -1,11 +1,9 @@
 /**
- * Which frames show a failure: the exchange each failed expectation was made on, and the last frames where
- * the case was cut short.
- *
- * Shape   frames are stored by the report folder; a failed field's byte range stands beside its frame.
- * Units   ranges count from the start of the payload, without the four bytes of length.
+ * A test exchanges thousands of frames with the broker, and a report can show a dozen. This file chooses and
+ * stores those that show a failure: the request and response of each failed check, and the last frames of a
+ * case that has ended early. The byte range of a wrong field counts from the start of the payload, without
+ * its length.
  */
-
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { withoutCredentials } from '../../driver/security/credentials.ts';
 import { checkedField, checkedFrames } from '../../judging/diagnosis/checked-field.ts';
@@ -24,7 +22,7 @@ const lastFrames = 6;
 const [smallBytes, largestBytes, sharedBytes] = [16 * 1024, 2 * 1024 * 1024, 64 * 1024 * 1024];
 const usedBytes = new WeakMap<FrameStore, number>();
 
-/** Where frames are kept. */
+/** Stores bytes in the folder of the report. */
 export interface FrameStore {
   store(bytes: Uint8Array): { path: string; sha256: string };
 }
@@ -39,8 +37,8 @@ export function evidenceOf(
   store: FrameStore,
   everything: boolean,
 ): Evidence[] {
-  const calm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  if (calm && !everything) return [];
+  const hasNoFailure = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
+  if (hasNoFailure && !everything) return [];
 
   const { trace, frames } = executed;
   const chosen = new Map<number, { frame: TranscriptFrame; wanted: Map<string, TraceNode> }>();
@@ -70,7 +68,7 @@ export function evidenceOf(
 
 /**
  * Stores a frame without its credentials, and returns evidence for the byte range of each field, or one for
- * the whole frame. Of a frame beyond the limits it stores only the size.
+ * the whole frame. If the frame exceeds the limits, it stores only the size.
  */
 export function frameEvidence(
   frame: TranscriptFrame,
@@ -86,10 +84,8 @@ export function frameEvidence(
   };
   const sizeBytes = frame.bytes.byteLength;
   if (!takeRoom(store, sizeBytes)) {
-    const note = Buffer.from(
-      `This frame of ${sizeBytes} bytes exceeds the limit of the report, and was not kept.`,
-    );
-    return [{ kind: 'log', ...store.store(note), bytes: note.length, ...place }];
+    const note = `This frame of ${sizeBytes} bytes exceeds the limit of the report, and was not kept.`;
+    return [{ kind: 'log', ...storeText(note, store), ...place }];
   }
 
   const base = {
@@ -100,6 +96,12 @@ export function frameEvidence(
   };
   const ranges = fields.map(({ offset, length }) => ({ offset, length }));
   return ranges.length === 0 ? [base] : ranges.map((range) => ({ ...base, range }));
+}
+
+/** Stores a text, and returns where it is. */
+export function storeText(text: string, store: FrameStore): Pick<Evidence, 'path' | 'sha256' | 'bytes'> {
+  const bytes = Buffer.from(text);
+  return { ...store.store(bytes), bytes: bytes.length };
 }
 
 /** Whether the store has room for a frame, which then counts as stored. */

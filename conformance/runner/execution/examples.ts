@@ -1,11 +1,10 @@
 /**
- * Runs the independent examples of a case, so that one that fails or is unsupported does not hide the others.
+ * A case may try several independent examples, such as one for each compression codec (`eachExample`). This
+ * file runs them so that one that fails or is unsupported does not hide the others.
  *
- * Shape   only the first example that times out waits in full. Later ones have short deadlines, and are left
- *         out if they miss them.
- * Errors  the case ends as its worst example would have ended it. A lost broker ends it at once.
+ * Only the first example that times out waits in full. Later ones have short deadlines, and are left out if
+ * they miss them. The case ends as its worst example would have ended it. A lost broker ends it at once.
  */
-
 import type { CaseContext, CaseFacts } from '../../case.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import type { KafkaClient } from '../../driver/client/kafka-client.ts';
@@ -41,14 +40,14 @@ const worstFirst: readonly Ending['kind'][] = [
   'inapplicable',
   'stopped',
 ];
-const ofPreparation: readonly Cause[] = ['no-topic', 'refused', 'not-reached'];
+const causesInPreparation: readonly Cause[] = ['no-topic', 'refused', 'not-reached'];
 
 /**
  * Whether later examples can still run. They cannot if the subject is gone, or the ending is inconclusive for
  * another cause than a preparation.
  */
 const endsOnlyExample = (ending: Ending): boolean =>
-  ending.kind === 'inconclusive' ? ofPreparation.includes(ending.cause) : ending.kind !== 'gone';
+  ending.kind === 'inconclusive' ? causesInPreparation.includes(ending.cause) : ending.kind !== 'gone';
 
 export class Examples {
   readonly #case: Surroundings;

@@ -1,5 +1,10 @@
-/** Runs a case once, with one combination of axis values, collects its observations, and cleans up. */
-
+/**
+ * Runs the code of a case once, and returns its *trace*: the checks that it has made, and how it has ended.
+ *
+ * A failed check does not always mean that the broker violates its requirement. A node may have crashed, or
+ * the broker may ignore a topic setting that the case relies on. So after a case has gone wrong, this file
+ * asks the cluster for such causes, and notes them in the trace. Then it deletes the topics of the case.
+ */
 import type { Transcript, TranscriptFrame } from '../../driver/client/transcript.ts';
 import { removeSecurityChanges } from '../../driver/security/remove-security-changes.ts';
 import { type Learnt, Preconditions } from '../../driver/topics/preconditions.ts';
@@ -14,7 +19,7 @@ import { lastingError } from './lasting-error.ts';
 import { deleteTestTopics } from './topic-deletion.ts';
 import { unmetPreconditionsOf } from './unmet-preconditions.ts';
 
-/** The observations and the transcript of one execution. */
+/** The trace of a case, and the transcript of its requests and responses. */
 export interface Executed {
   readonly trace: Trace;
   /**
@@ -31,7 +36,7 @@ export interface Executed {
   readonly awaited?: string | undefined;
   /** A wait was shortened, and the case must run again. */
   readonly needsFullWaits?: boolean;
-  /** For each failure the steps that lead to it. */
+  /** The steps that lead to each failure of a generated case. */
   readonly scenarios?: readonly { readonly model: string }[];
 }
 
@@ -44,7 +49,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   const leftovers: string[] = [];
   let next = execution;
   let known: Learnt | undefined;
-  // Each new start has learnt something or has its roles, so there are few.
+  // Each new start has learnt what the subject lacks, or which node leads its topic, so there are few.
   for (;;) {
     const preconditions = new Preconditions(session.learnt, known);
     const executed = await executeOnce(next, preconditions);

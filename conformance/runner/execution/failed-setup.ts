@@ -1,15 +1,17 @@
 /**
- * Turns a refused request of a case's setup into a failure of that request. It violates PIPE-011, and so is
- * never charged to the requirements that the case is about, and no retry clears it.
+ * Before its checks a case creates topics and writes records. If the broker refuses such a valid request, the
+ * requirements of the case are not to blame. So the request itself becomes the failure, under PIPE-011, and
+ * no retry clears it.
  */
-
 import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { wholeErrorOf } from '../../judging/diagnosis/exchanges.ts';
 import { mayBeDelay } from '../../judging/verdict/retry-rule.ts';
 
-/** With these a correct broker states a limit or a policy of its own. The test then stays undecided. */
-const ofLimits =
+/**
+ * With these errors a correct broker states a limit or a policy of its own. The test then stays undecided.
+ */
+const errorsOfLimits =
   /_TOO_LARGE$|_AUTHORIZATION_FAILED$|_DISABLED$|^INVALID_(CONFIG|TIMESTAMP|\w+_TIMEOUT)$|^UNSUPPORTED_(?!VERSION)|^POLICY_VIOLATION$/;
 
 /**
@@ -21,7 +23,7 @@ export function withFailedSetup(ending: Ending, [last]: RecentExchanges, hasFaul
   if (ending.cause !== 'refused' && ending.cause !== 'no-topic') return ending;
 
   const error = wholeErrorOf(last);
-  if (error === undefined || mayBeDelay(error) || ofLimits.test(error)) return ending;
+  if (error === undefined || mayBeDelay(error) || errorsOfLimits.test(error)) return ending;
 
   const { reason: message, refusedTopic } = ending;
   const failure = { kind: 'unexpected', diagnosis: 'error-answer', consequence: 'error' } as const;

@@ -35,7 +35,7 @@ export interface ToolFacts {
   readonly commit: string;
 }
 
-/** What a header says about a subject. */
+/** The facts about a subject in the header. */
 export interface SubjectFacts {
   readonly name: string;
   readonly version: string;
@@ -48,7 +48,7 @@ export interface SubjectFacts {
   readonly measuredRttMs?: number;
 }
 
-/** The facts about a broker, from the session of its first cluster. */
+/** Returns the facts about a broker, from the session of its first cluster. */
 export function brokerFacts(session: Session, measuredRttMs: number): SubjectFacts {
   const { subject, advertised } = session;
   const { name, version, address, capabilities } = subject;

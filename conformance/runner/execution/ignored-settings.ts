@@ -1,6 +1,7 @@
 /**
- * Explains the failure of a case by a subject that accepts topic settings and ignores all of them. Such cases
- * then violate CFG-054 in place of their own requirements, and so share one entry.
+ * An unfinished broker may accept topic settings and ignore all of them. Every case that needs one would then
+ * fail its own requirement. This file recognises such a broker with a fresh *control topic*, so that those
+ * cases violate CFG-054 instead, and the report has one entry for them.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -96,7 +97,7 @@ export async function ignoredSettings(run: CaseRun): Promise<UnmetPrecondition |
     },
     changesLog: true,
     isConditionOf,
-    // A drawn case also tests much that has nothing to do with its settings.
+    // A generated case also tests much that has nothing to do with its settings.
     spares: (id) => !isConditionOf(id) && (execution.definition.isDrawn === true || id.startsWith('CFG-')),
   };
 }

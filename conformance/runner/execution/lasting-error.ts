@@ -1,5 +1,8 @@
-/** Tells a broker that refuses valid requests, at once or until a deadline, from one that is only slow. */
-
+/**
+ * A case that misses a deadline is inconclusive, because the broker may only be slow. But a broker that has
+ * promptly refused a valid request until the deadline is not slow. This file finds that in the last
+ * responses, and turns the ending of the case into a failure.
+ */
 import { isRetriableName } from '../../driver/client/retriable-errors.ts';
 import type { Cause, Ending } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -7,14 +10,14 @@ import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
 import type { CaseRun } from './case-run.ts';
 
 const afterDeadlines: readonly Cause[] = ['time-limit', 'not-reached', 'refused', 'declined'];
-/** These say that a write has failed, and not that its records or its topic are unsupported. */
+/** These errors say that a write has failed, and not that its records or its topic are unsupported. */
 const failuresOfWrites = [
   'REQUEST_TIMED_OUT',
   'NETWORK_EXCEPTION',
   'KAFKA_STORAGE_ERROR',
   'UNKNOWN_SERVER_ERROR',
 ];
-/** A node that stalls returns fewer within a recovery. */
+/** A node that hangs now and then returns fewer responses than these within the time for a recovery. */
 const fewestResponses = thresholds.recoveryMs / thresholds.stallMs;
 
 /**
@@ -36,9 +39,9 @@ export function lastingError(run: CaseRun, ending: Ending | undefined): Ending |
   }
 
   if (ending?.kind !== 'inconclusive' && ending?.kind !== 'untestable') return undefined;
-  const ofSteadyCluster =
+  const failure =
     transcript.responses.isSteady && (unservedTopic(run, ending.cause) ?? failedWrite(run, ending.cause));
-  if (ofSteadyCluster) return ofSteadyCluster;
+  if (failure) return failure;
   if (run.client.waits.hasFailed || !afterDeadlines.includes(ending.cause)) return undefined;
   if (caseSubject.hasStoppedNode() || caseSubject.mayBeCutOff()) return undefined;
 

@@ -1,8 +1,7 @@
 /**
- * Finds the last request of a case before a node has ended by itself. It is evidence, but no proof: a timer
- * or another case may have ended the node.
- *
- * Units   milliseconds since the case began.
+ * Finds the last request of a case before a node has ended by itself, so that the report can name it. It is a
+ * hint, but no proof: a timer or another case may have ended the node. Times are milliseconds since the case
+ * began.
  */
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { changesNothing } from '../../judging/diagnosis/dependence.ts';
@@ -10,7 +9,7 @@ import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
 import type { MarkedEvent } from '../../judging/timeline/account.ts';
 
 /**
- * Returns the event of the request that most likely concerns the exit, if there is one. Of the requests
+ * Returns the event of the request that most likely concerns the exit, if there is one. Among the requests
  * without a result since the last completed change, that is the first change, or else the first request. If
  * there is none, it is the last completed change, unless `exitMs` is infinite because that time is unknown.
  */

@@ -1,9 +1,7 @@
 /**
- * The kinds of requests that a subject has answered. When it ends while several cases run, a request of a
- * kind that it never answered is the most likely cause.
- *
- * Shape   a kind is an API and its version; bytes that are no known request are a kind of their own, which is
- *         never answered.
+ * When a broker crashes while several tests run, a request of a kind that it has never answered is the most
+ * likely cause. So the run remembers the answered kinds. A *kind* is an API and its version. Bytes that are
+ * no known request are a kind of their own, which is never answered.
  */
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 

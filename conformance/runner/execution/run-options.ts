@@ -1,9 +1,4 @@
-/**
- * The options of a run, and the listener that receives its events.
- *
- * Units   `roundTripMs` is real milliseconds; `timeoutScale` multiplies every deadline.
- */
-
+/** The options of a run on a broker, and the listener through which reports are written during the run. */
 import type { CaseDefinition } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
@@ -23,21 +18,22 @@ import type { VersionProbe } from './version-probe.ts';
 
 /** Receives the events of a run. */
 export interface RunListener {
-  /** Called once, when the first cluster answers. */
+  /** Is called once, when the first cluster answers. */
   opened(session: Session, roundTripMs: number): void;
-  /** How many results the case will have, as soon as that is known. */
+  /** Gets the number of tests of a case, as soon as that is known. */
   expanded?(caseId: string, results: number): void;
   /** `expanded` has been called for every case, so the total is known. */
   counted?(): void;
   started(definition: CaseDefinition, axis: AxisValues): void;
-  /** An attempt has ended. The case may run again before it is judged. */
+  /** An attempt has ended. The test may run again before it is judged. */
   ended?(definition: CaseDefinition, axis: AxisValues): void;
   /** The attempt has failed, and gets its result only after a repetition, or the restart of its cluster. */
   failing?(attempt: CaseResult): void;
   /** The attempt has failed, and a repetition may still clear it. */
   failedOnce?(attempt: CaseResult): void;
+  /** A wait has lasted longer than a failover, and still goes on. */
   late?(wait: OpenWait): void;
-  /** A note for `--verbose`. */
+  /** Gets a line for `--verbose`. */
   detail?(line: string): void;
   judged(result: CaseResult): void;
   note(line: string): void;
@@ -49,9 +45,9 @@ export interface RunListener {
 export interface JudgedRun {
   readonly executed: Pick<Executed, 'trace' | 'frames' | 'scenarios'> & Partial<Pick<Executed, 'positions'>>;
   readonly judgement: Judgement;
-  /** Absent for the checks of acknowledged data. */
+  /** It is absent for the checks of acknowledged data. */
   readonly recorder?: Recorder;
-  /** Rounds of faults cannot be replayed, so they store their journal in place of a record. */
+  /** Rounds of faults cannot be replayed, so they store their journal in place of a recording. */
   readonly observed: Observed & { readonly storedJournal?: () => Uint8Array | undefined };
 }
 
@@ -63,7 +59,7 @@ export interface Pass {
 export interface RunOptions {
   readonly subject: Subject;
   /**
-   * The selected cases. `select` and `skip` are also needed, because their patterns can restrict axis values.
+   * The selected cases. `select` and `skip` are also needed, because their patterns can restrict parameters.
    */
   readonly cases: readonly CaseDefinition[];
   readonly select: readonly string[];
@@ -75,9 +71,10 @@ export interface RunOptions {
   readonly hasRoom?: () => boolean;
   /** Whether the memory suffices for more nodes, however busy the processors are; by default it does not. */
   readonly hasMemory?: () => boolean;
-  /** For the order of the cases. */
+  /** The expected durations, by which the cases are ordered. */
   readonly durations?: Durations;
   readonly seed: number;
+  /** Multiplies every deadline. */
   readonly timeoutScale: number;
   readonly failFast: boolean;
   /** Is called when `failFast` cuts off the cases under way. */
@@ -87,20 +84,21 @@ export interface RunOptions {
   /** Empty topics, each for one case whose topic the subject does not create. */
   readonly existingTopics?: readonly string[];
   /**
-   * `quick` runs only the quick tests, and `whole` all others after them. Both play the situations as steps.
+   * `quick` runs only the quick tests, and `whole` all others after them. Both run the situations as steps.
    * By default the cases are a selection, and each runs in full at the place of its first quick test.
    */
   readonly scope?: 'quick' | 'whole' | undefined;
   /** Divides the cases that can run into passes, in a run that may end before its last case. */
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Pass[];
   /**
-   * Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is
+   * Opens the reference, to tell a bug of a case from answers that it cannot use (unusable-answers.ts). It is
+   * absent where the subject is
    * the reference.
    */
   readonly openReference?: OpenReference | undefined;
-  /** Without one, every advertised version is taken to work. */
+  /** Without a probe, every advertised version is taken to work. */
   readonly probe?: VersionProbe | undefined;
-  /** Another shard reports what the probe finds. */
+  /** Whether the run is one of several shards. Only one of them reports what the probe finds. */
   readonly isShard?: boolean;
   /**
    * Returns the trouble of the machine in this period, if any. The times are those of `performance.now()`.
@@ -109,11 +107,11 @@ export interface RunOptions {
   /** Returns the debugging hooks for the cases on the cluster of this subject. */
   readonly debugging?: (subject: Subject) => Debugging;
   readonly listener: RunListener;
-  /** How often a test with this result runs again, alone, because it differs from the baseline. */
+  /** Returns how often a test with this result runs again, alone, because it differs from the baseline. */
   readonly repetitionsOf?: (result: CaseResult) => number;
   /** Whether the baseline lists all failures of this attempt, so that no retry has to confirm them. */
   readonly isListed?: (attempt: CaseResult) => boolean;
-  /** By the id of an open-ended case, the rounds of faults that it must play to repeat a failure. */
+  /** By the id of an open-ended case, the rounds of faults that it must run to repeat a failure. */
   readonly leastRounds?: Readonly<Record<string, number>> | undefined;
   /** When `--budget` ends the run, by `performance.now()`. */
   readonly endMs?: number | undefined;

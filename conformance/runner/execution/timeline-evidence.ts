@@ -1,5 +1,8 @@
-/** The timeline of a case as evidence: its accounts with their pictures, and the output of the nodes. */
-
+/**
+ * A failure after a fault is hard to understand from one response. So the report also shows a timeline of the
+ * faults, elections and writes that have led to it. This file chooses the failures that get one, and stores
+ * each timeline with its picture and with the output of the nodes.
+ */
 import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
 import { consequences } from '../../driver/checks/meaning.ts';
@@ -11,7 +14,7 @@ import type { Evidence, Verdict } from '../../judging/result.ts';
 import { harmKeyOf, type MarkedEvent } from '../../judging/timeline/account.ts';
 import type { Suspicion } from '../../judging/timeline/focus.ts';
 import { type Timeline, timelineOf } from '../../judging/timeline/timeline.ts';
-import type { FrameStore } from './evidence.ts';
+import { type FrameStore, storeText } from './evidence.ts';
 import { requestBeforeExit } from './request-before-exit.ts';
 import type { JudgedRun } from './run-options.ts';
 
@@ -34,18 +37,18 @@ export function timelineEvidence(run: JudgedRun, store: FrameStore, everything: 
 
 /** Stores the pictures and the output of the nodes, and returns them as evidence. */
 export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStore): Evidence[] {
-  const stored = (text: string): Pick<Evidence, 'path' | 'sha256' | 'bytes'> => {
-    const bytes = new TextEncoder().encode(text);
-    return { ...store.store(bytes), bytes: bytes.length };
-  };
   return [
     ...accounts.map(
-      ({ account, picture }): Evidence => ({ kind: 'plot', ...stored(JSON.stringify(picture)), account }),
+      ({ account, picture }): Evidence => ({
+        kind: 'plot',
+        ...storeText(JSON.stringify(picture), store),
+        account,
+      }),
     ),
     ...outputs.map(
       ({ name, text }): Evidence => ({
         kind: 'stderr',
-        ...stored(text),
+        ...storeText(text, store),
         label: `output of ${name}`,
         of: name,
       }),
@@ -70,7 +73,7 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
   const firstOfEach = (keyOf: (each: Observation) => string): Observation[] =>
     [...Map.groupBy(failed, keyOf).values()].map(([first]) => first!);
   const worst = firstOfEach((each) => symptomOf(each) ?? each.requirement);
-  // An entry may show a milder failure, which then needs the account of its own partition.
+  // An entry may show a milder failure, which then needs the timeline of its own partition.
   const milder = firstOfEach((each) => harmKeyOf(each.requirement, consequenceOfObservation(each))).filter(
     ({ requirement, partition }) =>
       !worst.some((each) => each.requirement === requirement && each.partition === partition),

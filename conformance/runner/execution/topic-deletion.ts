@@ -33,7 +33,9 @@ export async function deleteTestTopics(
   }
 }
 
-/** Deletes topics that have stayed after their test, with a new client. Returns those that are still there. */
+/**
+ * Deletes topics that have stayed after their test, with a new client. Returns those that are still there.
+ */
 export async function deleteKeptTopics(session: Session, names: Iterable<string>): Promise<string[]> {
   const { client } = new Reader(session);
   const left = await deleteTestTopics(session, client, new Set(names));

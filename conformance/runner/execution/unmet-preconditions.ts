@@ -1,10 +1,9 @@
 /**
- * Finds out which assumptions of a case were not true. judging/verdict/preconditions.ts decides which checks
- * depend on them.
- *
- * Shape   the subject is only asked after a case has gone wrong.
+ * A case assumes that the cluster serves requests, that its topic settings are in effect, and that retention
+ * and compaction happen at all. If one of these is untrue, its failed checks say nothing about their
+ * requirements. This file finds such preconditions, and asks the subject only after a case has gone wrong.
+ * judging/verdict/preconditions.ts decides which checks depend on them.
  */
-
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Ending } from '../../driver/endings.ts';
@@ -24,7 +23,7 @@ import type { CaseRun } from './case-run.ts';
 import { ignoredSettings } from './ignored-settings.ts';
 import { lastingError } from './lasting-error.ts';
 
-/** Another value of these can remove records. */
+/** Another value of these settings can remove records. */
 const retentionSettings: readonly string[] = [
   'cleanup.policy',
   'min.compaction.lag.ms',
@@ -128,7 +127,7 @@ function restriction({ client, execution, context }: CaseRun, seen: Trace): Unme
 }
 
 /**
- * Returns an unmet precondition if a control topic shows that the awaited retention or compaction does not
+ * Returns an unmet precondition if a fresh topic shows that the awaited retention or compaction does not
  * happen, or only with larger segments. It tests that on the cluster, and only if missing work could explain
  * the trace.
  */

@@ -1,13 +1,3 @@
-/**
- * Decides whether a case that has thrown, or has left a requirement unchecked, has a bug or got answers that
- * it cannot use.
- *
- * Shape   the case runs once more, on the reference broker. If it goes wrong there too, it is a `kit-fault`.
- *         Otherwise the subject's answers were the cause: the case fails if one of its checks or a check of
- *         its responses had failed, and is inconclusive if not.
- */
-
-import type { CaseDefinition } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -15,25 +5,23 @@ import type { Claims } from '../../judging/claims.ts';
 import { type Judgement, judge } from '../../judging/verdict/attempt.ts';
 import { configOf } from '../background-work.ts';
 import { isSecured } from '../case-groups.ts';
-import type { AxisValues } from '../parameters.ts';
+import type { Test } from '../parameters.ts';
 import { ClusterHost } from './cluster-host.ts';
 import { type Executed, execute } from './execute.ts';
 
 /** Opens a broker whose answers are known to be right, for this release and mode. */
 export type OpenReference = (claims: Claims) => Promise<Subject>;
 
-/** How the reason of such a case begins. */
+/** The beginning of the reason for such a test. */
 export const unusableAnswers = 'the case cannot use the answers of the subject';
 
-interface Judged {
-  readonly definition: CaseDefinition;
-  readonly axis: AxisValues;
+interface Judged extends Test {
   readonly claims: Claims;
   readonly seed: number;
 }
 
 /**
- * Judges one run of a case. After a `kit-fault` it runs the case on the reference, and a fault that does not
+ * Judges one run of a case. After a `kit-fault` it runs the case on the reference, and an error that does not
  * recur there is put down to unusable answers of the subject. Without a reference it stays.
  */
 export async function judgeExecution(
@@ -44,7 +32,7 @@ export async function judgeExecution(
   const { definition, claims } = judged;
   const judgement = judge(definition, trace, claims);
   if (judgement.verdict !== 'kit-fault' || !openReference) return judgement;
-  if (await isFaultyOnReference(judged, openReference)) return judgement;
+  if (await failsOnReference(judged, openReference)) return judgement;
 
   const [exchange = []] = trace.after ?? [];
   const last = exchange.at(-1);
@@ -59,8 +47,8 @@ export async function judgeExecution(
  * Runs the case on the reference, and returns whether it is a `kit-fault` there too, or the reference does
  * not start.
  */
-async function isFaultyOnReference(judged: Judged, openReference: OpenReference): Promise<boolean> {
-  const { definition, axis, claims, seed } = judged;
+async function failsOnReference(judged: Judged, openReference: OpenReference): Promise<boolean> {
+  const { definition, claims } = judged;
   const subject = await openReference(claims);
   const host = new ClusterHost(subject, { timeoutScale: 1, claims });
 
@@ -72,13 +60,9 @@ async function isFaultyOnReference(judged: Judged, openReference: OpenReference)
       controllers,
       secured: isSecured(definition),
     });
-    const { session } = host;
     const { trace } = await execute({
-      definition,
-      axis,
-      session,
-      seed,
-      claims,
+      ...judged,
+      session: host.session,
       prefix: 'ktck-',
       tidy: false,
       limitMs: thresholds.caseMs,

@@ -1,12 +1,3 @@
-/**
- * Finds out once which advertised versions get no usable response, so that no other case waits for them.
- *
- * Shape   it performs the case `metadata/usable-versions` without a result. A failure is the first attempt of
- *         that case, which runs again for its evidence. All hosts of a run share one probe. There is none if
- *         `--skip` names that case.
- */
-
-import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { type UnservedVersions, usableRange } from '../../driver/subject/ranges.ts';
@@ -16,41 +7,42 @@ import { prefixOf } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Learnt } from '../../driver/topics/preconditions.ts';
 import type { Trace } from '../../judging/verdict/attempt.ts';
-import type { AxisValues } from '../parameters.ts';
+import type { Test } from '../parameters.ts';
 import { loadCases } from '../suite.ts';
 import { execute } from './execute.ts';
 
 export const probingCase = 'metadata/usable-versions';
 
 /**
- * Each API with unanswered versions takes some seconds, so a command can show it before the next one is
- * tried.
+ * Gets each API with unanswered versions as soon as it is found, because each takes some seconds.
  */
 export interface ProbeListener {
   began?(session: Session): void;
   found(line: string): void;
 }
 
-/** Apache Kafka and the built-in brokers serve what they advertise, except for the limited ones. */
+/**
+ * Whether the subject needs the probe. Apache Kafka and the built-in brokers serve what they advertise,
+ * except for the limited ones.
+ */
 export const needsProbe = (address: string): boolean =>
   !/^(apache-kafka@|reference-process|builtin:(?!limited))/.test(address);
 
 export class VersionProbe {
   /** Sessions refer to this object, so they also see what is found after their start. */
   readonly unserved: Record<string, readonly number[]> = {};
-  readonly failed: {
-    readonly definition: CaseDefinition;
-    readonly axis: AxisValues;
-    readonly trace: Trace;
-  }[] = [];
+  readonly failed: (Test & { readonly trace: Trace })[] = [];
   readonly leftovers: string[] = [];
-  /** What else every cluster of the run begins with. */
+  /** The other facts about the subject that the probe has learnt, for every cluster of the run. */
   readonly learnt: Learnt = {};
-  /** See `Session.answered`. */
+  /** The kinds of requests that the subject has answered. */
   readonly answered: string[] = [];
   /** How the cluster has ended under the probe, if it has. */
   loss: string | undefined;
-  /** The same for every selection of cases, because a case may use an API that it does not declare. */
+  /**
+   * The groups of APIs to try. They are the same for every selection, because a case may use an API that it
+   * does not declare.
+   */
   readonly #open: string[] = ['topics', 'coordinators'];
   readonly #listener: ProbeListener | undefined;
 
@@ -62,7 +54,7 @@ export class VersionProbe {
     return this.#open.length === 0;
   }
 
-  /** Replaces the ending under which the probe has lost its cluster by that for the exit of a node. */
+  /** Replaces the ending of the last attempt, which has lost its cluster, by the exit of a node. */
   noteExit(ending: Ending): void {
     const last = this.failed.pop()!;
     this.failed.push({ ...last, trace: { ...last.trace, ending } });

@@ -1,8 +1,7 @@
 /**
- * Counts the work that the runner asks of a subject. Unlike times, the counts hardly depend on the machine.
- *
- * Shape   it counts operations, so the adapter's own requests, such as its polls of a starting node, are not
- *         included.
+ * Counts the requests, connections and starts of nodes that the runner asks of a subject. Unlike times, these
+ * counts hardly depend on the machine, so a test can put a ceiling on them. The adapter's own requests, such
+ * as its polls of a starting node, are not included.
  */
 import type { Operations } from '../../driver/subject/operations.ts';
 import type { Subject } from '../../driver/subject/subject.ts';

@@ -1,22 +1,21 @@
 /**
- * Compares the recordings of one scenario on Apache Kafka and on the reference.
- *
- * Shape   pure functions. Events of one link are compared in their order. Between links the order depends on
- *         timing.
+ * Compares the requests between nodes in one scenario of `ktck record` on Apache Kafka and on the reference,
+ * to show that both replicate in the same way. Only the events between the same two nodes are compared in
+ * their order, because the order between such links depends on timing.
  */
 import { type KnownDifference, knownDifferences } from './known-differences.ts';
-import type { Step, Told } from './steps.ts';
+import type { NamedEvent, Step } from './steps.ts';
 
 /** A committed scenario: its steps on both products. */
 export interface Recorded {
   readonly title: string;
-  /** Of this project, when the scenario ran. */
+  /** The commit of this project at which the scenario ran. */
   readonly commit?: string;
   readonly apache: readonly Step[];
   readonly reference: readonly Step[];
 }
 
-export interface Difference extends Told {
+export interface Difference extends NamedEvent {
   readonly step: string;
   readonly only: KnownDifference['only'];
 }
@@ -26,16 +25,16 @@ export function differencesOf({ apache, reference }: Recorded): Difference[] {
     const others = reference[at]?.events ?? [];
     const links = new Set([...events, ...others].map(linkOf));
     return [...links].flatMap((link) => {
-      const isOn = (event: Told): boolean => linkOf(event) === link;
+      const isOn = (event: NamedEvent): boolean => linkOf(event) === link;
       return differing(events.filter(isOn), others.filter(isOn)).map((found) => ({ ...found, step }));
     });
   });
 }
 
-const linkOf = ({ from, to }: Told): string => `${from} → ${to}`;
+const linkOf = ({ from, to }: NamedEvent): string => `${from} → ${to}`;
 
-/** The events outside the longest common sequence of both. */
-function differing(ours: readonly Told[], theirs: readonly Told[]): Omit<Difference, 'step'>[] {
+/** Returns the events outside the longest common subsequence of both lists. */
+function differing(ours: readonly NamedEvent[], theirs: readonly NamedEvent[]): Omit<Difference, 'step'>[] {
   const [one, ...moreOurs] = ours;
   const [other, ...moreTheirs] = theirs;
   if (one === undefined) return theirs.map((event) => ({ ...event, only: 'reference' }));
@@ -46,7 +45,7 @@ function differing(ours: readonly Told[], theirs: readonly Told[]): Omit<Differe
   return without.length <= instead.length ? without : instead;
 }
 
-/** The reason for a difference, if it is known. */
+/** Returns the reason for a difference, if it is known. */
 export const reasonFor = (difference: Difference): KnownDifference | undefined =>
   knownDifferences.find(
     ({ only, what, link, step }) =>

@@ -1,17 +1,16 @@
 /**
- * What happens between the nodes of a cluster, without times and repetition, so that recordings of two
- * products can be compared.
+ * Nodes exchange hundreds of requests in a second, and most of them say nothing new. This file reduces a
+ * recording to *events*: the requests that change or report something, without times, so that two products
+ * can be compared. A record of the metadata log is one event from the controller to all brokers.
  *
- * Shape   `eventsOf(recording)` returns one event for each request that changes or reports something. Records
- *         of the metadata log are events from the controller to all brokers, once for each record.
- * Rules   left out are records that change nothing, requests that find nothing new, and Fetch errors after
- *         which a follower asks again: they depend on timing.
+ * It leaves out records that change nothing, and Fetch errors after which a follower asks again, because they
+ * depend on timing.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import { decodeStored } from '../../wire/stored.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { Exchange } from './exchange.ts';
+import type { Exchange } from './exchanges.ts';
 import { shownState, ZooKeeperEvents } from './zookeeper-events.ts';
 
 export interface NodeEvent {
@@ -20,7 +19,7 @@ export interface NodeEvent {
   /** The time of a request to the KRaft controller, which may publish the change before it responds. */
   readonly askedAtMs?: number;
   readonly from: number;
-  /** `undefined` is every broker. */
+  /** The receiver, or `undefined` for every broker. */
   readonly to?: number;
   readonly what: string;
 }
@@ -91,7 +90,7 @@ function shownRequest(api: string, request: Tree, response: Tree): string | unde
 
 const controlApis = new Set(['LeaderAndIsr', 'UpdateMetadata', 'StopReplica']);
 
-/** The first error of a partition in a response to the controller. */
+/** Names the first error of a partition in a response to the controller. */
 function refusalIn({ topics, partitionErrors }: Tree): string | undefined {
   const grouped = ((topics ?? []) as readonly Tree[]).flatMap(
     (topic) => topic.partitionErrors as readonly Tree[],
@@ -101,7 +100,7 @@ function refusalIn({ topics, partitionErrors }: Tree): string | undefined {
   return refused && errorName(Number(refused.errorCode));
 }
 
-/** A request of the controller in ZooKeeper mode. */
+/** Describes a request of the controller in ZooKeeper mode. */
 function shownControl(api: string, { topicStates, liveBrokers }: Tree): string {
   const partitions = ((topicStates ?? []) as readonly Tree[]).flatMap(
     (topic) => topic.partitionStates as readonly Tree[],
@@ -116,7 +115,7 @@ function shownControl(api: string, { topicStates, liveBrokers }: Tree): string {
   return `${api}: ${[...brokers, ...states.sort()].join('; ')}`;
 }
 
-/** Each with a key that tells partitions of several topics apart. */
+/** Returns the partitions of a message, each with a key that tells those of several topics apart. */
 const partitionsOf = (message: Tree): readonly Tree[] =>
   ((message.topics ?? message.responses ?? []) as readonly Tree[]).flatMap((topic) =>
     (topic.partitions as readonly Tree[]).map((partition) => {
@@ -166,7 +165,8 @@ class Fetches {
   }
 
   /**
-   * These offsets come with records or with a later response, as it happens. So they are events of their own.
+   * Describes a new high watermark or log start offset. They may come with records or later, so they are own
+   * events.
    */
   #learnt({ key, highWatermark, logStartOffset }: Tree): string[] {
     const known = this.#known.get(key) ?? [highWatermark, logStartOffset];
@@ -199,7 +199,10 @@ class MetadataRecords {
     return events;
   }
 
-  /** Apache Kafka fences a stopped broker once more when its session expires. */
+  /**
+   * Whether the record fences a fenced broker. Apache Kafka does so when the session of a stopped one
+   * expires.
+   */
   #fencesAgain(message: string, { brokerId, fenced }: Tree): boolean {
     if (message === 'BrokerRegistrationChangeRecord' && fenced === 1 && this.#fenced.has(brokerId))
       return true;

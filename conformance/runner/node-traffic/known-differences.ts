@@ -1,15 +1,15 @@
 /**
- * Differences between the recordings of Apache Kafka and of the reference, with their reasons. One that does
- * not occur fails a test.
+ * The accepted differences between the requests that nodes of Apache Kafka and of the reference send each
+ * other, each with its reason. A test fails for any other difference, and for one of these that no longer
+ * occurs.
  */
-
 export interface KnownDifference {
   /** The product that has the event, while the other one has none in its place. */
   readonly only: 'Apache Kafka' | 'reference';
   readonly what: RegExp;
-  /** On this link, by default on any: `broker 3 → broker 1`. */
+  /** Matches the link, such as `broker 3 → broker 1`. By default it may be any. */
   readonly link?: RegExp;
-  /** In steps with this text, by default in all. */
+  /** Matches the text of the step. By default it may be any. */
   readonly step?: RegExp;
   readonly why: string;
 }

@@ -1,9 +1,7 @@
 /**
- * The committed recordings as text: a page with all of them, and diagrams inside the chapters.
- *
- * Shape   a chapter names a scenario with `<!-- recording: killed-leader -->`; what stands between this line
- *         and `<!-- end -->` is generated.
- * Errors  an unknown scenario, or a block without its end, throws.
+ * Turns the committed recordings of requests between nodes into a page of the docs, and into diagrams in the
+ * chapters of the specification. A chapter names a scenario with `<!-- recording: killed-leader -->`, and the
+ * text from there to `<!-- end -->` is generated. An unknown scenario, or a block without its end, throws.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -13,7 +11,7 @@ import { diagramOf } from './steps.ts';
 export const recordingsFolder = 'docs/generated/recordings';
 export const zkRecordingsFolder = `${recordingsFolder}/zk`;
 
-/** The committed recordings by scenario, in the order of their names. */
+/** Reads the committed recordings by scenario, in the order of their names. */
 export function readRecordings(root: string, folder = recordingsFolder): Map<string, Recorded> {
   const paths = globSync(`${folder}/*.json`, { cwd: root }).sort();
   return new Map(
@@ -26,7 +24,7 @@ export function readRecordings(root: string, folder = recordingsFolder): Map<str
 
 const fenced = (text: string): string => `\`\`\`text\n${text}\n\`\`\``;
 
-/** The chapter with its diagrams. Those of ZooKeeper mode are named like `zk/killed-leader`. */
+/** Returns the chapter with its diagrams. Scenarios of ZooKeeper mode are named like `zk/killed-leader`. */
 export function withDiagrams(chapter: string, recordings: ReadonlyMap<string, Recorded>): string {
   return chapter.replace(
     /^<!-- recording: ([a-z/-]+) -->\n(?:(?!<!--)[^\n]*\n)*?(<!-- end -->)?$/gm,
@@ -39,7 +37,7 @@ export function withDiagrams(chapter: string, recordings: ReadonlyMap<string, Re
   );
 }
 
-/** A scenario with its diagram on Apache Kafka and its differences. */
+/** Returns the section of a scenario, with its diagram on Apache Kafka and its differences. */
 function section(name: string, recorded: Recorded, { subject, heading }: Mode): string {
   const rows = differencesOf(recorded).map((difference) => {
     const { step, only, from, to, what } = difference;
@@ -67,7 +65,7 @@ const zkIntroduction = `## ZooKeeper mode
 Three brokers of Apache Kafka 3.9.2 and ZooKeeper. At the start of each scenario broker 3 is the controller. Reads and failed changes
 of znodes are omitted. More scenarios can be recorded; \`ktck record --help\` lists them.`;
 
-/** The page with all recordings. */
+/** Returns the page with all recordings. */
 export function recordingsPage(
   recordings: ReadonlyMap<string, Recorded>,
   inZkMode: ReadonlyMap<string, Recorded>,

@@ -1,10 +1,8 @@
 /**
- * Runs a scenario on a cluster of three brokers and records what the nodes say to each other.
- *
- * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of
- *         cases.
+ * Implements `ktck record`, which shows how the nodes of a cluster talk to each other. It runs a scenario,
+ * such as the kill of a leader, on three brokers, and records the requests between them with proxies. It
+ * throws `SubjectUnavailable` if the subject lacks a capability or does not start.
  */
-
 import type { Client } from '../../driver/client/client.ts';
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';
@@ -20,7 +18,7 @@ import { startCluster } from '../../runner/execution/cluster-host.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import type { Exchange } from './exchange.ts';
+import type { Exchange } from './exchanges.ts';
 import { exchangesOf } from './exchanges.ts';
 import { type Scenario, scenarios } from './scenarios.ts';
 import { zkScenarios } from './zk-scenarios.ts';
@@ -95,7 +93,7 @@ async function recorded(session: Session, client: KafkaClient, scenario: Scenari
 }
 
 /**
- * In ZooKeeper mode one of the brokers is the controller: always the last one, so that recordings can be
+ * Makes the last broker the controller in ZooKeeper mode, so that recordings can be
  * compared.
  */
 async function electLastBroker(client: Client, cluster: Cluster): Promise<void> {

@@ -1,10 +1,8 @@
 /**
- * The scenarios that `ktck record` can record on a cluster with a KRaft controller; zk-scenarios.ts has those
- * of ZooKeeper mode.
- *
- * Shape   `run` happens during the recording. `step` says what the scenario does next, `note` what it sees.
+ * The scenarios of `ktck record` for a cluster with a KRaft controller, such as the kill of a leader. The
+ * requests between the nodes are recorded while `run` runs. zk-scenarios.ts has the scenarios of ZooKeeper
+ * mode.
  */
-
 import type { Client } from '../../driver/client/client.ts';
 import type { Cluster } from '../../driver/subject/cluster.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
@@ -14,12 +12,13 @@ import type { IdempotentProducer } from '../../testkit/producers/idempotent-prod
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
-export interface Stage {
+export interface ScenarioContext {
   readonly client: Client;
   readonly cluster: Cluster;
   readonly topic: string;
   /** Waits until the step before has no more effects, and names the next one. */
   readonly step: (text: string) => Promise<void>;
+  /** Adds a line about what the scenario sees. */
   readonly note: (text: string) => void;
 }
 
@@ -28,16 +27,22 @@ export interface Scenario {
   readonly config?: Readonly<Record<string, string>>;
   /** How many of the brokers have the topic, by default all. */
   readonly replicas?: number;
-  readonly run: (stage: Stage, producer: IdempotentProducer) => Promise<void>;
+  readonly run: (context: ScenarioContext, producer: IdempotentProducer) => Promise<void>;
 }
 
 /** The first replica becomes the leader again only when a client asks for it. */
 export const noRebalance = { 'auto.leader.rebalance.enable': 'false' };
-export const shortLag = { 'replica.lag.time.max.ms': '3000' };
+const shortLag = { 'replica.lag.time.max.ms': '3000' };
 /** Followers that get nothing stay in the ISR. */
 export const longLag = { 'replica.lag.time.max.ms': '300000' };
 /** A Fetch that waits at the leader has ended after this time. No client can observe that. */
 const lastFetchMs = 2_000;
+
+/** Orders the brokers so that the last one is not the controller, which is broker 3 in ZooKeeper mode. */
+function controllerSecond({ nodes, zookeeper }: Cluster): [number, number, number] {
+  const [first, second, third] = nodes as [number, number, number];
+  return zookeeper === undefined ? [first, second, third] : [first, third, second];
+}
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
   'acks-all': {
@@ -52,7 +57,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     title: 'A follower cannot reach its leader, leaves the ISR and rejoins it',
     config: shortLag,
     run: async ({ client, cluster, topic, step, note }, producer) => {
-      const [leader, other, slow] = cluster.nodes as [number, number, number];
+      const [leader, other, slow] = controllerSecond(cluster);
       await step(`the link from broker ${leader} to broker ${slow} is cut, and a producer writes a record`);
       await cluster.cut(leader, slow);
       await producer.write(1, 'b');
@@ -163,7 +168,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   reassignment: {
     title: 'A replica moves to another broker',
     run: async ({ client, cluster, topic, step }) => {
-      const [first, second, third] = cluster.nodes as [number, number, number];
+      const [first, second, third] = controllerSecond(cluster);
       for (const replicas of [
         [first, second],
         [first, third],
@@ -208,10 +213,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'last-replica': {
     title: 'The last in-sync replica is killed and returns',
     config: noRebalance,
-    run: async (stage, producer) => {
-      const { client, cluster, topic, step } = stage;
+    run: async (context, producer) => {
+      const { client, cluster, topic, step } = context;
       const [last, eligible, outdated] = cluster.nodes as [number, number, number];
-      await loseInSyncReplicas(stage, producer);
+      await loseInSyncReplicas(context, producer);
       await step(`broker ${last} is restarted`);
       await cluster.start(last);
       await untilListed(client, last);
@@ -227,10 +232,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'unclean-election': {
     title: 'A client requests an unclean election',
     config: noRebalance,
-    run: async (stage, producer) => {
-      const { client, cluster, topic, step } = stage;
+    run: async (context, producer) => {
+      const { client, cluster, topic, step } = context;
       const [last, , outdated] = cluster.nodes as [number, number, number];
-      await loseInSyncReplicas(stage, producer);
+      await loseInSyncReplicas(context, producer);
       await step('a client requests an unclean election');
       await errorOfElection(client, topic, 'unclean');
       await untilPartition(client, topic, ({ leader }) => leader === outdated);
@@ -264,9 +269,9 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
 };
 
-/** Leaves a partition without a leader: only a broker runs that lacks the last record. */
+/** Leaves a partition without a leader, because its only running replica lacks the last record. */
 async function loseInSyncReplicas(
-  { client, cluster, topic, step }: Stage,
+  { client, cluster, topic, step }: ScenarioContext,
   producer: IdempotentProducer,
 ): Promise<void> {
   const [last, eligible, outdated] = cluster.nodes as [number, number, number];

@@ -1,14 +1,13 @@
 /**
- * A recording as steps with their events, and as a sequence diagram in text.
- *
- * Shape   pure functions. What happens before the first step is left out: it belongs to the start of the
- *         cluster.
+ * Divides a recording of requests between nodes by the steps of its scenario, and draws it as a sequence
+ * diagram in text. What happens before the first step is left out, because it belongs to the start of the
+ * cluster.
  */
 import { eventsOf, type NodeEvent } from './events.ts';
 import type { Recording } from './record.ts';
 
 /** One request between two nodes, or a record of the metadata log from the controller to all brokers. */
-export interface Told {
+export interface NamedEvent {
   readonly from: string;
   readonly to: string;
   readonly what: string;
@@ -16,20 +15,21 @@ export interface Told {
 
 export interface Step {
   readonly step: string;
-  readonly events: readonly Told[];
+  readonly events: readonly NamedEvent[];
   readonly notes: readonly string[];
 }
 
 export const everyBroker = 'brokers';
 
+export function nodeName({ controller, zookeeper }: Recording, id: number): string {
+  if (id === zookeeper) return 'ZooKeeper';
+  return id === controller ? 'controller' : `broker ${id}`;
+}
+
 export function stepsOf(recording: Recording): Step[] {
-  const { notes, controller, zookeeper } = recording;
-  const name = (id: number | undefined): string => {
-    if (id === undefined) return everyBroker;
-    if (id === zookeeper) return 'ZooKeeper';
-    return id === controller ? 'controller' : `broker ${id}`;
-  };
-  const told = ({ from, to, what }: NodeEvent): Told => ({ from: name(from), to: name(to), what });
+  const { notes } = recording;
+  const name = (id: number | undefined): string => (id === undefined ? everyBroker : nodeName(recording, id));
+  const named = ({ from, to, what }: NodeEvent): NamedEvent => ({ from: name(from), to: name(to), what });
   const events = eventsOf(recording);
   const steps = notes.filter(({ isStep }) => isStep);
   return steps.map(({ text, atMs: beginMs }, at) => {
@@ -37,7 +37,7 @@ export function stepsOf(recording: Recording): Step[] {
     const isIn = ({ atMs }: { readonly atMs: number }): boolean => atMs >= beginMs && atMs < endMs;
     return {
       step: text,
-      events: events.filter(isIn).map(told),
+      events: events.filter(isIn).map(named),
       notes: notes.filter((note) => !note.isStep && isIn(note)).map((note) => note.text),
     };
   });
@@ -46,7 +46,7 @@ export function stepsOf(recording: Recording): Step[] {
 const brokers = ['broker 1', 'broker 2', 'broker 3'] as const;
 const columnWidth = 12;
 
-/** One line for each event: an arrow between the columns of both nodes, and what was said. */
+/** Draws one line for each event: an arrow between the columns of both nodes, and the request. */
 export function diagramOf(steps: readonly Step[]): string {
   const isZooKeeperMode = steps.some(({ events }) =>
     events.some(({ from, to }) => [from, to].includes('ZooKeeper')),
@@ -64,7 +64,7 @@ export function diagramOf(steps: readonly Step[]): string {
   return [head, ...lines].join('\n');
 }
 
-/** The columns of all nodes, with an arrow from one to another, or to all brokers. */
+/** Draws the columns of all nodes, with an arrow from one to another, or to all brokers. */
 function arrow(nodes: readonly string[], from: string, to: string): string {
   const place = (node: string): number => nodes.indexOf(node) * columnWidth + 3;
   const line = [...' '.repeat(place(nodes.at(-1)!) + 1)];

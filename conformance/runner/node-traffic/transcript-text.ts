@@ -1,25 +1,24 @@
 /**
- * Recorded requests as lines of text.
+ * Prints the recorded requests between nodes, one in each line:
  *
- * Shape   `12.3  broker 2 → broker 1  Fetch v18 {…} ⇒ {…} (1.2 ms)`. Requests that repeat without news are
- *         one line with their number. UUIDs get names in the order in which they appear, so that transcripts
- *         can be compared.
+ *     12.3  broker 2 → broker 1  Fetch v18 {…} ⇒ {…} (1.2 ms)
+ *
+ * Requests that repeat without news are one line with their number. UUIDs get names in the order in which
+ * they appear, so that transcripts can be compared.
  */
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Recording } from './record.ts';
+import { nodeName } from './steps.ts';
 
 /** Fields that differ between repeated requests without any news. */
 const counting = new Set(['throttleTimeMs', 'sessionEpoch', 'currentMetadataOffset']);
 const uuid = /^[\w-]{22}$/;
 
-/** The transcript, one line for each note and each request. */
-export function transcriptText({ exchanges, notes, controller, zookeeper }: Recording): string {
+/** Returns the transcript, with one line for each note and each request. */
+export function transcriptText(recording: Recording): string {
+  const { exchanges, notes } = recording;
   const names = new Map<string, string>();
-  const node = (id: number): string => {
-    if (id === zookeeper) return 'ZooKeeper';
-    return id === controller ? 'controller' : `broker ${id}`;
-  };
   const lines: { atMs: number; text: string; times: number }[] = notes.map(({ atMs, text }) => ({
     atMs,
     text: `-- ${text}`,
@@ -29,7 +28,7 @@ export function transcriptText({ exchanges, notes, controller, zookeeper }: Reco
   const latest = new Map<string, { key: string; line: { times: number } }>();
   for (const exchange of exchanges.filter(({ atMs }) => atMs >= beganMs)) {
     const { from, to, atMs, api, version, request, response, answeredAtMs } = exchange;
-    const link = `${node(from)} → ${node(to)}  ${api}`;
+    const link = `${nodeName(recording, from)} → ${nodeName(recording, to)}  ${api}`;
     const body = (tree: Tree): string => shown(tree, names);
     const key = `${body(request)} ${response ? body(response) : 'lost'}`;
     const before = latest.get(link);
@@ -38,8 +37,8 @@ export function transcriptText({ exchanges, notes, controller, zookeeper }: Reco
       continue;
     }
     const took = answeredAtMs === undefined ? '' : ` (${(answeredAtMs - atMs).toFixed(1)} ms)`;
-    const told = response ? body(response) : 'no response';
-    const line = { atMs, text: `${link} v${version} ${body(request)} ⇒ ${told}${took}`, times: 1 };
+    const shownResponse = response ? body(response) : 'no response';
+    const line = { atMs, text: `${link} v${version} ${body(request)} ⇒ ${shownResponse}${took}`, times: 1 };
     latest.set(link, { key, line });
     lines.push(line);
   }
@@ -52,7 +51,7 @@ export function transcriptText({ exchanges, notes, controller, zookeeper }: Reco
     .join('');
 }
 
-/** A message without fields that say nothing. */
+/** Formats a message without the fields that say nothing. */
 function shown(value: unknown, names: Map<string, string>): string {
   if (value instanceof Uint8Array) return shownBytes(value);
   if (Array.isArray(value)) return `[${value.map((item) => shown(item, names)).join(', ')}]`;

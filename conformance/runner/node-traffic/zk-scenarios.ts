@@ -1,11 +1,10 @@
 /**
- * The scenarios of `ktck record` in ZooKeeper mode. Broker 3 is the controller when they begin.
+ * The scenarios of `ktck record` in ZooKeeper mode. Broker 3 is the controller when they begin. Those that
+ * need nothing from the controller are the same as in scenarios.ts.
  *
- * Shape   those that need nothing from the controller are the same as in scenarios.ts. Where a new controller
- *         is elected, answers of ZooKeeper reach broker 2 late, so that broker 1 wins and recordings can be
- *         compared.
+ * Where a new controller is elected, answers of ZooKeeper reach broker 2 late, so that broker 1 wins and
+ * recordings can be compared.
  */
-
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
@@ -17,7 +16,7 @@ import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { longLag, noRebalance, type Scenario, type Stage, scenarios, shortLag } from './scenarios.ts';
+import { longLag, noRebalance, type Scenario, type ScenarioContext, scenarios } from './scenarios.ts';
 
 /** How much later broker 2 learns that the controller is gone. */
 const behindMs = 1_000;
@@ -115,21 +114,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       );
     },
   },
-  'slow-follower': {
-    title: 'A follower cannot reach its leader, leaves the ISR and rejoins it',
-    config: shortLag,
-    run: async ({ client, cluster, topic, step, note }, producer) => {
-      const [leader, slow, controller] = cluster.nodes as Nodes;
-      await step(`the link from broker ${leader} to broker ${slow} is cut, and a producer writes a record`);
-      await cluster.cut(leader, slow);
-      await producer.write(1, 'b');
-      await untilInSync(client, topic, [leader, controller]);
-      note('the record is acknowledged');
-      await step('the link is restored');
-      await cluster.mend(leader, slow);
-      await untilInSync(client, topic, cluster.nodes);
-    },
-  },
+  'slow-follower': scenarios['slow-follower']!,
   'killed-leader': scenarios['killed-leader']!,
   'lost-records': scenarios['lost-records']!,
   'controlled-stop': scenarios['controlled-stop']!,
@@ -162,11 +147,11 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
   },
   'killed-controller': {
     title: 'The controller is killed and returns',
-    run: async (stage, producer) => {
-      const { client, cluster, topic, step } = stage;
+    run: async (context, producer) => {
+      const { client, cluster, topic, step } = context;
       const controller = cluster.nodes[2]!;
       await step('the controller is killed, and a producer writes a record');
-      await replacing(stage, async () => {
+      await replaceController(context, async () => {
         await cluster.stop(controller, 'kill');
       });
       await producer.write(1, 'b');
@@ -177,41 +162,28 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
   },
   'stopped-controller': {
     title: 'The controller shuts down cleanly',
-    run: async (stage) => {
-      const { cluster, step } = stage;
+    run: async (context) => {
+      const { cluster, step } = context;
       await step('the controller is asked to stop');
-      await replacing(stage, async () => {
+      await replaceController(context, async () => {
         await cluster.stop(cluster.nodes[2]!, 'clean');
       });
     },
   },
   'paused-controller': {
     title: 'The controller is paused for longer than its session timeout',
-    run: async (stage) => {
-      const { client, cluster, topic, step } = stage;
+    run: async (context) => {
+      const { client, cluster, topic, step } = context;
       const controller = cluster.nodes[2]!;
       await step('the process of the controller is paused');
-      await replacing(stage, async () => await cluster.pause(controller));
+      await replaceController(context, async () => await cluster.pause(controller));
       await untilPartition(client, topic, ({ isr }) => !isr.includes(controller));
       await step('the process resumes');
       await cluster.resume(controller);
       await untilInSync(client, topic, cluster.nodes);
     },
   },
-  reassignment: {
-    title: 'A replica moves to another broker',
-    run: async ({ client, cluster, topic, step }) => {
-      const [first, second, third] = cluster.nodes as Nodes;
-      for (const replicas of [
-        [first, third],
-        [first, second],
-      ]) {
-        await step(`the partition is assigned to brokers ${replicas.join(' and ')}`);
-        await errorOfReassignment(client, topic, replicas);
-        await untilPartition(client, topic, (state) => state.replicas.join() === replicas.join());
-      }
-    },
-  },
+  reassignment: scenarios.reassignment!,
   'cancelled-reassignment': {
     title: 'A reassignment is cancelled',
     config: longLag,
@@ -247,8 +219,11 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
   },
 };
 
-/** Waits until broker 1 is the controller after this. */
-async function replacing({ client, cluster }: Stage, replace: () => Promise<void>): Promise<void> {
+/** Lets `replace` take the controller away, and waits until broker 1 has taken its place. */
+async function replaceController(
+  { client, cluster }: ScenarioContext,
+  replace: () => Promise<void>,
+): Promise<void> {
   const zookeeper = await ZooKeeper.open({ client, cluster });
   const before = (await storedController(zookeeper))!;
   const late = cluster.nodes[1]!;

@@ -1,10 +1,11 @@
 /**
- * Events between brokers and ZooKeeper: changes of znodes, and watches. Reads are left out, and so are
- * changes that failed, because a broker tries to create many znodes at its start that exist.
+ * Reduces the requests between brokers and ZooKeeper to the events that a diagram shows: changes of znodes,
+ * and watches. Reads are left out. So are changes that failed, because at its start a broker tries to create
+ * many znodes that exist.
  */
 import type { Tree } from '../../wire/tree.ts';
-import type { Exchange } from './exchange.ts';
-import { watchFired } from './zookeeper-exchanges.ts';
+import type { Exchange } from './exchanges.ts';
+import { watchFired } from './exchanges.ts';
 
 /** The znodes that every broker watches; the others are watched by the controller. */
 const watchedByAll = /^\/(controller|feature|config\/changes)$/;
@@ -18,7 +19,7 @@ export class ZooKeeperEvents {
     this.#controller = controller;
   }
 
-  /** The event of this exchange, or `undefined` if it is none. */
+  /** Describes the event of this exchange, or returns `undefined` if it is none. */
   shown({ from, to, api, request }: Exchange, response: Tree): string | undefined {
     if (api === watchFired) {
       // Watches of a former controller fire once more, and it ignores them.
@@ -52,7 +53,7 @@ function shownChange({ op, path, data }: Tree): string | undefined {
   return `${verb} the state of ${partition[1]}-${partition[2]}: ${shownState({ leader: leader!, leaderEpoch: leaderEpoch!, isr: isr! })}`;
 }
 
-/** Leader, leader epoch and ISR of a partition. */
+/** Formats the leader, leader epoch and ISR of a partition. */
 export function shownState({ leader, leaderEpoch, isr }: Tree): string {
   const ids = [...(isr as readonly number[])].sort((a, b) => a - b).join(', ');
   return `leader ${leader === -1 ? 'none' : leader}, epoch ${leaderEpoch}, ISR ${ids}`;

@@ -1,11 +1,8 @@
 /**
- * Runs a case for clients once, with its own processes, proxy, topic and group, and keeps only the
- * observations that the client has earned.
- *
- * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the
- *         client's fault.
+ * Runs a case for clients once, with its own client processes, proxy, topic and group. It keeps only the
+ * checks that say something about the client: if a broker ends, the test is inconclusive, and a broken
+ * adapter gives the verdict `harness-fault`.
  */
-
 import type { CaseContext } from '../../case.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -23,7 +20,7 @@ import type { AxisValues } from '../parameters.ts';
 
 export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale' | 'signal'> {
   readonly subject: ClientSubject;
-  /** Three brokers. */
+  /** The session of the three brokers behind the proxy. */
   readonly session: Session;
   readonly shrinks: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Starts the three brokers behind the proxy, and their coordinators, so that no case waits for an internal
- * topic.
+ * The tests of a client library need correct brokers behind their proxy. This file starts them, with their
+ * coordinators, so that no test waits for an internal topic.
  */
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';

@@ -1,8 +1,8 @@
 /**
- * What a report shows of a client that did not pass: its deciding requests with their bytes, and a timeline
- * for each symptom.
+ * Chooses what a report shows of a client that did not pass. A client sends hundreds of requests, so the
+ * report gets the few that show the failure, with their bytes, and a short timeline for each symptom. The
+ * *focus* of a failed check is the client and the requests that the check has named.
  */
-
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import { isViolation } from '../../judging/diagnosis/checks.ts';
@@ -18,14 +18,14 @@ import {
   type TimelineLine,
   timelineOf,
 } from '../../other-subjects/client-cases/timeline.ts';
-import { type FrameStore, frameEvidence } from '../execution/evidence.ts';
+import { type FrameStore, frameEvidence, storeText } from '../execution/evidence.ts';
 
 const framedExchanges = 3;
 const fileLines = 400;
 const accountLines = 16;
 const symptomLength = 60;
 
-/** Of the lines of a short timeline, so many follow its violation. */
+/** So many lines of a short timeline follow its violation. */
 const linesAfter = 4;
 
 /** Returns the client and the exchanges that were recorded as the place of this violation, if any. */
@@ -42,7 +42,7 @@ const clientOf = (testBed: TestBed, check: CheckResult | undefined): RunningClie
   focusOf(testBed, check)?.client ?? testBed.blamedFor.get(check?.key) ?? testBed.shownClient;
 
 /**
- * The check with its symptom and a request of the client, in place of all that was concluded from the
+ * Returns the check with its symptom and a request of the client, in place of all that was concluded from the
  * runner's requests. A check that is no violation stays as it is.
  */
 export function aboutTheClient(check: CheckResult, testBed: TestBed): CheckResult {
@@ -64,7 +64,7 @@ export function aboutTheClient(check: CheckResult, testBed: TestBed): CheckResul
 
 /** An application that has to replace its client has one problem, whichever error has ended the client. */
 const ended = 'ended';
-/** Their titles say nothing about a failure. */
+/** The titles of these requirements say nothing about a failure. */
 const broadRequirements = /^CLT-(00[12]|09[1-69]|100)$/;
 
 const symptomTexts: Readonly<Record<'consumer' | 'producer', Partial<Record<Consequence, string>>>> = {
@@ -105,7 +105,7 @@ function decidingExchanges(client: RunningClient, focus: Focus | undefined): Exc
   const all = shownExchanges(client);
   const held = all.filter((exchange) => exchange.held).slice(0, framedExchanges);
   const candidates = [
-    // A trial of a sweep holds one message, and is about that. A scenario holds many.
+    // A test that holds back each message in turn is about the one that it holds. A scenario holds many.
     client.shownFromMs > 0 ? held : [],
     focus?.exchanges.slice(-framedExchanges) ?? [],
     held,
@@ -174,11 +174,6 @@ function timelineEvidence(testBed: TestBed, check: CheckResult | undefined, stor
   ];
 }
 
-function storeText(text: string, store: FrameStore): Pick<Evidence, 'path' | 'sha256' | 'bytes'> {
-  const bytes = Buffer.from(text);
-  return { ...store.store(bytes), bytes: bytes.length };
-}
-
 /**
  * Converts an exchange of the proxy into two frames of a transcript: the request, and the response or its
  * absence.
@@ -208,7 +203,7 @@ function firstAndLastLines(lines: readonly AccountLine[], most: number): Account
   return [...lines.slice(0, most / 2), gap, ...lines.slice(-most / 2)];
 }
 
-/** The lines up to the violation and a few after it, with those that are always kept. */
+/** Returns the lines up to the violation and a few after it, with those that are always kept. */
 function linesAroundViolation(lines: readonly TimelineLine[], most: number): AccountLine[] {
   const end = lines.filter(({ isAfter }) => !isAfter).length + linesAfter;
   const start = Math.max(0, Math.min(end, lines.length) - most);

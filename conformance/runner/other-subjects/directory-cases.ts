@@ -1,11 +1,10 @@
 /**
- * Verdicts on a data directory, one for each requirement: the findings of the inspector in the form of a
- * report.
+ * Tests a data directory as a subject. `ktck check` lists what is wrong in its files, and this file turns
+ * that list into one result for each requirement, so that the directory gets a report like a broker.
  *
- * Shape   a requirement is checked if the directory has a file that it is about. An error is a violation, a
- *         warning a `warn`; notes are ordinary states and do not count.
+ * A requirement is checked if the directory has a file that it is about. An error is a violation, and a
+ * warning gives `warn`. Notes describe ordinary states, and do not count.
  */
-
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
 import type { Inspection } from '../../inspect/check-directory.ts';
@@ -21,8 +20,8 @@ const log = /\.log$/;
 const snapshot = /(^|\/)\d{20}-\d{10}\.checkpoint$/;
 const meta = /(^|\/)meta\.properties$/;
 
-/** The requirements that the inspector can confirm, with the files that show them. */
-const subjects: Partial<Record<RequirementId, RegExp>> = {
+/** The requirements that an inspection can confirm, with the files that show them. */
+const filesOfRequirement: Partial<Record<RequirementId, RegExp>> = {
   'BAT-001': log,
   'BAT-003': log,
   'BAT-005': log,
@@ -59,7 +58,7 @@ export interface DirectoryCase extends CaseFacts {
 /** Returns a case for each requirement that can be confirmed, and for each with an error or a warning. */
 export function directoryCases({ findings }: Pick<Inspection, 'findings'>): DirectoryCase[] {
   const found = findings.filter(isErrorOrWarning).map(({ requirement }) => requirement);
-  const ids = [...new Set([...(Object.keys(subjects) as RequirementId[]), ...found])].sort();
+  const ids = [...new Set([...(Object.keys(filesOfRequirement) as RequirementId[]), ...found])].sort();
   return ids.map((requirement) => ({
     id: `${mechanismOfRequirement(requirement)}/directory-${requirement.toLowerCase()}`,
     why: requirements[requirement].title,
@@ -83,7 +82,7 @@ export interface Inspected {
 
 const shownFindings = 20;
 
-/** The verdict on one requirement. */
+/** Returns the result for one requirement. */
 export function directoryResult(definition: DirectoryCase, inspected: Inspected): CaseResult {
   const { inspection, run, evidence } = inspected;
   const mine = inspection.findings.filter(
@@ -91,9 +90,7 @@ export function directoryResult(definition: DirectoryCase, inspected: Inspected)
   );
   const judgement = judgementOf(definition, mine, inspected);
   const shown = mine.slice(0, shownFindings).flatMap((finding) => evidence(finding) ?? []);
-  const timing = { startedAt: 0, durationMs: 0, attempt: 1 };
-  const known = { definition, axis: {}, judgement, evidence: shown, timing, counters: {}, run };
-  return { ...caseResult(known), surface: 'disk' };
+  return { ...caseResult({ definition, judgement, evidence: shown, run }), surface: 'disk' };
 }
 
 /**
@@ -111,7 +108,7 @@ function judgementOf(
     return { verdict: 'inapplicable', checks: [], reason };
   }
 
-  const pattern = subjects[requirement];
+  const pattern = filesOfRequirement[requirement];
   const examined = pattern === undefined ? 0 : files.filter((file) => pattern.test(file)).length;
   if (findings.length === 0 && examined === 0) {
     const reason = `the directory has no file that ${requirement} is about`;
@@ -128,15 +125,8 @@ function judgementOf(
   const specUrl = specUrlOf(requirement);
   if (findings.length === 0) {
     const message = `no finding in ${examined} ${examined === 1 ? 'file' : 'files'}`;
-    const check = {
-      checkId: `${id}#1`,
-      req: requirement,
-      verdict: 'pass',
-      diag: 'held',
-      message,
-      specUrl,
-    } as const;
-    return { verdict: 'pass', checks: [check] };
+    const check = { checkId: `${id}#1`, req: requirement, verdict: 'pass', diag: 'held' } as const;
+    return { verdict: 'pass', checks: [{ ...check, message, specUrl }] };
   }
 
   const isError = findings.some(({ severity }) => severity === 'error');

@@ -1,10 +1,9 @@
 /**
- * Runs a library case once and returns its observations, with the requests and answers of the failed ones.
+ * Runs a case for libraries once, and returns its checks, with the calls and answers of the failed ones.
  *
- * Errors  a broken adapter is a `harness-fault`, an unexpected exception a `kit-fault`; neither counts
- *         against the library.
+ * An error of the adapter gives the verdict `harness-fault`, and an unexpected exception `kit-fault`. Neither
+ * counts against the library.
  */
-
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { makeExpect, type Observation } from '../../driver/checks/expectations.ts';
 import { CaseEnded, type Ending, unexpected } from '../../driver/endings.ts';
@@ -26,6 +25,7 @@ import type {
 } from '../../other-subjects/library-cases/library-case.ts';
 import { withReadableRecords } from '../../properties/library/record-text.ts';
 import { WireError } from '../../wire/wire-error.ts';
+import { outcomeOfException } from '../execution/case-outcome.ts';
 
 /** One request with its answer. */
 export interface Exchange {
@@ -41,11 +41,11 @@ export interface CheckedExchange extends Exchange, Omit<FailureFacts, 'history'>
   readonly field?: string | undefined;
 }
 
-export interface Performed {
+export interface LibraryAttempt {
   readonly trace: Trace;
-  /** The last exchange before each failed expectation, or before an early end. */
+  /** The last exchange before each failed check, or before an early end. */
   readonly exchanges: readonly Exchange[];
-  /** That of each failed expectation, by its label. */
+  /** The exchange of each failed check, by its label. */
   readonly checked: ReadonlyMap<string | undefined, CheckedExchange>;
 }
 
@@ -57,12 +57,12 @@ interface Execution extends Pick<ModelContext, 'random' | 'enforces' | 'keepScen
 }
 
 /** What one run of a case has asked and observed. */
-class CaseRun {
+class LibraryCaseRun {
   readonly gaps: Gaps;
   readonly observations: Observation[] = [];
   readonly exchanges = new Set<Exchange>();
   readonly checked = new Map<string | undefined, CheckedExchange>();
-  /** Those of the examples that have ended early. */
+  /** The endings of the examples that have ended early. */
   readonly endings: Ending[] = [];
   last: CheckedExchange | undefined;
   /** What has happened to the log in `#directory`, without its reads. */
@@ -153,7 +153,7 @@ function onceFor(subject: LibrarySubject): ModelContext['once'] {
 }
 
 /** Builds the context through which a case calls the library and makes its checks. */
-function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): ModelContext {
+function contextOf(run: LibraryCaseRun, { definition, subject, ...given }: Execution): ModelContext {
   const expect = makeExpect(definition.checks, (observation) => run.observe(observation));
   const call: ModelContext['call'] = async (operation, args) =>
     okOf(operation, await run.ask(operation, args));
@@ -196,17 +196,15 @@ function contextOf(run: CaseRun, { definition, subject, ...given }: Execution): 
   };
 }
 
-/** Runs the case. Never throws. */
-export async function executeOnLibrary(execution: Execution): Promise<Performed> {
+/** Runs the case, and returns what it has observed. It never throws. */
+export async function executeOnLibrary(execution: Execution): Promise<LibraryAttempt> {
   const { definition, subject } = execution;
-  const run = new CaseRun(subject, definition.checks);
+  const run = new LibraryCaseRun(subject, definition.checks);
   const ended = await definition.run(contextOf(run, execution)).then(() => undefined, endingOf);
   if (ended) run.keepLast();
-  const {
-    observations,
-    checked,
-    endings: [ending],
-  } = run;
+
+  const { observations, checked } = run;
+  const [ending] = run.endings;
   // A case whose examples are all unsupported is inapplicable.
   const ofExamples = ending && (observations.length === 0 ? { ending } : { unchecked: definition.checks });
   return {
@@ -235,7 +233,7 @@ function okOf<Name extends LibraryOperationName>(
   return unexpected('error-answer', `${operation} answered the error ${code}: ${message}`);
 }
 
-/** Turns an exception into the ending of the case, or into a fault of the adapter or the kit. */
+/** Turns an exception into the ending of the case, or into an error of the adapter or of ktck. */
 function endingOf(error: unknown): Pick<Trace, 'ending' | 'error'> {
   if (error instanceof CaseEnded) return { ending: error.ending };
   if (error instanceof AdapterError) return { error: { of: 'harness', message: error.message } };
@@ -244,6 +242,5 @@ function endingOf(error: unknown): Pick<Trace, 'ending' | 'error'> {
     const message = `bytes from the library cannot be decoded: ${error.message}`;
     return { ending: { kind: 'unexpected', diagnosis: 'undecodable', message } };
   }
-  const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return { error: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
+  return outcomeOfException(error);
 }

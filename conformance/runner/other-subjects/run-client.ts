@@ -1,12 +1,12 @@
 /**
- * Runs the selected cases on a client library, several at a time on one cluster.
+ * Tests a client library. Its cases run several at a time on one cluster, each behind a proxy that injects
+ * faults.
  *
- * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a
- *         busy machine may have caused is retried, and judging/verdict/result-of.ts decides between the
- *         attempts. A pass needs a client that works without faults.
- * Units   real milliseconds.
+ * A case whose operations or features the adapter does not offer is inapplicable. A result that a busy
+ * machine may have caused is retried, and judging/verdict/result-of.ts decides between the attempts. A client
+ * that does nothing violates no rule, so a pass also needs a *plain use*: the same client must work without
+ * faults.
  */
-
 import type { ClientSubject } from '../../driver/subject/client-adapter.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { CaseResult, CheckResult } from '../../judging/result.ts';
@@ -83,7 +83,7 @@ interface Attempt extends ClientExecuted {
 
 class ClientRun {
   readonly #options: ClientRunOptions;
-  /** By the id of a plain use: why the client fails it. */
+  /** Why the client fails each plain use, by its id. */
   readonly #plainUses = new Map<string, Promise<string | undefined>>();
   #begun = 0;
   #running = 0;
@@ -190,15 +190,8 @@ class ClientRun {
     const why = await this.#whyUnusable(definition);
     if (why === undefined) return trace;
     const observations = trace.observations.filter(({ passed }) => !passed);
-    return {
-      ...trace,
-      observations,
-      ending: {
-        kind: 'inconclusive',
-        cause: 'not-reached',
-        reason: `the client does not work without a fault either: ${why}`,
-      },
-    };
+    const reason = `the client does not work without a fault either: ${why}`;
+    return { ...trace, observations, ending: { kind: 'inconclusive', cause: 'not-reached', reason } };
   }
 
   /**
@@ -225,11 +218,11 @@ class ClientRun {
   }
 }
 
-/** Whether the run has ended during the attempt, before any client was found at fault. */
+/** Whether the run has ended during the attempt, before any client was found to be wrong. */
 const isUnfinished = ({ testBed }: Attempt): boolean => testBed.isCutShort && testBed.blamed === undefined;
 
 /**
- * Turns a fault of the adapter into an inconclusive ending. An adapter that has not responded on a busy
+ * Turns an error of the adapter into an inconclusive ending. An adapter that has not responded on a busy
  * machine has only missed a deadline.
  */
 function withoutSilence(attempt: Attempt): Attempt {
@@ -247,7 +240,7 @@ const hasCrashedAtFault = ({ trace, testBed }: ClientExecuted): boolean =>
     ({ hasEnded, proxy }) => hasEnded && proxy.situations.some(({ isReceived }) => isReceived),
   );
 
-/** Turns the fault of the adapter into a crash of the client, which violates CLT-092. */
+/** Turns the error of the adapter into a crash of the client, which violates CLT-092. */
 function asCrash({ error, ...trace }: Trace): Trace {
   const message = `the client's process ended after the fault: ${error!.message}`;
   return {
@@ -288,7 +281,7 @@ const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
 const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', isAbove: true } as const;
 
 /**
- * Gives a check that has found a fault of the client that sentence as its message, and marks a stall or an
+ * Makes the description of a client's bug the message of its check, and marks a stall or an
  * error as a missed deadline.
  */
 function inPlainWords(check: CheckResult): CheckResult {

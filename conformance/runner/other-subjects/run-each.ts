@@ -1,6 +1,6 @@
 /**
- * The loop of runs on libraries and clients: it selects axis values, refuses or runs each case, and stops
- * early if asked to.
+ * Runs the cases for a library or for a client. They need no clusters of their own, so one loop serves both:
+ * it expands each case into its tests, runs or refuses each test, and stops early if asked to.
  */
 import type { CaseFacts } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
@@ -8,7 +8,8 @@ import type { CaseResult } from '../../judging/result.ts';
 import type { Refusal } from '../case-needs.ts';
 import { type RunFacts, refusedResult } from '../case-result.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import { stopReason } from '../execution/run-stop.ts';
+import { failedFast, stopReason } from '../execution/run-stop.ts';
+import { combinationsOf } from '../parameters.ts';
 import type { RunOutcome } from '../scheduling/run-outcome.ts';
 import { type Pattern, parsePattern, wantsAxis, wantsFeature } from '../selection.ts';
 
@@ -33,21 +34,21 @@ interface Postponed {
   readonly soFar: CaseResult;
 }
 
-/** `undefined` if the run has ended before the case. */
+/** What became of a test. It is `undefined` if the run has ended before it. */
 export type Outcome = CaseResult | Postponed | undefined;
 
-/** What differs between libraries and clients. */
+/** The parts of the loop that differ between libraries and clients. */
 interface Surface<Case> {
   readonly surface: CaseResult['surface'];
   readonly jobs: number;
-  /** Whether one result stands for all axis values of the case. */
+  /** Whether one result stands for all tests of the case. */
   readonly skipsAxes?: (definition: Case) => boolean;
   readonly refusalOf: (definition: Case, earlier: readonly CaseResult[]) => Refusal | undefined;
   readonly resultOf: (definition: Case, axis: Axis, elapsedMs: () => number) => Promise<Outcome>;
 }
 
 /**
- * Runs or refuses each case with each of its selected axis values, `jobs` at a time, and then runs the
+ * Runs or refuses each selected test, `jobs` at a time, and then runs the
  * postponed retries one by one.
  */
 export async function runEach<Case extends CaseFacts & WithAxes>(
@@ -83,7 +84,7 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
     results.push(result);
     options.judged(result);
     if (options.failFast && ['fail', 'harness-fault', 'kit-fault'].includes(result.verdict))
-      stoppedEarly = 'the first failure (--fail-fast)';
+      stoppedEarly = failedFast;
   };
 
   const permits = new Permits(jobs);
@@ -107,14 +108,12 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
   };
 }
 
-/** All combinations of the axis values that the patterns select. */
+/** Returns the values of each test of the case that the patterns select. */
 export function axesOf(
   definition: WithAxes & Pick<CaseFacts, 'checks'>,
   patterns: readonly Pattern[],
 ): Axis[] {
-  let product: Axis[] = [{}];
-  for (const [name, values] of Object.entries(definition.axes ?? {}))
-    product = product.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));
+  const product = combinationsOf(definition.axes, (values) => values);
   if (patterns.length === 0 || wantsFeature(patterns, definition)) return product;
   return product.filter((axis) => wantsAxis(patterns, definition.id, axis));
 }

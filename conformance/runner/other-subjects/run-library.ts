@@ -1,10 +1,9 @@
 /**
- * Runs the selected cases on a library, one after the other.
+ * Tests a library that implements a part of a broker, such as a log or a record codec, without any broker.
  *
- * Shape   a case whose operations the library does not offer is inapplicable, with the reason.
- * Errors  after ten faults of the adapter the remaining cases are untestable.
+ * The cases run one after the other. A case whose operations the library does not offer is inapplicable, with
+ * the reason. After ten errors of the adapter the remaining cases are untestable.
  */
-
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
@@ -20,6 +19,7 @@ import { judge } from '../../judging/verdict/attempt.ts';
 import type { LibraryCase } from '../../other-subjects/library-cases/library-case.ts';
 import type { Refusal } from '../case-needs.ts';
 import { caseResult } from '../case-result.ts';
+import { type FrameStore, storeText } from '../execution/evidence.ts';
 import type { RunOutcome } from '../scheduling/run-outcome.ts';
 import { type Exchange, executeOnLibrary } from './library-attempt.ts';
 import { callOf } from './library-calls/call-text.ts';
@@ -30,7 +30,7 @@ const shownExchanges = 5;
 export interface LibraryRunOptions extends EachOptions<LibraryCase> {
   readonly subject: LibrarySubject;
   readonly workDirectory: string;
-  readonly store: (bytes: Uint8Array) => { path: string; sha256: string };
+  readonly store: FrameStore['store'];
   readonly keepScenario: (scenario: { readonly model: string }) => string | undefined;
 }
 
@@ -44,7 +44,7 @@ export const runLibrary = async (options: LibraryRunOptions): Promise<RunOutcome
     resultOf: (definition, axis, elapsedMs) => resultOf(definition, axis, options, elapsedMs),
   });
 
-/** The operations of the case that the library does not offer. */
+/** Returns the operations of the case that the library does not offer. */
 export function lackingFor(
   { operations, anyOperations = [] }: LibraryCase,
   subject: LibrarySubject,
@@ -62,7 +62,7 @@ export function lackingFor(
 export const claimsFor = ({ until }: LibraryCase, claims: Claims): Claims =>
   appliesTo(claims.release, undefined, until) ? claims : { ...claims, release: '3.9.2' };
 
-/** Why the case cannot run on this library, or `undefined`. */
+/** Returns why the case cannot run on this library, or `undefined`. */
 function refusalOf(
   definition: LibraryCase,
   { subject, claims }: LibraryRunOptions,
@@ -129,7 +129,6 @@ async function resultOf(
     judgement: { ...judgement, checks },
     evidence,
     timing,
-    counters: {},
     run: options,
   });
   return claims === options.claims
@@ -146,24 +145,15 @@ function evidenceOf(
   output: string,
   store: LibraryRunOptions['store'],
 ): Evidence[] {
-  const texts = exchanges.slice(0, shownExchanges).flatMap(({ operation, args, answer }) => [
-    { kind: 'log' as const, direction: 'sent' as const, label: operation, text: JSON.stringify(args) },
-    ...(answer === undefined
-      ? []
-      : [
-          {
-            kind: 'log' as const,
-            direction: 'received' as const,
-            label: 'answer',
-            text: JSON.stringify(answer),
-          },
-        ]),
-  ]);
-  const errors =
-    output.trim() === '' ? [] : [{ kind: 'stderr' as const, label: 'standard error', text: output }];
+  const evidence: Evidence[] = [];
+  const add = (facts: Pick<Evidence, 'kind' | 'direction' | 'label'>, text: string): void =>
+    void evidence.push({ ...facts, ...storeText(text, { store }), at: evidence.length });
 
-  return [...texts, ...errors].map(({ text, ...facts }, at) => {
-    const bytes = Buffer.from(text);
-    return { ...facts, ...store(bytes), bytes: bytes.length, at };
-  });
+  for (const { operation, args, answer } of exchanges.slice(0, shownExchanges)) {
+    add({ kind: 'log', direction: 'sent', label: operation }, JSON.stringify(args));
+    if (answer !== undefined)
+      add({ kind: 'log', direction: 'received', label: 'answer' }, JSON.stringify(answer));
+  }
+  if (output.trim() !== '') add({ kind: 'stderr', label: 'standard error' }, output);
+  return evidence;
 }

@@ -1,22 +1,22 @@
 /**
- * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
+ * Decides how many clusters run at the same time, and which host runs the next group of tests. More clusters
+ * finish a run sooner, but on an overloaded machine brokers miss their deadlines.
  *
- * Shape   tasks begin in their order. The clusters together have as many nodes as the run has jobs, besides
- *         one that only waits, and start one after the other. While they start quickly, there may be one
- *         cluster for each job, however busy the machine is: a test with a fault waits for most of its time.
- *         While processors and memory have room, there are more of them, and their starts overlap.
- * Units   real milliseconds.
+ * Tasks begin in their order. The clusters together have as many nodes as the run has jobs, besides one
+ * cluster that only waits, and they start one after the other. A test with a fault waits for most of its
+ * time, so while clusters start within two seconds there may be one for each job, however busy the machine
+ * is. While processors and memory have room, there are more of them, and their starts overlap.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Subject } from '../../driver/subject/subject.ts';
 import { ClusterHost, type HostOptions } from '../execution/cluster-host.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 
-/** However much room there is: nodes that all wait may all resume. */
+/** This limit holds however much room there is, because nodes that all wait may all resume. */
 const mostNodesPerJob = 6;
 /** Nodes that start in this time need little of the machine, and get what they need. */
 const quickStartMs = 2_000;
-/** Until the load of a new node shows. */
+/** The load of a new node takes this time to show. */
 const settleMs = 200;
 /**
  * A cluster that waits for reuse takes processor time from the others: in this time about as much as a new
@@ -159,7 +159,7 @@ export class ClusterPool {
     const host = this.#takeIdle(task) ?? (await this.#open());
     this.#hosts.set(task, host);
     if (await task.run(host).finally(() => host.onStarted?.())) {
-      // The first work leaves its cluster to the first cases.
+      // An unused cluster stays for a later task.
       if (!host.isUnused) await host.stop();
       this.#idleSinceMs.set(host, performance.now());
       this.#idle.push(host);

@@ -1,7 +1,7 @@
 /**
- * When a broker crashes or stops answering, all tests that run on its cluster fail, but only one has caused it.
- * So these *suspects* run again on a new cluster, one at a time. Only the test that ends the subject again gets
- * the verdict `crash` or `timeout`, or else the most likely one.
+ * When a broker crashes or stops answering, all tests that run on its cluster fail, but only one has caused
+ * it. So these *suspects* run again on a new cluster, one at a time. Only the test that ends the subject
+ * again gets the verdict `crash` or `timeout`, or else the most likely one.
  *
  * If the subject does not come back, the other tests are left out, with the reason.
  */

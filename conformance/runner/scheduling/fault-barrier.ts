@@ -2,9 +2,9 @@
  * Lets tests that run at the same time on one cluster share their faults. Each stop, start, pause or cut is a
  * barrier: it is held back until all tests have asked for it, and is then injected once.
  *
- * A test sees exactly the faults that it has asked for, only later. When all tests have arrived, those that ask
- * for another fault than most do are *dismissed*: they end before the fault, and run again later. So are those
- * that keep the others waiting.
+ * A test sees exactly the faults that it has asked for, only later. When all tests have arrived, those that
+ * ask for another fault than most do are *dismissed*: they end before the fault, and run again later. So are
+ * those that keep the others waiting.
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { intercepting } from '../../driver/subject/intercepting.ts';
@@ -81,7 +81,7 @@ export class FaultBarrier {
   }
 
   /**
-   * Adds a participant, whose subject waits at the barrier for each fault and repair. Cases join before the
+   * Adds a participant, whose subject waits at the barrier for each fault and repair. Tests join before the
    * first fault.
    */
   join(): Participant {

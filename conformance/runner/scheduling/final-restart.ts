@@ -113,8 +113,8 @@ export class FinalRestart {
   }
 
   /**
-   * Adds to the results the current verdict on this data. `refusal` says why a node has not started again. With
-   * `isFinal` the data is not read again.
+   * Adds to the results the current verdict on this data. `refusal` says why a node has not started again.
+   * With `isFinal` the data is not read again.
    */
   async #report(data: CaseData, isFinal: boolean, refusal?: string): Promise<void> {
     const attempt = this.#waiting.get(data)!;

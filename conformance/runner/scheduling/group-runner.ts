@@ -3,8 +3,8 @@
  *
  * - After a crash, crash-search.ts finds its cause, and the other tests go on with a new cluster.
  * - A destructive test that has failed may have left stopped nodes and cut links, so a new cluster follows.
- * - A test whose failure a slow machine may explain gets a retry as soon as the others only wait. If a request
- *   has hung on this cluster, the retry waits for a new one.
+ * - A test whose failure a slow machine may explain gets a retry as soon as the others only wait. If a
+ *   request has hung on this cluster, the retry waits for a new one.
  * - A test that has reached a quota or a limit of topics runs again alone.
  *
  * If the subject can run several clusters, the tests that have not begun move to another one meanwhile.
@@ -182,8 +182,8 @@ export class GroupRunner {
   }
 
   /**
-   * Runs the queue, then the retries, then the tests that must run one at a time, and replaces the cluster when
-   * it is lost or spoiled. Returns the reason if there is no cluster for the rest.
+   * Runs the queue, then the retries, then the tests that must run one at a time, and replaces the cluster
+   * when it is lost or spoiled. Returns the reason if there is no cluster for the rest.
    */
   async #runQueues(work: ClusterWork): Promise<string | undefined> {
     const { host, queue, retries, oneAtATime, handOver } = work;

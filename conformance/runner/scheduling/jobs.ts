@@ -1,6 +1,6 @@
 /**
- * Limits the tests that work at the same time to `--jobs`. Most tests spend their time waiting for the broker,
- * so a test that only waits passes its job on, and goes on without one.
+ * Limits the tests that work at the same time to `--jobs`. Most tests spend their time waiting for the
+ * broker, so a test that only waits passes its job on, and goes on without one.
  *
  * A test waits while it sleeps, while a node stops or starts, and while it makes no call.
  */

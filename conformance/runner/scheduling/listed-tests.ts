@@ -1,7 +1,7 @@
 /**
- * The list of a run names cases, because their tests are not known yet: a parameter may stand for the versions
- * of an API that the broker offers. This file finds the tests of each case once a cluster runs, and keeps
- * track of them.
+ * The list of a run names cases, because their tests are not known yet: a parameter may stand for the
+ * versions of an API that the broker offers. This file finds the tests of each case once a cluster runs, and
+ * keeps track of them.
  */
 import type { CaseDefinition } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
@@ -24,7 +24,9 @@ export class ListedTests {
     this.#parts = Map.groupBy(parts, ({ definition }) => definition.id);
   }
 
-  /** Whether the part may have a test to run: its case has such values, or has neither values nor a result. */
+  /**
+   * Whether the part may have a test to run: its case has such values, or has neither values nor a result.
+   */
   isOpen({ definition: { id }, pick }: CasePart): boolean {
     const selected = this.#selected.get(id);
     return selected ? pick(selected).length > 0 : !this.#run.results.has(id, {});

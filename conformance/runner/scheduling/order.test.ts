@@ -7,9 +7,9 @@ import { type CaseDefinition, defineCase } from '../../case.ts';
 import { timeIsUp } from '../execution/run-stop.ts';
 import { parsePattern, wantsAxis } from '../selection.ts';
 import { crashingSubject } from '../testing/crashing.ts';
+import { runWithDefaults } from '../testing/scheduled-cases.ts';
 import finds from './finds.json' with { type: 'json' };
 import { bestValues, mostRequirementsFirst, worthOf } from './order.ts';
-import { runCases } from './run.ts';
 import { endedInTime } from './run-outcome.ts';
 
 const make = (id: string, checks: string[], more: object = {}): CaseDefinition =>
@@ -27,12 +27,12 @@ test('cases that check more in less time come first, repeated checks last', () =
   expect(ordered.map(({ id }) => id)).toEqual(['a/short', 'a/both', 'a/long', 'a/again']);
 });
 
-test('a case that finds a known bug is worth more than one that finds none', () => {
+test('a case that finds a listed bug is worth more than one that finds none', () => {
   const [id] = Object.entries(finds).find(([name, { bugs }]) => bugs > 0 && !name.includes('['));
   expect(worthOf(make(id, ['META-001']))).toBeGreaterThan(worthOf(make('a/none', ['META-001'])));
 });
 
-test('the best values are those that find known bugs, or else the newest version', () => {
+test('the best values are those that find listed bugs, or else the newest version', () => {
   const [, id, situation] = Object.keys(finds)
     .map((name) => /^(.*)\[situation=([^,]*)]$/.exec(name))
     .find(Boolean);
@@ -50,26 +50,12 @@ test('a run whose time is up says what it left out', async () => {
     make('a/three', ['META-001', 'META-002'], { destructive: true }),
   ];
   let judged = 0;
-  const outcome = await runCases({
-    subject: crashingSubject({ lifecycle: true }),
-    cases,
-    select: [],
-    claims: { profiles: ['protocol'], release: '4.3.1' },
-    allowCrash: false,
+  const outcome = await runWithDefaults(crashingSubject({ canRestart: true }), cases, {
     jobs: 1,
-    seed: 1,
-    timeoutScale: 1,
-    failFast: false,
     scope: 'whole',
     plan: (some) => [{ cases: some }],
     signal: limit.signal,
-    listener: {
-      opened: () => undefined,
-      started: () => undefined,
-      judged: () => void (++judged === 2 && limit.abort(timeIsUp)),
-      note: () => undefined,
-      keepEvidence: () => [],
-    },
+    listener: { judged: () => void (++judged === 2 && limit.abort(timeIsUp)) },
   });
   const { results, leftOut, notRun, stoppedEarly } = endedInTime(outcome, cases, 60_000);
   expect(results.map(({ caseId, axes }) => [caseId, axes]).sort()).toEqual([
@@ -85,7 +71,7 @@ test('a run whose time is up says what it left out', async () => {
   expect([notRun, stoppedEarly]).toEqual([undefined, undefined]);
 });
 
-test('an axis value with commas can be selected', () => {
+test('a parameter value with commas can be selected', () => {
   const patterns = [parsePattern('a/b[how=kill, indexes lost,version=3]')];
   expect(wantsAxis(patterns, 'a/b', { how: 'kill, indexes lost', version: 3 })).toBe(true);
   expect(wantsAxis(patterns, 'a/b', { how: 'kill', version: 3 })).toBe(false);

@@ -1,10 +1,8 @@
 /**
- * Ranks cases and their parameter values by the bugs that they find.
- *
- * Shape   pure functions. `finds.json` has, for each case or test, the number of known bugs and of mutants
- *         that it finds; `npm run update` writes it.
+ * Ranks cases and their tests by the bugs that they find, so that a run which ends early has run the most
+ * productive ones. `finds.json` has, for each case or test, the number of listed bugs and of mutants that it
+ * finds. `npm run update` writes it.
  */
-
 import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseFacts, CaseOutline } from '../../case.ts';
 import { coreMechanisms } from '../../judging/verdict/core-faults.ts';
@@ -19,7 +17,7 @@ import finds from './finds.json' with { type: 'json' };
  */
 const mutantsPerBug = 10;
 const coreWeight = 4;
-/** A column of the table of clients says more about ordinary applications than any other case. */
+/** A case that runs the emulated clients says more about ordinary applications than any other case. */
 const worthOfClientFeature = 1_000;
 
 const findsByCase = Map.groupBy(Object.entries(finds), ([name]) => name.split('[')[0]!);
@@ -28,8 +26,8 @@ const isOfCoreMechanism = ({ checks }: Pick<CaseFacts, 'checks'>): boolean =>
   coreMechanisms.some((id) => id === featureOfCase(checks)?.id);
 
 /**
- * Scores a case by the known bugs and mutants that it finds, and higher if it tests a core mechanism. A
- * column of the table of clients has a high fixed score.
+ * Scores a case by the listed bugs and mutants that it finds, and higher if it tests a core mechanism. A
+ * case that runs the emulated clients has a high fixed score.
  */
 export function worthOf(definition: CaseFacts): number {
   if (clientFeatureOf(definition.id)) return worthOfClientFeature;
@@ -38,17 +36,17 @@ export function worthOf(definition: CaseFacts): number {
   return Math.max(1, finds) * (isOfCoreMechanism(definition) ? coreWeight : 1);
 }
 
-/** Whether a search has recorded the case for a bug of the lists. */
-export const findsKnownBug = ({ id }: Pick<CaseFacts, 'id'>): boolean =>
+/** Whether the case finds one of the bugs that `conformance/mutants/source` lists. */
+export const findsListedBug = ({ id }: Pick<CaseFacts, 'id'>): boolean =>
   (findsByCase.get(id) ?? []).some(([, { bugs }]) => bugs > 0);
 
-/** The tests of the case that find known bugs, as patterns. */
+/** Returns the patterns for the tests of the case that find listed bugs. */
 export const productiveTests = ({ id }: Pick<CaseFacts, 'id'>): string[] =>
   (findsByCase.get(id) ?? []).map(([name]) => name).filter((name) => name !== id);
 
 /**
- * The values that find known bugs, or else the first one in its newest version. A column of the table of
- * clients keeps all its values.
+ * Returns the values that find listed bugs, or else the first one in its newest version. A case that runs the
+ * emulated clients keeps all its values.
  */
 export function bestValues(definition: CaseOutline, values: readonly AxisValues[]): AxisValues[] {
   if (clientFeatureOf(definition.id)) return [...values];

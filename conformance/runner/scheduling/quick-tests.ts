@@ -1,14 +1,30 @@
 /**
- * The tests with which every run begins, and which `--quick` runs alone.
+ * Chooses the tests with which every run begins, and which `--quick` runs alone. They follow from the cases
+ * and from what the subject claims, so every machine has the same ones.
  *
- * Shape   pure functions of the cases and of what the subject claims, so that every machine has the same
- *         tests. A pattern is a pattern as for `--select`. A pattern without parameters stands for the best values of
- *         its case. `required-tests.json` has the cheapest test of each MUST whose harm is worth that
- *         cost; tools/start/choose-quick-tests.ts derives it.
- *         `npm run mutants -- --bugs known --quick` scores these tables.
- * Units   milliseconds.
+ * The more a test costs, by its recorded time, the more harm it must prevent:
+ *
+ * - Under 1 s on the shared cluster it is always quick. So are the tests with emulated clients, and the first
+ *   test of each feature.
+ * - Under 12 s there, it must check a MUST that protects data in ordinary traffic, or find a listed bug. Or
+ *   it is the cheapest test of a MUST that protects data against valid requests, or clients in ordinary
+ *   traffic.
+ * - If it takes longer or needs its own cluster, it must be the cheapest test of a MUST of a core mechanism
+ *   or of the controllers that protects data, a client or the broker.
+ *
+ * The cheapest test of a MUST is one that a mutant of it fails, in each of its modes. `npm run update` writes
+ * these tests to `required-tests.json` (tools/start/choose-quick-tests.ts), and fails for a MUST of the last
+ * kind whose cases kill no mutant. This file adds the other short tests, the faults, and a test for each
+ * listed bug that the rule misses. `npm run mutants -- --bugs known --quick` scores the choice.
+ *
+ * The work of `--quick` has a ceiling. The limit of a run is the runner's one thread, whose time follows the
+ * number of requests. `tests/guarantees/quick-work.long.test.ts` counts the requests, connections and starts
+ * of nodes in the simulator. It fails if a new quick test exceeds the ceiling, and names the most expensive
+ * tests.
+ *
+ * Tests are named by patterns as for `--select`. One without parameters stands for the best values of its
+ * case.
  */
-
 import { featureOfCase } from '../../../spec/features/index.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
@@ -23,7 +39,7 @@ import { clientFeatureOf } from '../../testkit/emulated-clients/client-features.
 import { isSecured } from '../case-groups.ts';
 import { type Durations, recordedDurations } from '../durations.ts';
 import { valuesOf } from '../parameters.ts';
-import { findsKnownBug, productiveTests } from './order.ts';
+import { findsListedBug, productiveTests } from './order.ts';
 import requiredTests from './required-tests.json' with { type: 'json' };
 
 const firstFailover = 'guarantees/killed-leader';
@@ -32,8 +48,8 @@ const roundsOnOneBroker = 'properties/fault-rounds-on-one-broker';
 
 /**
  * The tests for bugs that the rule of `required-tests.json` misses, each with such a bug: the id of a mutant
- * in `conformance/mutants/source`, or its symptom. The verdict of a pattern must not depend on the speed of the
- * machine.
+ * in `conformance/mutants/source`, or its symptom. The verdict of such a test must not depend on the speed of
+ * the machine.
  */
 const furtherTests: Readonly<Record<string, string>> = {
   // Without faults
@@ -74,7 +90,7 @@ const furtherTests: Readonly<Record<string, string>> = {
 
 /**
  * Returns, by case, the least number of rounds of faults in a run of all tests. It is also the most that a
- * quick test plays. Without an ISR few of the aimed tests apply, and the rounds find most bugs.
+ * quick test runs. Without an ISR few of the tests for one requirement apply, and the rounds find most bugs.
  */
 export const quickRounds = (claims: Claims): Readonly<Record<string, number>> => ({
   [faultRounds]: isClaimed('isr', claims) ? 12 : 24,
@@ -106,21 +122,21 @@ function protectsOrdinaryData(id: RequirementId): boolean {
   return level === 'MUST' && harm === 'data' && trigger === 'ordinary';
 }
 
-/** The recorded time of the case with its best values. */
+/** Returns the recorded time of the case with its best values. */
 const bestValuesMs = (definition: CaseOutline, durations: Durations): number =>
   (durations.of(definition.id) * Math.max(1, productiveTests(definition).length)) /
   valuesOf(definition, newestRelease);
 
 /**
- * Whether the case is one of the short tests. They include the whole table of clients. Quotas are left out,
- * because they slow other cases down.
+ * Whether the case is one of the short tests. They include all tests with emulated clients. Quotas are left
+ * out, because they slow other cases down.
  */
 function isShort(definition: CaseOutline): boolean {
   if (!sharesOrdinaryCluster(definition) || featureOfCase(definition.checks)?.id === 'quotas') return false;
   if (definition.id.startsWith('situations/')) return false;
   if (clientFeatureOf(definition.id)) return true;
   const limitMs =
-    definition.checks.some(protectsOrdinaryData) || findsKnownBug(definition) ? cheapMs : shortMs;
+    definition.checks.some(protectsOrdinaryData) || findsListedBug(definition) ? cheapMs : shortMs;
   return isFirstTest(definition.id) || bestValuesMs(definition, recordedDurations) < limitMs;
 }
 
@@ -138,7 +154,7 @@ export interface QuickPatterns {
   readonly aimed: readonly string[];
 }
 
-/** Returns the patterns of the quick tests. Those of the tables may name other cases than these. */
+/** Returns the patterns of the quick tests. The fixed ones may name other cases than these. */
 export function quickPatterns(
   cases: readonly CaseOutline[],
   claims: Pick<Claims, 'features'>,

@@ -50,7 +50,7 @@ describe('the list of all cases', () => {
   });
 
   // If the rule no longer chooses one of these, give it a pattern in `furtherTests`.
-  test('keeps the tests of the rule that find known bugs', () => {
+  test('keeps the tests of the rule that find listed bugs', () => {
     const ofIsr = [
       'one-of-two-partitions',
       'last-replica',

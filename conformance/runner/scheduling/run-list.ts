@@ -1,10 +1,10 @@
 /**
  * Puts all tests of a run into one list of groups, each for one cluster.
  *
- * The list follows from the selection and from what the subject offers and claims, and never from the clock or
- * the load. So `--quick` has the same tests on every machine, and `--budget` ends the same list at an earlier
- * place. The faults come early, so that even a short run tests the core mechanisms. The list begins with the
- * tests of quick-tests.ts, and has each test once.
+ * The list follows from the selection and from what the subject offers and claims, and never from the clock
+ * or the load. So `--quick` has the same tests on every machine, and `--budget` ends the same list at an
+ * earlier place. The faults come early, so that even a short run tests the core mechanisms. The list begins
+ * with the tests of quick-tests.ts, and has each test once.
  */
 import { type CaseDefinition, isOwnCase } from '../../case.ts';
 import { sequencesWithIsr } from '../../faults/rounds/short-sequences.ts';
@@ -56,10 +56,12 @@ const rebalanceMs = 60_000;
  *
  * 1. A failover, and the first tests of the claimed features. A run cannot pass without them.
  * 2. The first sequence of steps, which are situations that follow each other on the same topics.
- * 3. The short tests, each with the values that find most bugs, and then the other sequences of the first steps.
+ * 3. The short tests, each with the values that find most bugs, and then the other sequences of the first
+ *    steps.
  * 4. The core faults that are no steps.
  * 5. The rounds of faults.
- * 6. The tests that aim at one requirement or bug, and the user's own cases. With the scope `quick` the list ends here.
+ * 6. The tests that aim at one requirement or bug, and the user's own cases. With the scope `quick` the list
+ *    ends here.
  * 7. The further steps.
  * 8. All other tests, by the bugs that they find in a second, and grouped by their kind of cluster.
  *
@@ -209,7 +211,9 @@ class GroupMaker {
     this.#facts = facts;
   }
 
-  /** Returns a part for each pattern that may have a test. A selection takes all tests of the pattern's case. */
+  /**
+   * Returns a part for each pattern that may have a test. A selection takes all tests of the pattern's case.
+   */
   take(patterns: readonly string[]): CasePart[] {
     return patterns.flatMap((pattern) => {
       const definition = this.#cases.get(idOf(pattern));
@@ -232,8 +236,8 @@ class GroupMaker {
   }
 
   /**
-   * Returns the group that runs these patterns as steps, if any is left. In a selection each of their cases has
-   * its own group, and runs in full.
+   * Returns the group that runs these patterns as steps, if any is left. In a selection each of their cases
+   * has its own group, and runs in full.
    */
   stepsOf(patterns: readonly string[]): TestGroup[] {
     const parts = this.take(patterns);
@@ -253,7 +257,8 @@ class GroupMaker {
     const byCase = Map.groupBy(parts, ({ definition }) => definition);
     const places = new Map([...byCase.keys()].map((definition, at) => [definition, at]));
 
-    // Generated scenarios are long. On a cluster of their own, a crash in another case does not make them begin again.
+    // Generated scenarios are long. On a cluster of their own, a crash in another case does not make them
+    // begin again.
     const sets = Map.groupBy([...byCase.keys()], ({ isDrawn }) => Boolean(isDrawn && subject.openAnother));
     const groups = [...sets.values()].flatMap((cases) =>
       withSharedClusters(groupCases(cases, subject, isConcurrent), leastNodes),

@@ -1,3 +1,7 @@
+/**
+ * The outcome of a run, and what it says about a run whose `--budget` has ended. The user has asked for that,
+ * so the cases that did not run are listed as left out, and do not make the run incomplete.
+ */
 import type { CaseFacts } from '../../case.ts';
 import type { ClientCell, LeftOut, NotRun, OpenWait } from '../../judging/report.ts';
 import type { CaseResult, Verdict, Work } from '../../judging/result.ts';
@@ -10,7 +14,7 @@ export interface RunOutcome {
   readonly leftovers: readonly string[];
   readonly stoppedEarly?: string;
   readonly notRun?: NotRun;
-  /** Cases that ran with only some of their axis values, because the run was stopped. */
+  /** Cases that ran with only some of their tests, because the run was stopped. */
   readonly partly?: readonly string[];
   /** Cases that had begun when it was stopped. */
   readonly unfinished?: readonly string[];
@@ -22,10 +26,10 @@ export interface RunOutcome {
   readonly clients?: readonly ClientCell[] | undefined;
 }
 
-const without: readonly Verdict[] = ['inapplicable', 'untestable'];
+const skipped: readonly Verdict[] = ['inapplicable', 'untestable'];
 
 /**
- * The outcome of a run that was to end in time: cases that did not run were left out, which is no fault. If
+ * Returns the outcome with the cases that the budget has left out. If
  * none ran, the limit was too short and the outcome stays incomplete. The outcome of a run that has ended for
  * another reason stays as it is.
  */
@@ -37,7 +41,7 @@ export function endedInTime(
   const { notRun, stoppedEarly, ...rest } = outcome;
   if (stoppedEarly !== timeIsUp || (notRun !== undefined && notRun.reason !== timeIsUp)) return outcome;
   const leftOut = leftOutOf(outcome, selected, limitMs);
-  const isEmpty = outcome.results.every(({ verdict }) => without.includes(verdict));
+  const isEmpty = outcome.results.every(({ verdict }) => skipped.includes(verdict));
   if (isEmpty)
     return {
       ...outcome,
@@ -47,11 +51,11 @@ export function endedInTime(
   return { ...rest, leftOut };
 }
 
-/** The requirements of the cases that were decided. */
+/** Returns the requirements of the tests that were decided. */
 export const testedRequirements = (results: readonly CaseResult[]): Set<string> =>
   new Set(
     results
-      .filter(({ verdict }) => !without.includes(verdict) && verdict !== 'inconclusive')
+      .filter(({ verdict }) => !skipped.includes(verdict) && verdict !== 'inconclusive')
       .flatMap(({ reqs }) => reqs),
   );
 

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { type CrashBehaviour, crashingSubject } from '../testing/crashing.ts';
-import { runCases } from './run.ts';
+import { runWithDefaults } from '../testing/scheduled-cases.ts';
 import type { RunOutcome } from './run-outcome.ts';
 
 const make = (id: string, run: CaseDefinition['run']): CaseDefinition =>
@@ -56,25 +56,7 @@ async function outcomeOf(
   cases = casesWithOneCrash(),
   more = {},
 ): Promise<RunOutcome> {
-  return await runCases({
-    subject: crashingSubject(behaviour),
-    cases,
-    select: [],
-    claims: { profiles: ['protocol'], release: '4.3.1' },
-    allowCrash: false,
-    jobs: 3,
-    seed: 1,
-    timeoutScale: 1,
-    failFast: false,
-    listener: {
-      opened: () => undefined,
-      started: () => undefined,
-      judged: () => undefined,
-      note: () => undefined,
-      keepEvidence: () => [],
-    },
-    ...more,
-  });
+  return await runWithDefaults(crashingSubject(behaviour), cases, { jobs: 3, ...more });
 }
 
 const verdictsOf = ({ results }: RunOutcome): string[] =>
@@ -84,14 +66,14 @@ test('names the errors in the reason of an untestable case of a user', async () 
   const declines = make('own/declines', async ({ untestable }) =>
     untestable('partition 3 got error 3, error -1 and error 999'),
   );
-  const { results } = await outcomeOf({ lifecycle: true }, [declines]);
+  const { results } = await outcomeOf({ canRestart: true }, [declines]);
   expect(results[0].reason).toBe(
     'partition 3 got UNKNOWN_TOPIC_OR_PARTITION (3), UNKNOWN_SERVER_ERROR (-1) and error 999',
   );
 });
 
 test('reports a crash only for its case and continues the run', async () => {
-  const outcome = await outcomeOf({ lifecycle: true });
+  const outcome = await outcomeOf({ canRestart: true });
   expect(verdictsOf(outcome)).toEqual([
     'a-before pass',
     'b-beside pass',
@@ -109,7 +91,7 @@ test('a broker that is still ending is not taken for alive, so that the next cas
     context.expect('META-001', await connection.receiveFrame(), 'the reply').isAnswer();
   });
   const cases = [endsIt, make('metadata/b-after', requestsMetadata)];
-  const outcome = await outcomeOf({ lifecycle: true, isSlowToEnd: true }, cases, { jobs: 1 });
+  const outcome = await outcomeOf({ canRestart: true, isSlowToEnd: true }, cases, { jobs: 1 });
   expect(verdictsOf(outcome)).toEqual(['a-ends-it crash', 'b-after pass']);
 });
 
@@ -120,7 +102,7 @@ test('a crash some time after its request is not taken to be caused by the next 
     await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
   });
   const cases = [endsIt, make('metadata/b-after', requestsMetadata)];
-  const { results } = await outcomeOf({ lifecycle: true }, cases, { jobs: 1 });
+  const { results } = await outcomeOf({ canRestart: true }, cases, { jobs: 1 });
   expect(results.filter(({ verdict }) => verdict === 'crash')).toMatchObject([{ ending: { isRace: true } }]);
 });
 
@@ -134,13 +116,13 @@ test('a harmless value of a case is not blamed for the late crash of another val
       context.expect('META-001', await connection.receiveFrame(), 'the reply').isAnswer();
   };
   const cases = [{ ...make('metadata/inputs', run), axes: { input: ['fatal', 'late', 'harmless'] } }];
-  const { results } = await outcomeOf({ lifecycle: true }, cases, { jobs: 1 });
+  const { results } = await outcomeOf({ canRestart: true }, cases, { jobs: 1 });
   const verdicts = Object.fromEntries(results.map(({ axes, verdict }) => [axes.input, verdict]));
   expect(verdicts).toMatchObject({ fatal: 'crash', harmless: 'pass' });
 });
 
 test('without a restart, reports how many cases did not run, and why', async () => {
-  const outcome = await outcomeOf({ lifecycle: false });
+  const outcome = await outcomeOf({ canRestart: false });
   expect(verdictsOf(outcome)).toEqual([
     'a-before pass',
     'b-beside untestable',
@@ -153,7 +135,7 @@ test('without a restart, reports how many cases did not run, and why', async () 
 });
 
 test('reports a crash that does not happen again, with the cases that were running', async () => {
-  const { results } = await outcomeOf({ lifecycle: true, once: true });
+  const { results } = await outcomeOf({ canRestart: true, once: true });
   const crashes = results.filter(({ verdict }) => verdict === 'crash');
   expect(crashes.map(({ caseId }) => caseId)).toEqual(['metadata/c-ends-it']);
   expect(crashes[0]!.reason).toContain('metadata/b-beside, metadata/c-ends-it, metadata/d-beside');
@@ -178,7 +160,7 @@ test('after a second crash, cases that time out do not all do so one after the o
   };
   const cases = ids.map((id) => make(`metadata/${id}`, run));
   const options = { jobs: 4, timeoutScale: 0.01, hasRoom: () => true };
-  const { results } = await outcomeOf({ lifecycle: true }, cases, options);
+  const { results } = await outcomeOf({ canRestart: true }, cases, options);
   expect(
     results.map(({ verdict }) => verdict).sort(),
     results.map(({ reason }) => reason).join('\n'),
@@ -201,7 +183,7 @@ test('what a failed case leaves behind is not blamed on the next one', async () 
       await cluster.start(1);
     },
   });
-  const outcome = await outcomeOf({ lifecycle: true }, [stopsHalfway]);
+  const outcome = await outcomeOf({ canRestart: true }, [stopsHalfway]);
   expect(verdictsOf(outcome)).toEqual(['a-halfway fail', 'a-halfway fail']);
 });
 
@@ -221,7 +203,7 @@ describe('after one version has timed out', () => {
   const oneByOne = { jobs: 1, timeoutScale: 0.005 };
 
   test('the others run at the same time', async () => {
-    const outcome = await outcomeOf({ lifecycle: true }, [waiting({})], oneByOne);
+    const outcome = await outcomeOf({ canRestart: true }, [waiting({})], oneByOne);
     expect(verdictsOf(outcome)).toEqual(['waits fail', 'waits pass', 'waits pass', 'waits pass']);
   });
 
@@ -230,7 +212,7 @@ describe('after one version has timed out', () => {
       if (axis.version === 0) await delay(400);
       checked('META-001', axis.version, 'the version').notEquals(0);
     };
-    const outcome = await outcomeOf({ lifecycle: true }, [waiting({ destructive: true, run })], oneByOne);
+    const outcome = await outcomeOf({ canRestart: true }, [waiting({ destructive: true, run })], oneByOne);
     expect(verdictsOf(outcome)).toEqual(['waits fail', 'waits pass', 'waits pass', 'waits pass']);
   });
 });

@@ -14,13 +14,13 @@
  *     1 broker, small limits  20 tests  ─┐
  *     …                                  └─ waits until a host is free, or the machine has room for another
  *
- * The price of sharing is that one test can disturb another. If a broker crashes, stops answering or reaches a
- * limit, the tests that were running therefore run again, on a new cluster or one at a time. Only the test
+ * The price of sharing is that one test can disturb another. If a broker crashes, stops answering or reaches
+ * a limit, the tests that were running therefore run again, on a new cluster or one at a time. Only the test
  * that causes the trouble gets the verdict for it, or else the most likely one (`group-runner.ts`).
  *
- * The invariant is: the list is fixed, and only the speed depends on the machine. It follows from the selection
- * and from what the subject offers and claims, and never from the clock or the load. So `--quick` has the same
- * tests everywhere, and `--budget` ends the same list at an earlier place.
+ * The invariant is: the list is fixed, and only the speed depends on the machine. It follows from the
+ * selection and from what the subject offers and claims, and never from the clock or the load. So `--quick`
+ * has the same tests everywhere, and `--budget` ends the same list at an earlier place.
  *
  * The tests in `tests/guarantees` and `tests/subjects` check these promises on simulated brokers that are
  * incomplete, disturbed or wrong. Most of them run a sample, so after a change run those that it concerns in
@@ -106,8 +106,8 @@ function contextOf(options: RunOptions): RunContext {
 type Refused = readonly [CaseDefinition, Refusal];
 
 /**
- * Divides the selected cases into those that can run, and those that cannot, with the reason. A case may have a
- * less demanding fallback, which then runs in its place.
+ * Divides the selected cases into those that can run, and those that cannot, with the reason. A case may have
+ * a less demanding fallback, which then runs in its place.
  */
 function admitCases(options: RunOptions): { cases: CaseDefinition[]; refused: Refused[] } {
   const { subject, claims, allowCrash, listener } = options;
@@ -169,7 +169,9 @@ interface SchedulerParts {
   readonly jobs: number;
   /** Some subjects start several brokers even if one is asked for. */
   readonly leastNodes: number;
-  /** The first cluster, if it has no settings, separate controllers or security. All such have the same APIs. */
+  /**
+   * The first cluster, if it has no settings, separate controllers or security. All such have the same APIs.
+   */
   readonly ordinarySession: Session | undefined;
 }
 
@@ -293,7 +295,9 @@ class Scheduler {
 
   // ── Tests move to another cluster ──
 
-  /** Returns the function that sends tests of the group to another cluster, if the subject can run several. */
+  /**
+   * Returns the function that sends tests of the group to another cluster, if the subject can run several.
+   */
   #handOverOf(group: CaseGroup): HandOver | undefined {
     const { pool } = this.#parts;
     if (!pool.hasSeveralClusters) return undefined;
@@ -303,8 +307,8 @@ class Scheduler {
   }
 
   /**
-   * Makes the task that runs some tests of a group on a new cluster. If that does not start, the tests are left
-   * out, unless the host has never started a cluster. Another host has to run them then.
+   * Makes the task that runs some tests of a group on a new cluster. If that does not start, the tests are
+   * left out, unless the host has never started a cluster. Another host has to run them then.
    */
   #taskOnNewCluster(group: CaseGroup, tests: readonly PlannedTest[]): Task {
     return this.#taskOf(group, async (host) => {
@@ -341,7 +345,9 @@ class Scheduler {
 
 // ── After the last test ──
 
-/** Ends the attempts that are still running, gives every case its results, and deletes the remaining topics. */
+/**
+ * Ends the attempts that are still running, gives every case its results, and deletes the remaining topics.
+ */
 async function finishRun(
   run: RunContext,
   pool: ClusterPool,

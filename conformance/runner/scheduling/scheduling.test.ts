@@ -24,7 +24,7 @@ async function ends({ client }: CaseContext): Promise<void> {
   await client.expectAlive();
 }
 
-test('a connection that takes too long is no fault of the adapter, and a new cluster follows', async () => {
+test('a connection that takes too long is no error of the adapter, and a new cluster follows', async () => {
   const log: string[] = [];
   const slow = new OperationFailed('wire.open', {
     code: 'CONNECTION_SLOW',

@@ -1,9 +1,8 @@
 /**
- * Divides the selected cases among several runs: `--shard 2/3`.
+ * Divides the selected cases among several runs, for example on several CI machines: `--shard 2/3`.
  *
- * Shape   pure functions. The longest case goes to the shard with the least to do so far, so that all shards
- *         take about the same time. Cases that share faults count as one. The same cases and durations give
- *         the same shards everywhere.
+ * The longest case goes to the shard with the least to do so far, so that all shards take about the same
+ * time. Cases that share faults count as one. The same cases and durations give the same shards everywhere.
  */
 import type { CaseDefinition, CaseOutline } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
@@ -26,7 +25,7 @@ export function parseShard(text: string): Shard | undefined {
 
 export const shardText = ({ index, count }: Shard): string => `${index}/${count}`;
 
-/** The cases of one shard, in their order. */
+/** Returns the cases of one shard, in their order. */
 export function casesOfShard<Case extends CaseOutline>(
   cases: readonly Case[],
   { index, count }: Shard,

@@ -55,8 +55,8 @@ export async function runWithSharedFaults(
 }
 
 /**
- * Runs the tests at the same time behind one barrier, and completes those whose results are final. Returns the
- * dismissed and failed ones that were not sent to another cluster. `isSpoiled` says that a test has not
+ * Runs the tests at the same time behind one barrier, and completes those whose results are final. Returns
+ * the dismissed and failed ones that were not sent to another cluster. `isSpoiled` says that a test has not
  * passed, so the cluster must be replaced.
  */
 async function runTogether(
@@ -98,8 +98,8 @@ async function runTogether(
 }
 
 /**
- * Repeats the tests that did not pass together, each on a new cluster, and with a retry if it needs one. If no
- * cluster starts, their first attempts count.
+ * Repeats the tests that did not pass together, each on a new cluster, and with a retry if it needs one. If
+ * no cluster starts, their first attempts count.
  */
 async function repeatAlone(
   { run, jobs }: GroupRunner,

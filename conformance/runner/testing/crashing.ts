@@ -1,12 +1,8 @@
 /**
- * A subject that ends when it gets a request of an unknown kind, for tests of what the runner does after a
- * crash.
- *
- * Shape   it answers ApiVersions at once and Metadata after a while, so that several cases can wait when it
- *         ends.
- * Units   real milliseconds; `time.advance` returns at once.
+ * A fake broker that crashes when it gets a request of an unknown kind, for the tests of the runner. It
+ * answers ApiVersions at once and Metadata after a while, so that several cases can be waiting when it
+ * crashes. Its sleeps return at once.
  */
-
 import type { Capability } from '../../driver/subject/capabilities.ts';
 import type { Answer, OperationName, Operations } from '../../driver/subject/operations.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
@@ -24,7 +20,7 @@ type Received = Operations['wire.receive']['ok'];
 /** How the subject behaves. */
 export interface CrashBehaviour {
   /** The runner can start it again; otherwise it stays down. */
-  readonly lifecycle: boolean;
+  readonly canRestart: boolean;
   /** Only the first unknown request ends it; later ones close their connection. */
   readonly once?: boolean;
   /** While it ends, it accepts one more connection, and closes it on the first request. */
@@ -32,12 +28,12 @@ export interface CrashBehaviour {
 }
 
 /** Creates a fake broker that crashes on a request that it cannot decode. */
-export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }: CrashBehaviour): Subject {
+export function crashingSubject({ canRestart, once = false, isSlowToEnd = false }: CrashBehaviour): Subject {
   let isAlive = true;
   let isListening = false;
   let crashes = 0;
   let connections = 0;
-  /** Only one, because a second timer could end the next cluster. */
+  /** There is only one timer, because a second timer could end the next cluster. */
   let ending: NodeJS.Timeout | undefined;
   const answers = new Map<number, Promise<Received>>();
   const waiting = new Set<(received: Received) => void>();
@@ -77,7 +73,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
   const gone = { error: { code: 'CONNECTION_REFUSED', definite: true, message: 'nobody listens' } };
   const handlers: { [Name in OperationName]?: (args: Operations[Name]['args']) => unknown } = {
     'cluster.start': () => {
-      if (lifecycle) isAlive = true;
+      if (canRestart) isAlive = true;
       return { ok: { nodes: [{ id: 1, host: '127.0.0.1', port: 1 }] } };
     },
     'cluster.stop': () => ({ ok: {} }),
@@ -105,7 +101,7 @@ export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }
     const unsupported = { feature: name, reason: 'this subject cannot do that' };
     return (handler === undefined ? { unsupported } : await handler(args)) as Answer<Name>;
   };
-  const capabilities: readonly Capability[] = lifecycle ? ['wire', 'time', 'restart'] : ['wire', 'time'];
+  const capabilities: readonly Capability[] = canRestart ? ['wire', 'time', 'restart'] : ['wire', 'time'];
   return {
     name: 'self/crashing',
     version: '1',

@@ -1,4 +1,4 @@
-/** Results of cases that make only the given checks, as the runner would judge them. */
+/** Builds results for the tests of judging and of reports, from a few checks and without a broker. */
 
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { requirementIds } from '../../../spec/requirements/index.ts';
@@ -21,7 +21,7 @@ interface Circumstances extends Partial<CaseFacts> {
   readonly isAfterFault?: boolean;
   readonly leftOut?: readonly string[];
   readonly reached?: readonly Awaited[];
-  /** Of each check, and of the ending. */
+  /** The request and response behind each check, and behind the ending. */
   readonly exchange?: Exchange;
 }
 
@@ -45,7 +45,7 @@ export function checked(
     : judged;
   const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
   const run = { subject: { address: 'tcp:127.0.0.1:9092' }, seed: 1, claims };
-  return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run });
+  return caseResult({ definition, judgement, timing, run });
 }
 
 /** Returns the judged result of a case that makes no check, and has this ending. */

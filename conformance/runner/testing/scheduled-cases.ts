@@ -16,7 +16,7 @@ export const claims = { profiles: ['protocol'], release: newestRelease } as cons
  * holds back each sleep.
  */
 export function noting(log: string[], gate?: Promise<void>): Subject {
-  const inner = crashingSubject({ lifecycle: true });
+  const inner = crashingSubject({ canRestart: true });
   const call: Subject['call'] = async (operation, args) => {
     if (operation === 'time.advance') await gate;
     if (operation === 'cluster.start') log.push('cluster');
@@ -56,7 +56,7 @@ export const make = (
   });
 
 /** Runs the cases with default options and a silent listener. */
-export async function runOutcomeOf(
+export async function runWithDefaults(
   subject: Subject,
   cases: CaseDefinition[],
   more: Partial<RunOptions> = {},
@@ -71,8 +71,12 @@ export async function runOutcomeOf(
   };
   const flags = { select: [], allowCrash: false, jobs: 2, seed: 1, timeoutScale: 1, failFast: false };
   const options = { subject, cases, claims, ...flags, ...more, listener: { ...listener, ...more.listener } };
-  return withRestartApart(await runCases(options));
+  return await runCases(options);
 }
+
+/** Runs the cases as `runWithDefaults` does, and sets the restart after the tests apart. */
+export const runOutcomeOf = async (...run: Parameters<typeof runWithDefaults>): Promise<RunOutcome> =>
+  withRestartApart(await runWithDefaults(...run));
 
 /**
  * Gives the result of the restart after the tests a field, and leaves it in `results` only if it went wrong.

@@ -1,10 +1,10 @@
 /**
- * Notices while a case waits that a dedicated controller has ended by itself. A case rarely connects to a
- * controller, so it would wait until its deadlines, and then blame the broker that has lost the controller.
+ * A case rarely connects to a dedicated controller. If that crashes, the case would wait until its deadlines,
+ * and then blame the broker that has lost the controller. So while a case waits, this file asks whether the
+ * controllers still run.
  *
- * Shape   it asks only after long waits and around the start of a node, and by the operations of the case
- *         alone, so that a replay asks at the same places.
- * Units   milliseconds of the subject's clock.
+ * It asks only after long waits and around the start of a node. It goes by the operations of the case alone,
+ * so that a replay asks at the same places.
  */
 import type { Ending } from '../../../driver/endings.ts';
 import type { OperationName } from '../../../driver/subject/operations.ts';

@@ -1,9 +1,10 @@
 /**
- * Excuses the exits of nodes whose cause the runner has seen, and keeps them for the report.
+ * A correct broker may exit when ktck damages its files, gives it other settings, or takes a service away.
+ * This file filters such exits out of those that the adapter reports, and keeps them for the report.
+ * node-exits.ts takes every other exit for a crash.
  *
- * Shape   it stands between the adapter and node-exits.ts, which takes every other exit for a crash. A cause
- *         must come before the exit, and must reach the node that has ended.
- * Units   milliseconds of `performance.now()`.
+ * A cause must come before the exit, and must reach the node that has ended. Times are those of
+ * `performance.now()`.
  */
 import type { CaseDefinition } from '../../../case.ts';
 import { withoutSecrets } from '../../../driver/security/secrets.ts';
@@ -19,12 +20,14 @@ import type { ExcusedEvent } from '../../../judging/result.ts';
 const diskDamages: readonly OperationName[] = ['disk.write', 'disk.truncate', 'disk.remove', 'disk.fail'];
 const remoteDamages: readonly OperationName[] = ['remote.write', 'remote.remove'];
 
-/** With these a case can act as a node, or change the metadata behind the nodes' backs. */
-const ofImpersonation: readonly Capability[] = ['listen', 'zookeeper', 'migration'];
+/** With these capabilities a case can act as a node, or change the metadata behind the nodes' backs. */
+const capabilitiesToActAsNode: readonly Capability[] = ['listen', 'zookeeper', 'migration'];
 
 /** Whether the case may end a correct node by its requests. */
 export const mayEndNode = ({ mayCrash, destructive, isOpenEnded, needs = [] }: CaseDefinition): boolean =>
-  Boolean(mayCrash || (destructive && !isOpenEnded && needs.some((need) => ofImpersonation.includes(need))));
+  Boolean(
+    mayCrash || (destructive && !isOpenEnded && needs.some((need) => capabilitiesToActAsNode.includes(need))),
+  );
 
 /** Whether the operation damages files, changes the settings of a node or takes a service away. */
 export const mayCauseExit = ({ operation, args }: Pick<ControlCall, 'operation' | 'args'>): boolean =>

@@ -1,10 +1,10 @@
 /**
- * Keeps the exits of nodes that the adapter has reported on one cluster, so that each one gets an entry even
- * if no case asks for its node.
+ * A node may crash without any test noticing, because no test has a connection to it. So the adapter reports
+ * every exit, and this file keeps those of one cluster until a test has reported them.
  *
- * Shape   an exit ends the cases that are running. If none follows, the last attempt on the cluster gets it.
+ * An exit ends the tests that are running. If there are none, the last attempt on the cluster gets it
+ * (results/later-exits.ts).
  */
-
 import type { Ending } from '../../../driver/endings.ts';
 import type { NodeExit } from '../../../driver/subject/subject.ts';
 import type { ClusterWatch } from '../../../judging/acknowledged/state/cluster-watch.ts';
@@ -33,7 +33,7 @@ export class NodeExits {
     this.#onEnd = onEnd;
   }
 
-  /** Notes that a result has a crash of this cluster. Further exits need no entry of their own. */
+  /** Notes that a result has a crash of this cluster. Further exits need no report of their own. */
   noteReported(): void {
     this.#isReported = true;
   }
@@ -57,7 +57,7 @@ export class NodeExits {
   }
 
   /**
-   * Waits for exits that the adapter has not noticed yet, passes on the first one without an entry, and
+   * Waits for exits that the adapter has not noticed yet, passes on the first unreported one, and
    * forgets the cluster. A start that has failed since the last case is reported by the restart with the
    * kept data.
    */

@@ -1,10 +1,8 @@
 /**
- * Judges the stored journal of rounds of faults again, with the rules of today.
- *
- * Shape   the rounds depend on timing, and cannot be replayed. So the checks that they have decided by
- *         waiting stay as they are, like those of the final read.
+ * Rounds of faults depend on timing, and cannot be replayed. So for them `ktck recheck` judges the stored
+ * journal of acknowledged data again, with the rules of today. The checks that the rounds have decided by
+ * waiting stay as they are, like those of the final read.
  */
-
 import type { CaseDefinition } from '../../../case.ts';
 import { acknowledgedData } from '../../../judging/acknowledged/acknowledged-data.ts';
 import { dataVerdict } from '../../../judging/acknowledged/data-verdict.ts';

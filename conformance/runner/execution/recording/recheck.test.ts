@@ -13,8 +13,8 @@ import { digest } from '../../../driver/chance.ts';
 import type { Header } from '../../../judging/report.ts';
 import type { CaseResult } from '../../../judging/result.ts';
 import { recordingEvidence } from '../../../reports/evidence-recording.ts';
-import { runCases } from '../../scheduling/run.ts';
 import { crashingSubject } from '../../testing/crashing.ts';
+import { runWithDefaults } from '../../testing/scheduled-cases.ts';
 import { recheck } from './recheck.ts';
 
 const frames = new Map<string, Uint8Array>();
@@ -48,23 +48,10 @@ const noId = 'A'.repeat(22);
 let result: CaseResult;
 
 beforeAll(async () => {
-  const { results } = await runCases({
-    subject: crashingSubject({ lifecycle: true }),
-    cases: [asks(12, 'answer')],
-    select: [],
+  const { results } = await runWithDefaults(crashingSubject({ canRestart: true }), [asks(12, 'answer')], {
     claims,
-    allowCrash: false,
     jobs: 1,
-    seed: 1,
-    timeoutScale: 1,
-    failFast: false,
-    listener: {
-      opened: () => undefined,
-      started: () => undefined,
-      judged: () => undefined,
-      note: () => undefined,
-      keepEvidence: (judged) => recordingEvidence(judged, { store }, true),
-    },
+    listener: { keepEvidence: (judged) => recordingEvidence(judged, { store }, true) },
   });
   // As a report has it: with sorted axes.
   result = { ...results[0]!, axes: { a: 'x', b: 1 } };

@@ -1,9 +1,8 @@
 /**
- * Judges a case again from the record in its evidence, with the case as it is today.
- *
- * Shape   a new result, or the reason why there can be none.
+ * Implements `ktck recheck`: a case may have been corrected since a report was written, and the broker may no
+ * longer be at hand. So today's case runs against the recording that the report has kept of each attempt
+ * (replay.ts), and is judged again. The outcome is a new result, or the reason why there can be none.
  */
-
 import type { CaseDefinition } from '../../../case.ts';
 import { isUndecided } from '../../../driver/gaps.ts';
 import { rememberDefaults } from '../../../driver/topics/defaults.ts';
@@ -25,7 +24,7 @@ import { judgeExecution, type OpenReference } from '../unusable-answers.ts';
 import { recheckJournal } from './recheck-journal.ts';
 import { BadRecording, Replay } from './replay.ts';
 
-/** What is known of the recorded run. */
+/** A stored result, with the header and the files of its report. */
 export interface RecordedCase {
   readonly result: CaseResult;
   readonly header: Header;
@@ -33,11 +32,11 @@ export interface RecordedCase {
   readonly frames: ReadonlyMap<string, Uint8Array>;
 }
 
-/** A record is played at once, so only a case that waits for an answer that never came takes this long. */
+/** A recording answers at once, so only a case that waits for an answer that never came takes this long. */
 const limitMs = 5_000;
 
 /**
- * Judges each attempt of the case that has a record, stores its evidence anew, and decides between them
+ * Judges each attempt of the case that has a recording, stores its evidence anew, and decides between them
  * again. If the attempt that the result shows cannot be judged, it returns the reason instead.
  */
 export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
@@ -49,7 +48,7 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
     ending: _ending,
     exchange: _exchange,
     disturbance: _disturbance,
-    knownFault: _fault,
+    knownFault: _knownBug,
     shownFaults: _shown,
     ...facts
   } = shown;
@@ -74,7 +73,7 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
 
 /**
  * Copies the ending of a crash, the marks of the checks and the disturbance from the recorded result to the
- * new one. The record of one case shows neither which case has ended the subject, nor what the run has
+ * new one. The recording of one case shows neither which case has ended the subject, nor what the run has
  * observed beside it. If a crash was blamed on another case, or the case has not asked for the node that
  * ended, it returns the recorded result.
  */
@@ -93,7 +92,7 @@ function withBlameOf(recorded: CaseResult, again: CaseResult): CaseResult {
 }
 
 /**
- * Replays one attempt from its record and judges it anew. Returns its result, or the reason why there is
+ * Replays one attempt from its recording and judges it anew. Returns its result, or the reason why there is
  * none.
  */
 async function recheckAttempt(
@@ -113,7 +112,7 @@ async function recheckAttempt(
   if (definition.isOpenEnded) return recheckJournal(result, recording, definition, header.subject.claims);
 
   try {
-    // Only one case of a cluster asks for the defaults of its topics; the record does not say which.
+    // Only one case of a cluster asks for the defaults of its topics; the recording does not say which.
     const known = await replayed({ result, header }, definition, recording, true);
     const { replay, executed } =
       known.replay.missing === undefined
@@ -129,12 +128,12 @@ async function recheckAttempt(
       seed: header.invocation.seed,
     };
     const judgement = await judgeExecution(judged, executed, openReference);
-    // The record ends with the case, so the checks of the final read stay as they are.
-    const ofData = result.checks.filter(isOfChecker);
+    // The recording ends with the case, so the checks of the final read stay as they are.
+    const dataChecks = result.checks.filter(isOfChecker);
     const own = replayedResult({ result, header }, definition, { executed, judgement }, [
       ...evidenceOf(executed, judgement, store, false),
-      // The record has neither times nor output.
-      ...(judgement.verdict === result.verdict || ofData.some(isViolation)
+      // The recording has neither times nor output.
+      ...(judgement.verdict === result.verdict || dataChecks.some(isViolation)
         ? result.evidence.filter(isOfTimeline)
         : []),
       evidence,
@@ -144,10 +143,10 @@ async function recheckAttempt(
     // Nor does it show what the runner has seen after the case.
     if (cause === 'not-repeated' || (cause === 'not-read' && !hasFailed(own))) return result;
     const held = Object.entries(result.held ?? {}).filter(([name]) =>
-      ofData.some(({ req }) => req === requirementIn(name)),
+      dataChecks.some(({ req }) => req === requirementIn(name)),
     );
     const again = {
-      ...withDataChecks(own, ofData, Object.fromEntries(held), header.subject.derivedFrom?.basis),
+      ...withDataChecks(own, dataChecks, Object.fromEntries(held), header.subject.derivedFrom?.basis),
       ...(result.shown && { shown: result.shown }),
     };
     return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
@@ -167,7 +166,7 @@ function headerOfCase(header: RecordedCase['header'], { testedAs }: CaseResult):
 
 type Recorded = Pick<RecordedCase, 'result' | 'header'>;
 
-/** Executes the case against its record in place of a subject. */
+/** Executes the case against its recording in place of a subject. */
 async function replayed(
   { result, header }: Recorded,
   definition: CaseDefinition,
@@ -218,7 +217,7 @@ function replayedResult(
 }
 
 /**
- * Puts axis values into the order in which the case declares them. Reports sort the axes; names of topics and
+ * Puts parameters into the order in which the case declares them. Reports sort them, but names of topics and
  * random numbers come from their order in the case.
  */
 const inOrder = (axes: AxisValues, definition: CaseDefinition): AxisValues =>

@@ -1,10 +1,9 @@
 /**
- * Records everything that a case asks of its subject and gets back, so that it can be judged again without
- * the subject.
+ * Records everything that a case asks of its subject and gets back, so that `ktck recheck` can judge it again
+ * without the subject.
  *
- * Shape   a line with the session, then one for each operation, as JSON; stored compressed.
- * Units   at most 8 MiB of arguments and answers for a case; beyond that nothing is kept. Nor is the record
- *         of a case that has sent or received a credential.
+ * A recording is compressed JSON: a line with the session, and then one for each operation. None is kept of a
+ * case that has exchanged more than 8 MiB, or has sent or received a credential.
  */
 import { gzipSync } from 'node:zlib';
 import { apisWithCredentials } from '../../../driver/security/credentials.ts';
@@ -17,7 +16,7 @@ import { foundDefaults } from '../../../driver/topics/defaults.ts';
 
 const mostCharacters = 8 * 1024 * 1024;
 
-/** What a replay makes anew; the rest of a session is data. */
+/** The fields of a session that a replay makes anew. The others are data. */
 const made = ['subject', 'advertised', 'common', 'deadlines', 'isStopped', 'release'] as const;
 type SessionData = Omit<Session, (typeof made)[number]>;
 
@@ -43,7 +42,7 @@ export interface RecordedCall {
   readonly operation: OperationName;
   readonly args: object;
   answer?: Answer<OperationName>;
-  /** The adapter failed in place of an answer. */
+  /** The error of the adapter, in place of an answer. */
   fault?: string;
   done?: number;
 }
@@ -105,7 +104,7 @@ export class Recorder {
     };
   }
 
-  /** The compressed record, or nothing if the case exchanged too much, or a credential. */
+  /** Returns the compressed recording, or nothing if the case exchanged too much, or a credential. */
   recording(): Uint8Array | undefined {
     if (this.#characters > mostCharacters || this.#calls.some(hasCredential)) return undefined;
     const facts = { ...this.#facts, defaults: foundDefaults(this.session) };
@@ -115,7 +114,7 @@ export class Recorder {
     return gzipSync(lines.join('\n'));
   }
 
-  /** Adds a call to the record, or empties the record once it exceeds its limit. */
+  /** Adds a call to the recording, or empties it once it exceeds its limit. */
   #keep(entry: RecordedCall, args: object): void {
     this.#characters += sizeOf(args);
     if (this.#characters > mostCharacters) this.#calls.length = 0;
@@ -134,7 +133,7 @@ function hasCredential({ operation, args, answer }: RecordedCall): boolean {
   return apisWithCredentials.has(api ?? '') || bytesWithoutSecrets(data) !== data;
 }
 
-/** Returns the fields of a session that a record stores. */
+/** Returns the fields of a session that a recording stores. */
 const dataOf = (session: Session): SessionData =>
   Object.fromEntries(
     Object.entries(session).filter(([name]) => !(made as readonly string[]).includes(name)),

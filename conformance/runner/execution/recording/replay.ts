@@ -1,9 +1,8 @@
 /**
- * Plays the subject from a record: each operation gets the recorded answer, in the recorded order of answers.
+ * Stands in for the subject when a stored attempt is judged again. Each operation gets the answer that
+ * recorder.ts has recorded for the same arguments, and the answers come in their recorded order.
  *
- * Shape   an operation is found by its arguments. A case that asks for something else than recorded gets no
- *         answer, and `missing` says what.
- * Errors  `BadRecording` for a record that cannot be read.
+ * A case that asks for something else than it did then gets no answer, and `missing` names the operation.
  */
 import { gunzipSync } from 'node:zlib';
 import { deadlinesOf } from '../../../driver/deadlines.ts';
@@ -15,7 +14,7 @@ import type { Session } from '../../../driver/subject/session.ts';
 import type { Subject } from '../../../driver/subject/subject.ts';
 import type { RecordedCall, RecordedSession } from './recorder.ts';
 
-/** A record that cannot be read. */
+/** A recording that cannot be read. */
 export class BadRecording extends Error {
   override readonly name = 'BadRecording';
 }
@@ -24,8 +23,8 @@ export class BadRecording extends Error {
 const patience = 20;
 
 /**
- * The runner looks after a failed case whether the subject is there. A record of a case that passed has no
- * answer to this; the subject was there, or the case would not have passed.
+ * After a failed case the runner asks whether the subject is there. The recording of a case that passed has
+ * no answer to this; the subject was there, or the case would not have passed.
  */
 const afterTheCase: Partial<Record<OperationName, object>> = {
   'node.alive': { alive: true },
@@ -33,7 +32,6 @@ const afterTheCase: Partial<Record<OperationName, object>> = {
   'wire.close': {},
 };
 
-/** Plays one case. */
 export class Replay {
   readonly facts: RecordedSession;
   readonly #calls = new Map<string, RecordedCall[]>();
@@ -56,12 +54,12 @@ export class Replay {
     }
   }
 
-  /** The operation that the record does not have, if the case asked for one. */
+  /** The operation that the recording does not have, if the case asked for one. */
   get missing(): string | undefined {
     return this.#missing;
   }
 
-  /** The session as the case saw it. `release` is the one whose requirements are judged. */
+  /** Returns the session as the case saw it. `release` is the one whose requirements are judged. */
   session(subject: Pick<Subject, 'name' | 'version' | 'address'>, release: string): Session {
     const { cluster, advertised, capabilities, clock, waits = {}, knownAs } = this.facts;
     const ranges = new Map(advertised);
@@ -85,15 +83,15 @@ export class Replay {
   }
 
   /**
-   * Returns the recorded answer to an operation when its turn has come. It throws a recorded fault, and if
-   * the record lacks the operation, except those in `afterTheCase`. A call that was recorded without an
+   * Returns the recorded answer to an operation when its turn has come. It throws a recorded error, and if
+   * the recording lacks the operation, except those in `afterTheCase`. A call that was recorded without an
    * answer never returns.
    */
   async #answer(operation: OperationName, args: object): Promise<RecordedCall['answer']> {
     const call = this.#calls.get(keyOf(operation, args))?.shift();
     if (call === undefined && operation in afterTheCase) return { ok: afterTheCase[operation]! };
     if (call === undefined || this.#missing !== undefined) return this.#refuse(operation);
-    // The record has no answer because the case ended first: it ends before this one too.
+    // The recording has no answer because the case ended first: it ends before this one too.
     if (call.done === undefined) return await new Promise(() => undefined);
     await this.#awaitTurn(call.done);
     this.#next = Math.max(this.#next, call.done + 1);
@@ -117,7 +115,8 @@ export class Replay {
 }
 
 /**
- * Returns the key by which a call is found in the record: its operation and arguments, without the timeout.
+ * Returns the key by which a call is found in the recording: its operation and arguments, without the
+ * timeout.
  */
 function keyOf(operation: OperationName, args: object): string {
   const { timeoutMs: _, ...rest } = args as { timeoutMs?: number };

@@ -1,10 +1,9 @@
 /**
- * The waits that have lasted longer than a failover. A run prints them at once, and is undecided if its time
- * ends while one is open.
+ * A test may wait a minute for a new leader that never comes, and the run may end before it does. So a wait
+ * that has lasted longer than a failover is printed at once, and a run whose time ends while one is open is
+ * undecided.
  *
- * Shape   a wait is open until its state comes or its attempt ends. Only a state whose absence can fail the
- *         case counts.
- * Units   real milliseconds.
+ * A wait is open until its state comes or its attempt ends. It counts only if it can fail an enforced MUST.
  */
 import { type RequirementId, requirements } from '../../../../spec/requirements/index.ts';
 import type { CaseDefinition } from '../../../case.ts';

@@ -1,12 +1,11 @@
 /**
- * Waits in full only once for the state that a requirement promises.
+ * If a broker never elects a leader, every test that waits for one would take its whole deadline. So a run
+ * waits in full only once for the state that a requirement promises.
  *
- * Shape   a requirement is overdue when a case has violated it after a full wait, and that result is final.
- *         Later cases wait less for it. A shortened wait can fail nothing but an overdue requirement: with
- *         any other outcome the case runs again and waits in full.
- * Units   real milliseconds.
+ * A requirement is *overdue* when a test has violated it after a full wait, and that result is final. Later
+ * tests wait less for it. A shortened wait can fail nothing but an overdue requirement: with any other
+ * outcome the test runs again and waits in full.
  */
-
 import type { CaseDefinition } from '../../../case.ts';
 import type { Waits } from '../../../driver/subject/subject.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
@@ -15,20 +14,19 @@ import { isViolation } from '../../../judging/diagnosis/checks.ts';
 import type { CaseResult } from '../../../judging/result.ts';
 import { caseName } from '../../../judging/result.ts';
 
-/** The waits of one run. */
 export class OverdueStates {
   readonly #leastMs: number;
   readonly #overdue = new Set<string>();
   /** By requirement, the longest time after which its state has come. */
   readonly #longestMs = new Map<string, number>();
-  /** By case name, the requirements whose waits have timed out. */
+  /** By the name of a test, the requirements whose waits have timed out. */
   readonly #missed = new Map<string, (string | undefined)[]>();
 
   constructor(stated: Waits = {}) {
     this.#leastMs = Math.max(thresholds.overdueMs, ...Object.values(stated).map((ms) => 2 * ms));
   }
 
-  /** By overdue requirement, how long later cases wait for its state. */
+  /** By overdue requirement, how long later tests wait for its state. */
   get limits(): Overdue {
     const limitMsOf = (id: string): number => Math.max(this.#leastMs, 2 * (this.#longestMs.get(id) ?? 0));
     return Object.fromEntries([...this.#overdue].map((id) => [id, limitMsOf(id)]));
@@ -55,6 +53,6 @@ export class OverdueStates {
   }
 }
 
-/** Whether the case has only failed what a full wait has shown before, so that it needs no repetition. */
+/** Whether the test has only failed what a full wait has shown before, so that it needs no repetition. */
 export const isOverdue = ({ verdict, checks }: CaseResult, overdue: Overdue): boolean =>
   verdict === 'fail' && checks.filter(isViolation).every(({ req }) => req in overdue);

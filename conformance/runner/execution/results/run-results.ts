@@ -2,8 +2,8 @@
  * Collects the attempts of a run, and gives each test its result once nothing can change that any more.
  *
  * A test is *complete* when it does not run again. Even then its result may have to wait: the restart after
- * the tests still reads its data, and a node may still crash after the last test on its cluster. A failure that
- * is already certain is announced meanwhile. Tests are identified by their names, such as
+ * the tests still reads its data, and a node may still crash after the last test on its cluster. A failure
+ * that is already certain is announced meanwhile. Tests are identified by their names, such as
  * `produce/acks[version=9]`.
  */
 import type { CaseDefinition } from '../../../case.ts';
@@ -379,8 +379,9 @@ export class RunResults {
   }
 
   /**
-   * Accepts no further facts, after giving their results to the unfinished tests whose attempts count, and to the
-   * restart. If the run was stopped or the subject is gone, it returns how many cases did not run, and why.
+   * Accepts no further facts, after giving their results to the unfinished tests whose attempts count, and to
+   * the restart. If the run was stopped or the subject is gone, it returns how many cases did not run, and
+   * why.
    */
   close(): NotRun | undefined {
     this.lateWaits.close();

@@ -1,10 +1,10 @@
 /**
- * Keeps the settings that tests change on one cluster, and restores them.
+ * Some tests change dynamic broker settings or feature levels. That would affect the later tests, and would
+ * stay on a user's cluster. So this file watches all requests to one cluster, reads the former values before
+ * it passes such a change on, and restores them afterwards. Its own requests are in no transcript.
  *
- * Shape   it wraps the subject below all cases, and reads the former values before a request that changes
- *         them is passed on. Its own requests are in no transcript. It leaves out the topics and groups of
- *         the tests, and simulated clusters, of which nothing stays. ACLs, quotas and credentials are in
- *         driver/security/remove-security-changes.ts.
+ * It ignores the topics and groups of the tests, and simulated clusters, of which nothing stays. ACLs, quotas
+ * and credentials are in driver/security/remove-security-changes.ts.
  */
 import { entryOf } from '../../../driver/map-entries.ts';
 import type { Answer, OperationName, Operations } from '../../../driver/subject/operations.ts';
@@ -14,9 +14,9 @@ import { type Change, changesIn, mayHaveApplied, type Resource, resourceText } f
 import { readSettings, restoreSettings, type Settings } from './setting-requests.ts';
 
 /** What the tests have done to the settings of one resource. */
-interface Entry {
+interface ChangedResource {
   readonly resource: Resource;
-  /** It gives `undefined` if they could not be read. */
+  /** Its settings before the first change, or `undefined` if they could not be read. */
   readonly former: Promise<Settings | undefined>;
   /** The changes that the cluster has not refused. */
   readonly changes: Set<Change>;
@@ -32,7 +32,7 @@ export class ChangedSettings {
   readonly subject: Subject;
   readonly #inner: Subject;
   readonly #sessionOf: () => Session | undefined;
-  readonly #entries = new Map<string, Entry>();
+  readonly #resources = new Map<string, ChangedResource>();
   readonly #connections = new Map<number, Connection>();
   #runningTests = 0;
   #restoring: Promise<unknown> = Promise.resolve();
@@ -46,7 +46,7 @@ export class ChangedSettings {
 
   /** Whether some setting may not have its former value. */
   get isChanged(): boolean {
-    return this.#entries.size > 0;
+    return this.#resources.size > 0;
   }
 
   /**
@@ -70,17 +70,17 @@ export class ChangedSettings {
 
   /** Forgets the cluster. */
   clear(): void {
-    this.#entries.clear();
+    this.#resources.clear();
     this.#connections.clear();
   }
 
   /** Restores the resources, the one that was changed last first. */
   async #restoreAll(): Promise<string[]> {
     const failures: string[] = [];
-    for (const [key, { resource, former, changes }] of [...this.#entries].reverse()) {
+    for (const [key, { resource, former, changes }] of [...this.#resources].reverse()) {
       const session = this.#session;
       const names = session ? await restoreSettings(session, resource, await former, [...changes]) : [];
-      if (names.length === 0) this.#entries.delete(key);
+      if (names.length === 0) this.#resources.delete(key);
       else failures.push(`${names.join(', ')} of ${resourceText(resource)}`);
     }
     return failures;
@@ -131,7 +131,7 @@ export class ChangedSettings {
       const session = this.#session;
       if (!session) return;
 
-      const entry = entryOf(this.#entries, `${resource.type} ${resource.name}`, () => ({
+      const entry = entryOf(this.#resources, `${resource.type} ${resource.name}`, () => ({
         resource,
         former: readSettings(session, resource, connection.node),
         changes: new Set<Change>(),
@@ -148,6 +148,6 @@ export class ChangedSettings {
     const answered = connection.unanswered.filter((each) => each.correlationId === correlationId);
     connection.unanswered = connection.unanswered.filter((each) => !answered.includes(each));
     for (const change of answered.filter((each) => !mayHaveApplied(each, frame)))
-      for (const { changes } of this.#entries.values()) changes.delete(change);
+      for (const { changes } of this.#resources.values()) changes.delete(change);
   }
 }

@@ -1,7 +1,6 @@
 /**
- * Finds the changes of settings in a request: those of configurations, and those of the levels of features.
- *
- * Shape   pure functions. Bytes that are no such request have no changes.
+ * Decodes which configurations or feature levels a request changes, and whether its response refuses that, so
+ * that changed-settings.ts can undo it. Bytes that are no such request have no changes.
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { asList } from '../../../driver/client/destinations.ts';
@@ -23,7 +22,7 @@ export interface Resource {
 export interface Change {
   readonly resource: Resource;
   readonly names: readonly string[];
-  /** AlterConfigs also removes the settings that it does not name. */
+  /** The API matters, because AlterConfigs also removes the settings that it does not name. */
   readonly api: string;
   readonly version: number;
   readonly correlationId: number;

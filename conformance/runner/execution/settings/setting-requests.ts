@@ -1,7 +1,6 @@
 /**
- * Reads the settings of a resource, and gives them their former values.
- *
- * Errors  none. A request without a readable response has failed.
+ * Sends the requests by which changed-settings.ts reads the settings of a resource, and gives them their
+ * former values. Nothing throws: a request without a readable response has failed.
  */
 import { asList } from '../../../driver/client/destinations.ts';
 import { perform } from '../../../driver/subject/perform.ts';
@@ -11,7 +10,7 @@ import { decodeResponse } from '../../../wire/request.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import { type Change, type Resource, resourceTypes } from './setting-changes.ts';
 
-/** The values that the resource itself has, by name. That of a password is `null`. */
+/** The values that the resource itself has, by name. The value of a password is `null`. */
 export type Settings = ReadonlyMap<string, string | null>;
 
 const [setOperation, deleteOperation] = [0, 1];
@@ -84,7 +83,7 @@ export async function restoreSettings(
   former: Settings | undefined,
   changes: readonly Change[],
 ): Promise<string[]> {
-  // A broker may describe an accepted change late, and a faulty one may apply a change that it refuses.
+  // A broker may describe an accepted change late, and one with a bug may apply a change that it refuses.
   const changed = changes.flatMap(({ api, names }) =>
     api === 'AlterConfigs' ? [...names, ...(former?.keys() ?? [])] : names,
   );

@@ -1,4 +1,8 @@
-/** An operation of a library as a report shows it. A decision has the state before and after it. */
+/**
+ * Formats a failed call of a library for the report: the steps that led to it, its arguments, and its answer
+ * with a mark at the wrong part. A call that decides something, such as an election, also shows the state
+ * before and after it.
+ */
 import { batchFields, type LibraryArgs } from '../../../driver/library/operations.ts';
 import type { LibraryCall } from '../../../judging/result.ts';
 import { withReadableRecords } from '../../../properties/library/record-text.ts';
@@ -39,7 +43,7 @@ function recordLines(label: string, lead: string, message: object, fields: reado
   return [...lines, ...batches];
 }
 
-/** The index of the entry that a lookup has to find, or 0 for any other message. */
+/** Returns the index of the entry that a lookup has to find, or 0 for any other message. */
 function indexOfTarget(message: Partial<LibraryArgs<'timeIndex.lookup'> & { offset: string }>): number {
   const key = 'timestamp' in message ? 'timestamp' : 'offset';
   return message.entries?.findLastIndex((entry) => BigInt(entry[key]) <= BigInt(message[key] ?? -1)) ?? 0;

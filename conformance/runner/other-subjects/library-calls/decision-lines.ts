@@ -1,4 +1,7 @@
-/** The lines with which a report shows a decision: the state, each request, and what has changed. */
+/**
+ * Formats a decision of a controller library for the report: the state before it, each request, and what has
+ * changed.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
 import { sorted } from '../../../other-subjects/library-cases/decision-vectors.ts';

@@ -1,4 +1,7 @@
-/** The lines with which a report shows the events of a leader. */
+/**
+ * Formats a test of a library's partition leader for the report: each append, Fetch or timeout, with the
+ * reaction to it.
+ */
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
 import { errorText, type Line } from './lines.ts';
 

@@ -1,4 +1,6 @@
-/** The parts from which the lines about an operation on a library are made. */
+/**
+ * Helpers that format the arguments and answers of a library as labelled lines, and mark the wrong one.
+ */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { LibraryCall } from '../../../judging/result.ts';
 

@@ -1,7 +1,6 @@
 /**
- * The lines with which a report shows batches, segments and indexes.
- *
- * Shape   a check of the cleaner names the offset that it is about in its field, as in `/batches/12`.
+ * Formats record batches, segments and indexes for the report of a storage library. A check of the cleaner
+ * names the offset that it is about in its field, as in `/batches/12`.
  */
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
 import { offsetEntries, timeEntries } from '../../../inspect/index-entries.ts';
@@ -21,11 +20,11 @@ export function sizeText(base64: string): string {
   return `${count} ${count === 1 ? 'record' : 'records'} (${Buffer.byteLength(base64, 'base64')} bytes)`;
 }
 
-/** The index of the first batch that reaches the offset, or −1. */
+/** Returns the index of the first batch that reaches the offset, or −1. */
 const indexOfOffset = (batches: readonly ParsedBatch[], offset: bigint | undefined): number =>
   batches.findIndex((batch) => offset !== undefined && lastOffset(batch) >= offset);
 
-/** One line for each batch around the offset, and one for the bytes behind the batches. */
+/** Returns one line for each batch around the offset, and one for the bytes behind the batches. */
 export function batchLines(label: string, base64: string, offset?: bigint): Line[] {
   const { batches, error = 'an incomplete batch', restIgnoredBytes } = streamOf(base64);
   const lines = [
@@ -38,7 +37,9 @@ export function batchLines(label: string, base64: string, offset?: bigint): Line
   return lines.length > 0 ? lines : [{ label, text: 'no batches' }];
 }
 
-/** One line for each batch of a log. The batch with the offset gets the mark, followed by `remark`. */
+/**
+ * Returns one line for each batch of a log. The batch with the offset gets the mark, followed by `remark`.
+ */
 export function segmentLines(segments: Segments, offset?: bigint, remark = ''): Line[] {
   const bySegment = segments.map(({ log }) => streamOf(log).batches);
   const all = bySegment.flat();
@@ -59,7 +60,7 @@ export function segmentLines(segments: Segments, offset?: bigint, remark = ''): 
   return around(lines, wrong);
 }
 
-/** The largest timestamp of the first segment that reaches the offset. */
+/** Returns the largest timestamp of the first segment that reaches the offset. */
 function largestTimestampAt(segments: Segments, offset: bigint): bigint {
   const batches = segments
     .map(({ log }) => streamOf(log).batches)
