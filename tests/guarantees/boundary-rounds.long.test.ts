@@ -27,8 +27,8 @@ import { seed, simRun } from '../support/sim-run.ts';
 
 const stepsOf = (...faults) => faults.map((fault) => ({ do: 'boundary', fault, at: 'next', choice: 0 }));
 
-/** Plays one round on simulated brokers, on which a fault does only what `onFault` does. */
-async function play(fault, offered, onFault, limitations = [], hasStruck = true) {
+/** Runs one round on simulated brokers, on which a fault does only what `onFault` does. */
+async function runRound(fault, offered, onFault, limitations = [], hasStruck = true) {
   const inner = await openSimulated(isrClaims, '?brokers=3', seed);
   const call = async (name, args) => {
     if (name === 'fault.begin') await onFault(inner, args.node);
@@ -63,7 +63,7 @@ test('the schema of the operations has each kind of fault', () => {
 });
 
 test('a node may exit when it loses a service, and a fault without effect is named', async () =>
-  expect(await play('held-bytes', { service: 'store' }, exit)).toMatchObject({
+  expect(await runRound('held-bytes', { service: 'store' }, exit)).toMatchObject({
     verdict: 'pass',
     readBack: { withoutEffect: ['held service link'] },
     gaps: [{ text: expect.stringContaining('exits of nodes (1)') }],
@@ -73,7 +73,7 @@ test.each([
   ['closes', true, 'pass'],
   ['keeps', false, 'warn'],
 ])('a node that %s a silent connection', async (_, hasStruck, verdict) => {
-  const result = await play('silent-connections', { service: 'store' }, () => undefined, [], hasStruck);
+  const result = await runRound('silent-connections', { service: 'store' }, () => undefined, [], hasStruck);
   expect(result.verdict).toBe(verdict);
 });
 
@@ -93,7 +93,7 @@ test.each([
   const response = (body) =>
     count >= stops ? withRows(body, 'responses.partitionResponses', timeOut) : body;
 
-  const result = await play('kill-in-catch-up', { kind: 'file-event' }, countStops, [
+  const result = await runRound('kill-in-catch-up', { kind: 'file-event' }, countStops, [
     { apis: ['Produce'], response },
   ]);
   expect(failedChecks(result).map(({ req }) => req)).toEqual(failed);
@@ -122,7 +122,7 @@ test('a burst before a catch-up goes on after its writes have timed out', async 
   const noteWrites = () => {
     acknowledgedAtFault ||= writes.acknowledged;
   };
-  const result = await play('kill-in-catch-up', { kind: 'file-event' }, noteWrites, [limitation]);
+  const result = await runRound('kill-in-catch-up', { kind: 'file-event' }, noteWrites, [limitation]);
   expect([result.verdict, requiredGapsOf(result)]).toEqual(['pass', []]);
   expect(acknowledgedAtFault).toBeGreaterThanOrEqual(64);
 });
@@ -130,14 +130,14 @@ test('a burst before a catch-up goes on after its writes have timed out', async 
 test('a catch-up without its burst is repeated, and then leaves the run undecided', async () => {
   let faults = 0;
   const { limitation } = stallingBurst(16, Infinity);
-  const result = await play('kill-in-catch-up', { kind: 'file-event' }, () => faults++, [limitation]);
+  const result = await runRound('kill-in-catch-up', { kind: 'file-event' }, () => faults++, [limitation]);
   expect([faults, requiredGapsOf(result)]).toMatchObject([2, [{ cause: 'not-occurred' }]]);
   expect(assess({ cases: [result] }).exitCode).toBe(2);
 });
 
 test('a kill that has met no file of a catch-up is repeated, and named', async () => {
   let faults = 0;
-  const { gaps } = await play('kill-in-catch-up', { kind: 'file-event' }, () => faults++, [], false);
+  const { gaps } = await runRound('kill-in-catch-up', { kind: 'file-event' }, () => faults++, [], false);
   expect(faults).toBe(2);
   expect(gaps).toContainEqual(
     expect.objectContaining({
@@ -172,7 +172,7 @@ test('the kill behind one address hits three nodes in turn, each after new consu
 });
 
 test('a node that exits because of a held connection has crashed', async () =>
-  expect((await play('held-connection', {}, exit)).verdict).toBe('crash'));
+  expect((await runRound('held-connection', {}, exit)).verdict).toBe('crash'));
 
 test('a node that is not listed again after the loss of a service fails GUA-008', async () => {
   let dropped: number | undefined;
@@ -180,7 +180,9 @@ test('a node that is not listed again after the loss of a service fails GUA-008'
     dropped = node;
   };
   const response = (body) => ({ ...body, brokers: body.brokers.filter(({ nodeId }) => nodeId !== dropped) });
-  const { checks } = await play('held-bytes', { service: 'store' }, drop, [{ apis: ['Metadata'], response }]);
+  const { checks } = await runRound('held-bytes', { service: 'store' }, drop, [
+    { apis: ['Metadata'], response },
+  ]);
   expect(checks).toContainEqual(expect.objectContaining({ req: 'GUA-008', verdict: 'fail' }));
 });
 

@@ -35,7 +35,7 @@ async function runWith(bugs, ...select) {
   const { requirements } = assess({ cases });
   return {
     cases,
-    findings: entriesOf({ cases }),
+    entries: entriesOf({ cases }),
     violated: requirements.flatMap(({ id, state }) => (state === 'covered-fail' ? id : [])),
     of: (wanted) => requirements.find(({ id }) => id === wanted),
   };
@@ -94,7 +94,7 @@ test.each([
   'a log that violates %s has one entry, and leaves the rules of its cases undecided',
   async (id, bugs, ids) => {
     const run = await runWith(bugs, 'log/restarted', ...ids);
-    expect([run.findings.map(({ requirement }) => requirement), run.violated]).toEqual([
+    expect([run.entries.map(({ requirement }) => requirement), run.violated]).toEqual([
       [id],
       [id, 'ACK-002'],
     ]);
@@ -124,14 +124,14 @@ test('an empty expression that matches all topics fails one case, which shows th
     'ConsumerGroupHeartbeat',
     (body) => body.subscribedTopicRegex === '' && { subscribedTopicRegex: '.*' },
   );
-  const { cases, findings } = await runWith(
+  const { cases, entries } = await runWith(
     [bug],
     'consumer-groups/changed-subscription',
     'consumer-groups/new-partitions',
     'consumer-groups/assignment',
   );
   expect(cases.map(({ verdict }) => verdict).sort()).toEqual(['fail', 'pass', 'pass']);
-  expect(findings[0].exchange.request).toContain('subscribedTopicRegex: ""');
+  expect(entries[0].exchange.request).toContain('subscribedTopicRegex: ""');
 });
 
 test('a restart that the subject does not support is no fault', async () => {
@@ -153,7 +153,7 @@ test('the cell of a client names the response with a wrong header, not the refus
   expect(new Set(broken.map(({ exchange }) => exchange.api))).toEqual(new Set(['InitProducerId']));
 });
 
-test('a client that cannot read ApiVersions violates one requirement in all columns', async () => {
+test('a client that cannot read ApiVersions violates one requirement with all features', async () => {
   // The client takes the last byte of the first tagged field for the next tag.
   const supportedFeatures = [{ name: 'x', minVersion: 1, maxVersion: 1 }];
   const tagged = {
@@ -163,8 +163,8 @@ test('a client that cannot read ApiVersions violates one requirement in all colu
     zkMigrationReady: true,
   };
   const response = (body, { version }) => (version >= 3 ? { ...body, ...tagged } : body);
-  const columns = ['metadata', 'produce', 'fetch'].map((folder) => `${folder}/known-clients[client=kcat]`);
-  expect((await runWith([{ apis: ['ApiVersions'], response }], ...columns)).violated).toEqual(['META-035']);
+  const patterns = ['metadata', 'produce', 'fetch'].map((folder) => `${folder}/known-clients[client=kcat]`);
+  expect((await runWith([{ apis: ['ApiVersions'], response }], ...patterns)).violated).toEqual(['META-035']);
 });
 
 test('an exception is met only beside its rule', async () => {

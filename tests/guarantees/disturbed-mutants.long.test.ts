@@ -38,16 +38,16 @@ const fits = ({ requirement, killedBy, release, mode }) => {
 const run = async (subject, definition, select = []) =>
   (await simRun(asReal(subject), [definition], {}, { skipsRestarts: true, select })).results;
 
-const stalling = (leastMs, mostMs) => async (subject, play, draw, requests) =>
-  await play(withStall(subject, draw(requests), 1 + draw(3), leastMs + draw(mostMs - leastMs)).subject);
+const stalling = (leastMs, mostMs) => async (subject, runOn, draw, requests) =>
+  await runOn(withStall(subject, draw(requests), 1 + draw(3), leastMs + draw(mostMs - leastMs)).subject);
 
 const disturbances = {
   // The controller fences a broker after 9 s.
   'an election': stalling(10_000, 14_000),
   'a stall': stalling(1_000, 8_000),
-  'a slow broker': async (subject, play, draw) => await play(withLatency(subject, 20 + draw(180))),
-  async '--continue'(subject, play, draw, requests, undisturbed) {
-    const [earlier] = await stalling(1_000, 14_000)(subject, play, draw, requests);
+  'a slow broker': async (subject, runOn, draw) => await runOn(withLatency(subject, 20 + draw(180))),
+  async '--continue'(subject, runOn, draw, requests, undisturbed) {
+    const [earlier] = await stalling(1_000, 14_000)(subject, runOn, draw, requests);
     return [resultAcrossRuns(earlier, undisturbed)];
   },
 };
@@ -104,15 +104,15 @@ describe.each(mutants)('$id', (mutant) => {
     const options = { skipsRestarts: true, failFast: true };
     const failed = (await simRun(asReal(onThreeBrokers(inner)), [definition], {}, options)).results.at(-1);
     const select = [caseName(failed.caseId, failed.axes)];
-    const play = async (subject) => await run(subject, definition, select);
+    const runOn = async (subject) => await run(subject, definition, select);
     const correct = onThreeBrokers(await openSimulated(allProfiles));
     const counted = withStall(correct, -1);
-    const [passed] = await play(counted.subject);
-    return { faulty: onThreeBrokers(inner), correct, passed, failed, play, requests: counted.seen.length };
+    const [passed] = await runOn(counted.subject);
+    return { faulty: onThreeBrokers(inner), correct, passed, failed, runOn, requests: counted.seen.length };
   }
 
   test.each(Object.keys(disturbances))('with %s', async (name) => {
-    const { faulty, correct, passed, failed, play, requests } = opened;
+    const { faulty, correct, passed, failed, runOn, requests } = opened;
     const again = `KTCK_CELLS=${cells} ${repeating('tests/guarantees/disturbed-mutants.long.test.ts')} -t '${mutant.id}'`;
     for (const [subject, undisturbed, forbidden] of [
       [correct, passed, 1],
@@ -120,7 +120,7 @@ describe.each(mutants)('$id', (mutant) => {
     ]) {
       const results = await disturbances[name](
         subject,
-        play,
+        runOn,
         chanceOf(seed, `${mutant.id} ${name}`),
         requests,
         undisturbed,

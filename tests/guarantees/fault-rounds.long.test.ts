@@ -1,4 +1,4 @@
-/** Tests the sequence of the rounds of faults on simulated brokers: what is drawn, played and selected. */
+/** Tests the sequence of the rounds of faults on simulated brokers: what is drawn, run and selected. */
 import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
@@ -14,7 +14,7 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import { NOT_LEADER_OR_FOLLOWER } from '../../spec/protocol/generated/error-codes.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
-import { onThree, playing, run, simplest } from './saved-rounds.ts';
+import { caseOfRounds, onThree, run, simplest } from './saved-rounds.ts';
 
 test('the first rounds have every kind of fault', () => {
   const first = drawRoundGroups(chanceOf(seed, 'rounds'))
@@ -24,14 +24,14 @@ test('the first rounds have every kind of fault', () => {
 });
 
 test('the first rounds on equal nodes let an outdated node campaign while the other voter restarts', async () => {
-  expect(await run(playing(...outdatedVoter))).toMatchObject({
+  expect(await run(caseOfRounds(...outdatedVoter))).toMatchObject({
     verdict: 'pass',
     faults: { kill: 2, partition: 1 },
   });
 });
 
 test('a correct cluster passes, with a burst of the stated size, and the run counts its faults', async () => {
-  const rounds = playing(
+  const rounds = caseOfRounds(
     { how: 'cut', writes: 5, hasBurst: true },
     { how: 'wipe' },
     { how: 'pause', restart: 'all' },
@@ -56,7 +56,7 @@ test.each([
   expect((await running.finally(() => subject.stop())).results[0].verdict).toBe(verdict);
 });
 
-test('a situation is played on the cluster of the rounds, and looks up old records', async () => {
+test('a situation is run on the cluster of the rounds, and looks up old records', async () => {
   const steps = [
     { do: 'round', ...simplest, until: 'clients' },
     { do: 'situation', situation: 'isolated' },
@@ -85,19 +85,19 @@ test('a partition with one replica must take writes again after its broker has r
   const refuse = (row) => ({ ...row, errorCode: NOT_LEADER_OR_FOLLOWER });
   const offline = (topic) =>
     topic.name.endsWith('single-replica') ? withRows(topic, 'partitionResponses', refuse) : topic;
-  const { failed } = await run(playing({}), (hasStopped) => ({
+  const { failed } = await run(caseOfRounds({}), (hasStopped) => ({
     apis: ['Produce'],
     response: (body) => (hasStopped() ? withRows(body, 'responses', offline) : body),
   }));
   expect(failed).toEqual(['GUA-003']);
 });
 
-test('a saved scenario of majorities is played as rounds', async () => {
+test('a saved scenario of majorities is run as rounds', async () => {
   const steps = [
     { do: 'leave-controller', how: 'pause' },
     { do: 'leave-two', how: 'kill', without: 'last' },
   ];
-  expect(await run(savedCase('own/walk', majorities, steps))).toMatchObject({
+  expect(await run(savedCase('own/saved', majorities, steps))).toMatchObject({
     verdict: 'pass',
     faults: { kill: 1 },
   });

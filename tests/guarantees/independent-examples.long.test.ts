@@ -42,7 +42,7 @@ async function resultOf(run) {
   const definition = { id: 'a/b', why: '', checks: ['PRD-002', 'PRD-009'], run };
   const { results } = await simRun({ ...inner, call }, [definition]);
   const verdicts = results[0].checks.map(({ req, verdict }) => `${req} ${verdict}`);
-  return { ...results[0], verdicts, waitsMs, findings: entriesOf({ cases: results }) };
+  return { ...results[0], verdicts, waitsMs, entries: entriesOf({ cases: results }) };
 }
 
 const ask = (over, clientId) =>
@@ -85,10 +85,10 @@ test('each cause is reported once', async () => {
 });
 
 test('a warning of one example does not replace the failure of another', async () => {
-  const { findings } = await resultOf(({ client, eachExample }) =>
+  const { entries } = await resultOf(({ client, eachExample }) =>
     eachExample(['BAT-011', 'PRD-002'], (id) => invalidRequest(id, 'DeleteTopics', ask(client, 'closed'))),
   );
-  expect(findings.map(({ verdict }) => verdict)).toContain('fail');
+  expect(entries.map(({ verdict }) => verdict)).toContain('fail');
 });
 
 test('steps that rely on a failed example do not run', async () => {

@@ -12,8 +12,8 @@ import { simRun } from '../support/sim-run.ts';
 
 const failedIn = ({ checks }) => checks.filter(({ verdict }) => verdict === 'fail').map(({ req }) => req);
 
-/** Plays the rounds. From the first stop on, `change` gets each partition of a response of this API. */
-async function play(rounds, api, change) {
+/** Runs the rounds. From the first stop on, `change` gets each partition of a response of this API. */
+async function runRounds(rounds, api, change) {
   const steps = rounds.map((round) => ({ do: 'round', ...simplestRound, until: 'clients', ...round }));
   const definition = savedCase('own/rounds', faultRounds[0], steps);
   const inner = await openEqualNodes(1);
@@ -39,18 +39,18 @@ async function play(rounds, api, change) {
 test('commits that were dropped under load are found although a disk was wiped', async () => {
   const drop = (row, { groupId }) =>
     /-rounds-\d+-group$/.test(groupId) ? { ...row, committedOffset: -1n } : row;
-  const { result, faults, again } = await play([{ busy: 10 }, { how: 'wipe' }], 'OffsetFetch', drop);
+  const { result, faults, again } = await runRounds([{ busy: 10 }, { how: 'wipe' }], 'OffsetFetch', drop);
   expect([faults.wipe, failedIn(result), failedIn(await again())]).toEqual([1, ['ACK-004'], ['ACK-004']]);
 });
 
 test('one wrong answer fails, and recheck decides by the stored journal in both directions', async () => {
   let left = 1;
   const lower = (row) => (row.errorCode === 0 && left-- > 0 ? { ...row, offset: 0n } : row);
-  const wrong = await play([{ out: 'last' }], 'ListOffsets', lower);
+  const wrong = await runRounds([{ out: 'last' }], 'ListOffsets', lower);
   expect(failedIn(wrong.result)).toEqual(['GUA-022']);
   expect(failedIn(await wrong.again({ verdict: 'pass', checks: [] }))).toEqual(['GUA-022']);
 
-  const right = await play([{ out: 'last' }], 'ListOffsets', (row) => row);
+  const right = await runRounds([{ out: 'last' }], 'ListOffsets', (row) => row);
   expect(right.result.checks).toContainEqual(expect.objectContaining({ req: 'GUA-022', verdict: 'pass' }));
   expect((await right.again({ verdict: 'fail', checks: wrong.result.checks })).verdict).toBe('pass');
 });

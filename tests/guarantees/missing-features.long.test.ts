@@ -148,7 +148,7 @@ test('an API that is offered only in versions that a case cannot ask leaves its 
   expect(results.find(({ axes }) => axes.api === 'TxnOffsetCommit').verdict).toBe('untestable');
 });
 
-test('no law of the walk holds if no change succeeds, and the result names these APIs', async () => {
+test('no law of the admin model holds if no change succeeds, and the result names these APIs', async () => {
   const apis = [
     'AlterConfigs',
     'IncrementalAlterConfigs',
@@ -158,13 +158,13 @@ test('no law of the walk holds if no change succeeds, and the result names these
     'AlterPartitionReassignments',
   ];
   const failing = { apis, response: (body) => withNumbers(body, /^errorCode$/, () => -1) };
-  const walk = suite.filter(({ id }) => id === 'properties/administration');
-  const results = await runWith([], walk, [failing]);
+  const adminCases = suite.filter(({ id }) => id === 'properties/administration');
+  const results = await runWith([], adminCases, [failing]);
   expect(statedAbout(results, isrClaims).met).toEqual([]);
   expect(leftOutOf(results[0])).toContain(
     'the effects of DeleteTopics, because it was always refused in this sequence',
   );
-  expect(statedAbout(await runWith([], walk), isrClaims).met).toContain('GUA-093');
+  expect(statedAbout(await runWith([], adminCases), isrClaims).met).toContain('GUA-093');
 });
 
 test('a leader epoch that is always wrong for a missing offset violates only its own requirement', async () => {

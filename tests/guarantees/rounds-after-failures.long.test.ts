@@ -11,7 +11,7 @@ import { roundsCase } from '../../conformance/properties/scenarios/rounds-case.t
 import { otherAttemptLines } from '../../conformance/reports/attempts-text.ts';
 import { isrClaims } from '../support/equal-nodes.ts';
 import { seed, simRun } from '../support/sim-run.ts';
-import { changing, onThree, playing, run } from './saved-rounds.ts';
+import { caseOfRounds, changing, onThree, run } from './saved-rounds.ts';
 
 test('lost records are one failure, whose scenario ends with their round and fails again', async () => {
   const request = (sent) => ({ ...sent, body: { ...sent.body, acks: 1 } });
@@ -24,7 +24,7 @@ test('lost records are one failure, whose scenario ends with their round and fai
 
 test('leaders that take writes and refuse Fetch are a late wait before the final read', async () => {
   const refuse = (row) => ({ ...row, errorCode: 56 });
-  const { failed, lateWaits } = await run(playing({}, {}, {}), (hasStopped) => ({
+  const { failed, lateWaits } = await run(caseOfRounds({}, {}, {}), (hasStopped) => ({
     apis: ['Fetch'],
     response: (body) => (hasStopped() ? withRows(body, 'responses.partitions', refuse) : body),
   }));
@@ -37,7 +37,9 @@ test.each([
   ['before any failover', 1],
 ])('a stall %s needs no retry, and no node is restarted for it', async (_, stops) => {
   const refusal = changing('Produce', 'responses.partitionResponses', { errorCode: 6 });
-  const { checks, faults } = await run(playing({}, {}), (hasStopped) => refusal(() => hasStopped(stops)));
+  const { checks, faults } = await run(caseOfRounds({}, {}), (hasStopped) =>
+    refusal(() => hasStopped(stops)),
+  );
   const check = checks.find(({ verdict }) => verdict === 'fail');
   expect([check.req, check.isTransient, faults.kill]).toEqual(['GUA-003', undefined, stops]);
   expect(check.message).toMatch(/absent for 60 s.*waits\.failoverMs/);
@@ -46,7 +48,7 @@ test.each([
 test('the rounds go on after lost records, and find a second bug', async () => {
   const request = (sent) => (sent.api === 'Produce' ? { ...sent, body: { ...sent.body, acks: 1 } } : sent);
   const forget = (body) => withRows(body, 'groups', (row) => ({ ...row, members: [] }));
-  const { failed } = await run(playing({ how: 'cut', writes: 1 }, { out: 'last' }), (hasStopped) => ({
+  const { failed } = await run(caseOfRounds({ how: 'cut', writes: 1 }, { out: 'last' }), (hasStopped) => ({
     apis: ['Produce', 'DescribeGroups'],
     request,
     response: (body) => (hasStopped() && body.groups ? forget(body) : body),
@@ -63,7 +65,7 @@ test('after lost records, the rounds do not wait again for clients that were nev
       groups.add(sent.body.groupId);
       return { ...body, errorCode: 15 };
     };
-    const { failed } = await run(playing(...rounds), () => ({
+    const { failed } = await run(caseOfRounds(...rounds), () => ({
       apis: ['Produce', 'JoinGroup'],
       request,
       response,
@@ -76,7 +78,7 @@ test('after lost records, the rounds do not wait again for clients that were nev
   expect(await groupsIn(loss, { out: 'last' })).toBe(await groupsIn(loss));
 });
 
-/** Plays four rounds. A node is found dead before the second one, and `limitationOf` can depend on that. */
+/** Runs four rounds. A node is found dead before the second one, and `limitationOf` can depend on that. */
 async function runWithCrash(limitationOf, options = {}) {
   const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
   let [cuts, hasCrashed] = [0, false];

@@ -1,4 +1,4 @@
-/** Plays given rounds of faults on three simulated brokers whose responses a test can change. */
+/** Runs given rounds of faults on three simulated brokers whose responses a test can change. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
@@ -21,8 +21,8 @@ export const simplest = Object.fromEntries(
   Object.entries(roundValues).map(([name, [first]]) => [name, first]),
 );
 
-/** Returns a case that plays these rounds. Their other fields have the simplest values. */
-export const playing = (...rounds: readonly object[]): CaseDefinition =>
+/** Returns a case that runs these rounds. Their other fields have the simplest values. */
+export const caseOfRounds = (...rounds: readonly object[]): CaseDefinition =>
   savedCase(
     'own/rounds',
     onThree,

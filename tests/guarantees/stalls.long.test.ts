@@ -13,7 +13,7 @@ const cases = (await loadSuite()).filter(({ id }) => id === 'situations/stop');
 const select = ['situations/stop[situation=stopped,state=plain,question=ends]'];
 
 /**
- * Plays a clean stop. `limitationsOf` gets the victim, and functions that say for how long it has been
+ * Injects a clean stop. `limitationsOf` gets the victim, and functions that say for how long it has been
  * stopped or started. With `isSlow` a node leaves each probe of the runner unanswered.
  */
 async function run(limitationsOf, { isSlow = false, listener = {}, beforeSleep = async () => {} } = {}) {

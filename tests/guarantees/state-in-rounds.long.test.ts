@@ -4,7 +4,7 @@ import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { withRows } from '../../conformance/mutants/messages/limitation.ts';
 import { faultRounds } from '../../conformance/properties/models/fault-rounds.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
-import { changing, onThree, playing, run, simplest } from './saved-rounds.ts';
+import { caseOfRounds, changing, onThree, run, simplest } from './saved-rounds.ts';
 
 test('a wrong earliest offset is shown with its ListOffsets, and not with the Fetch that disproves it', async () => {
   // The Fetch has the same number as its high watermark.
@@ -32,7 +32,7 @@ test.each([
   ['GUA-094', 'ListOffsets', { errorCode: 42 }],
 ])('%s fails if %s is wrong after a failover', async (requirement, api, wrong) => {
   const change = (topic) => ({ ...topic, partitions: topic.partitions.map((row) => ({ ...row, ...wrong })) });
-  const { failed } = await run(playing({}, {}), (hasStopped) => ({
+  const { failed } = await run(caseOfRounds({}, {}), (hasStopped) => ({
     apis: [api],
     response: (body) => (hasStopped() ? { ...body, topics: body.topics.map(change) } : body),
   }));
@@ -66,7 +66,7 @@ test.each([
     return isChanged ? { ...row, offset: wrong(highest.get(topic)) } : row;
   };
   const { failed, knownFault } = await run(
-    { ...playing({ out: 'last' }), id: 'properties/fault-rounds' },
+    { ...caseOfRounds({ out: 'last' }), id: 'properties/fault-rounds' },
     (hasStopped) => ({
       apis,
       response: (body, sent) =>
@@ -85,7 +85,7 @@ test.each([
   ['GOF-004', 'OffsetFetch', 'topics.partitions', { metadata: '' }],
   ['GUA-035', 'Fetch', 'responses.partitions', { lastStableOffset: 0n }],
 ])('%s fails if %s stays wrong after a round', async (requirement, ...change) => {
-  const { checks } = await run(playing({}), changing(...change));
+  const { checks } = await run(caseOfRounds({}), changing(...change));
   const check = checks.find(({ req, verdict }) => req === requirement && verdict === 'fail');
   expect(check.isTransient).toBeUndefined();
 });
@@ -93,7 +93,7 @@ test.each([
 test('a wrong description is not forgotten while heartbeats keep its member', async () => {
   const oldGroups = new Set();
   const rounds = Array.from({ length: 20 }, () => ({}));
-  const { failed, stopsMs } = await run(playing(...rounds), (hasStopped) => ({
+  const { failed, stopsMs } = await run(caseOfRounds(...rounds), (hasStopped) => ({
     apis: ['DescribeGroups'],
     response(body) {
       const [{ groupId }] = body.groups;
@@ -108,7 +108,7 @@ test('a wrong description is not forgotten while heartbeats keep its member', as
 
 test('a group that has become empty must keep a valid state', async () => {
   const forget = (row) => (row.groupState === 'Stable' ? row : { ...row, groupState: '' });
-  const { failed } = await run(playing({}), (hasStopped) => ({
+  const { failed } = await run(caseOfRounds({}), (hasStopped) => ({
     apis: ['DescribeGroups'],
     response: (body) => (hasStopped() ? withRows(body, 'groups', forget) : body),
   }));
@@ -127,13 +127,13 @@ test.each([
   ['GRP-039', 8, 'Heartbeat', 27, 25],
 ])('%s fails within %i rounds if %s has a wrong error code', async (requirement, count, ...change) => {
   const rounds = Array.from({ length: count }, () => ({ out: 'last', how: 'restart' }));
-  expect((await run(playing(...rounds), replacing(...change))).failed).toContain(requirement);
+  expect((await run(caseOfRounds(...rounds), replacing(...change))).failed).toContain(requirement);
 });
 
 test('an open transaction may be aborted by a failover, but not by a restart', async () => {
   const aborted = replacing('AddOffsetsToTxn', 0, 90);
   const kills = Array.from({ length: 3 }, () => ({ do: 'kill', busy: 0, hasBurst: false }));
-  expect((await run(playing({}, {}), aborted)).failed).toEqual([]);
+  expect((await run(caseOfRounds({}, {}), aborted)).failed).toEqual([]);
   expect((await run(savedCase('own/kills', faultRounds.at(-1), kills), aborted)).failed).toEqual(['TXN-011']);
 });
 
@@ -143,7 +143,7 @@ test('no question of the rounds aborts a transaction', async () => {
     errorCodes.add(body.errorCode);
     return body;
   };
-  await run(playing({}), () => ({ apis: ['AddOffsetsToTxn', 'EndTxn'], response }));
+  await run(caseOfRounds({}), () => ({ apis: ['AddOffsetsToTxn', 'EndTxn'], response }));
   expect(errorCodes).toContain(0);
   expect(errorCodes).not.toContain(90);
 });
@@ -151,7 +151,7 @@ test('no question of the rounds aborts a transaction', async () => {
 test('an old state that a node soon corrects passes, and no kind of client is left out', async () => {
   let left = 8;
   const stale = changing('DescribeGroups', 'groups', { members: [] }, () => left-- > 0);
-  const { verdict, gaps } = await run(playing({}), stale);
+  const { verdict, gaps } = await run(caseOfRounds({}), stale);
   expect([verdict, gaps, left < 0]).toEqual(['pass', undefined, true]);
 });
 
@@ -175,26 +175,26 @@ describe('an answer that is wrong before the first fault', () => {
     ['PIPE-011', changing('OffsetCommit', 'topics.partitions', { errorCode: -1 })],
     ['LOF-008', changing('ListOffsets', 'topics.partitions', { timestamp: 5n })],
   ])('fails %s, and the faults go on', async (requirement, wrong) => {
-    const { failed, faults } = await run(playing({}), always(wrong));
+    const { failed, faults } = await run(caseOfRounds({}), always(wrong));
     expect([failed[0], faults.kill]).toEqual([requirement, 1]);
   });
 
   test('fails TOP-024 if a producer id is returned twice', async () => {
     const response = (body) => ({ ...body, producerId: 7n });
-    expect((await run(playing({}), () => ({ apis: ['InitProducerId'], response }))).failed).toContain(
+    expect((await run(caseOfRounds({}), () => ({ apis: ['InitProducerId'], response }))).failed).toContain(
       'TOP-024',
     );
   });
 
   test('is undecided if it may lag for longer than the rounds wait', async () => {
-    const { failed, gaps } = await run(playing({}), always(forgettingSettings));
+    const { failed, gaps } = await run(caseOfRounds({}), always(forgettingSettings));
     expect(failed).toEqual([]);
     expect(gaps).toContainEqual(expect.objectContaining({ cause: 'undecided', requirements: ['CFG-007'] }));
   });
 });
 
 describe('a wrong answer that a lag may explain', () => {
-  const rounds = playing({}, {}, {}, {});
+  const rounds = caseOfRounds({}, {}, {}, {});
   /** The third partition of each topic is missing from Metadata while `isWrong` says so. */
   const hidingPartition = (isWrong) => (hasStopped) => ({
     apis: ['Metadata'],
@@ -207,8 +207,8 @@ describe('a wrong answer that a lag may explain', () => {
   });
 
   test.each([
-    ['after a failover', playing({}, {}, {}, {})],
-    ['before any failover', playing({ out: 'last' }, { out: 'next' }, {}, {})],
+    ['after a failover', caseOfRounds({}, {}, {}, {})],
+    ['before any failover', caseOfRounds({ out: 'last' }, { out: 'next' }, {}, {})],
   ])('delays no fault %s, and fails after the last one', async (_, definition) => {
     const wrong = hidingPartition((hasStopped) => hasStopped());
     const { failed, faults, lateWaits } = await run(definition, wrong);
@@ -229,7 +229,7 @@ describe('a wrong answer that a lag may explain', () => {
       forgettingSettings(
         () => Array.from({ length: 20 }).findIndex((_, at) => !hasStopped(at + 1)) % 3 !== 0,
       );
-    const { failed } = await run(playing(...Array(6).fill({ out: 'last' })), afterTwoOfThreeStops);
+    const { failed } = await run(caseOfRounds(...Array(6).fill({ out: 'last' })), afterTwoOfThreeStops);
     expect(failed).toEqual(['GUA-010']);
   });
 
@@ -260,11 +260,11 @@ describe('a wrong answer that no lag explains', () => {
     ['GOF-004', 'group coordinator', 'OffsetFetch', inRows('topics.partitions', { metadata: '' })],
     ['TXN-006', 'transaction coordinator', 'EndTxn', (body) => ({ ...body, errorCode: 48 })],
   ])('fails %s before the next fault, once the %s has proved its role', async (requirement, _, ...wrong) => {
-    expect((await run(playing({}, {}), untilNextStop(...wrong))).failed).toEqual([requirement]);
+    expect((await run(caseOfRounds({}, {}), untilNextStop(...wrong))).failed).toEqual([requirement]);
   });
 
   test('passes if the node acknowledges no write, and a later fault corrects it', async () => {
-    const { verdict } = await run(playing({}, {}), (hasStopped) => {
+    const { verdict } = await run(caseOfRounds({}, {}), (hasStopped) => {
       const stale = untilNextStop('OffsetFetch', inRows('topics.partitions', { metadata: '' }))(hasStopped);
       const refusing = untilNextStop(
         'OffsetCommit',
@@ -281,7 +281,7 @@ describe('a wrong answer that no lag explains', () => {
 
 test('a fenced write counts if it is accepted only once', async () => {
   let left = 1;
-  const { failed } = await run(playing({ out: 'last', how: 'restart' }), (hasStopped) => ({
+  const { failed } = await run(caseOfRounds({ out: 'last', how: 'restart' }), (hasStopped) => ({
     apis: ['InitProducerId'],
     response: (body) =>
       hasStopped() && body.errorCode === 90 && left-- > 0 ? { ...body, errorCode: 0 } : body,
@@ -292,7 +292,7 @@ test('a fenced write counts if it is accepted only once', async () => {
 test('two questions fail separately under one requirement', async () => {
   const refuse = (row) => ({ ...row, errorCode: 42 });
   const left = new Set(['ListOffsets', 'OffsetCommit']);
-  const { checks } = await run(playing({}), (hasStopped) => ({
+  const { checks } = await run(caseOfRounds({}), (hasStopped) => ({
     apis: [...left],
     response: (body, { api }) =>
       hasStopped() && left.delete(api) ? withRows(body, 'topics.partitions', refuse) : body,
@@ -305,5 +305,5 @@ test('a broker with a short session timeout for consumers passes', async () => {
     'group.consumer.min.session.timeout.ms': '6000',
     'group.consumer.session.timeout.ms': '6000',
   };
-  expect((await run({ ...playing({ out: 'next' }, { out: 'last' }, {}), config })).verdict).toBe('pass');
+  expect((await run({ ...caseOfRounds({ out: 'next' }, { out: 'last' }, {}), config })).verdict).toBe('pass');
 });

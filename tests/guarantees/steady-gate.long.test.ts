@@ -73,7 +73,7 @@ describe('a test that differs from the baseline', () => {
   });
 });
 
-describe('a finding of a random history', () => {
+describe('a failure in a random history', () => {
   const history = 'properties/committed-offsets[history=1]';
   const forgetful = named('forgets-commit-epoch');
 

@@ -49,14 +49,14 @@ const rows = {
 function watch(question) {
   const { open } = question;
   let isAsked = false;
-  vi.spyOn(question, 'open').mockImplementation(async (scene) => {
+  vi.spyOn(question, 'open').mockImplementation(async (situation) => {
     const watched = (ask) => async (asked) => {
-      isAsked = scene.hasBegun;
+      isAsked = situation.hasBegun;
       await ask(asked).finally(() => {
         isAsked = false;
       });
     };
-    const { atLeader = [], ...moments } = await open(scene);
+    const { atLeader = [], ...moments } = await open(situation);
     const others = Object.entries(moments).map(([name, ask]) => [name, watched(ask)]);
     return { ...Object.fromEntries(others), atLeader: atLeader.map(watched) };
   });

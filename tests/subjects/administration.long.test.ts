@@ -1,6 +1,6 @@
 /**
- * Tests that the walk of an operator leaves out no administrative API, and passes on the reference with other
- * seeds.
+ * Tests that the model of an operator leaves out no administrative API, and passes on the reference with
+ * other seeds.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ test('each administrative API has a step', () => {
 
 const seeds = Array.from({ length: isThorough ? 10 : 1 }, (_, at) => seed + 1 + at);
 
-test.each(seeds)('the reference passes both walks with the seed %i', async (own) => {
+test.each(seeds)('the reference passes both cases with the seed %i', async (own) => {
   const cases = [administration, administrationOnOneBroker].map(drawnCaseWithFaults);
   const { results } = await simRun(await openSimulated(allProfiles, '', own), cases, {}, { seed: own });
   expect(

@@ -42,12 +42,12 @@ async function reportOf(subject, ids, options = {}) {
   const briefs = (await loadCases(ids)).map((each) => firstOfEachAxis(each, claims.release));
   const { results: cases } = await simRun(await subject, briefs, {}, { claims, ...options });
   const clients = cellsOf(cases) ?? [];
-  const findings = entriesOf({ cases, summary: { clients } });
+  const entries = entriesOf({ cases, summary: { clients } });
   return {
     cases,
     clients,
-    findings,
-    entries: findings.map(({ requirement, title }) => requirement ?? title),
+    entries,
+    headings: entries.map(({ requirement, title }) => requirement ?? title),
     verdicts: ids.map((id) => cases.find(({ caseId }) => caseId === id).verdict),
   };
 }
@@ -81,13 +81,13 @@ test.each(Object.keys(parts).flatMap((part) => Object.keys(asText).map((form) =>
   limits,
   async (part, form) => {
     const defect = changesRecords((record) => ({ ...record, ...parts[part](record, asText[form]) }));
-    const { verdicts, entries, findings } = await reportOf(brokerWith(defect), [
+    const { verdicts, headings, entries } = await reportOf(brokerWith(defect), [
       'produce/read-your-write',
       'produce/offsets-in-order',
       'log/restarted',
     ]);
-    expect([verdicts[0], entries]).toEqual(['fail', ['BAT-001']]);
-    expect(findings[0].found).toContain(`a ${part} is bytes, not text`);
+    expect([verdicts[0], headings]).toEqual(['fail', ['BAT-001']]);
+    expect(entries[0].found).toContain(`a ${part} is bytes, not text`);
   },
 );
 
@@ -126,7 +126,7 @@ test.each([
   const both = await reportOf(refusing(await brokerWith(dropsHeaders)), ['records/extreme-values']);
   expect(both.cases[0].checks.map(({ path }) => path)).toContain('records with headers');
   const alone = await reportOf(refusing(await brokerWith()), ['records/extreme-values']);
-  expect(alone.findings.map(({ exchange }) => exchange.api)).toEqual(['Produce']);
+  expect(alone.entries.map(({ exchange }) => exchange.api)).toEqual(['Produce']);
 });
 
 test('an error for the offsets of an unknown group violates only GOF-002', limits, async () => {
@@ -155,11 +155,11 @@ test.each(['before', 'after'])(
   "a wrong assignment %s the leader's SyncGroup fails groups",
   limits,
   async (moment) => {
-    const { verdicts, entries } = await reportOf(brokerWith(ownAssignment(moment)), [
+    const { verdicts, headings } = await reportOf(brokerWith(ownAssignment(moment)), [
       'groups/generations',
       'groups/known-clients',
     ]);
-    expect([verdicts, entries]).toEqual([['fail', 'fail'], ['GRP-015']]);
+    expect([verdicts, headings]).toEqual([['fail', 'fail'], ['GRP-015']]);
   },
 );
 
@@ -173,15 +173,15 @@ test.each([
   ['ApiVersions has only the format of v3', () => brokerWith(onlyFlexibleApiVersions), 'META-002'],
 ])('if %s, that is one entry, and other cases pass', limits, async (_, open, entry) => {
   const ids = ['produce/read-your-write', 'fetch/known-clients'];
-  const { verdicts, entries } = await reportOf(open(), ids, { probe: new VersionProbe() });
-  expect([verdicts, entries]).toEqual([['pass', 'pass'], [entry]]);
+  const { verdicts, headings } = await reportOf(open(), ids, { probe: new VersionProbe() });
+  expect([verdicts, headings]).toEqual([['pass', 'pass'], [entry]]);
 });
 
 test('if client ids must be ASCII, that is one entry, and other cases pass', limits, async () => {
   const broker = closing(await brokerWith(), ({ header }) => /[^ -~]/.test(header.clientId));
   const ids = ['produce/read-your-write', 'groups/generations', 'protocol/client-id-of-a-member'];
-  const { verdicts, entries } = await reportOf(broker, ids, { probe: new VersionProbe() });
-  expect([verdicts, entries]).toEqual([['pass', 'pass', 'fail'], ['WIRE-010']]);
+  const { verdicts, headings } = await reportOf(broker, ids, { probe: new VersionProbe() });
+  expect([verdicts, headings]).toEqual([['pass', 'pass', 'fail'], ['WIRE-010']]);
 });
 
 test('a request of the runner breaks no client', limits, async () => {
@@ -197,22 +197,22 @@ test('a cell names all versions that its application lacks', limits, async () =>
 
 test('a base offset that is always 0 is one entry, and breaks no consumer', limits, async () => {
   const ids = ['fetch/known-clients', 'produce/offsets-in-order', 'index/above-the-log-start'];
-  const { entries, clients } = await reportOf(brokerWith(baseOffsetZero), ids);
-  expect([entries, clients[0].state]).toEqual([['PRD-007'], 'works']);
+  const { headings, clients } = await reportOf(brokerWith(baseOffsetZero), ids);
+  expect([headings, clients[0].state]).toEqual([['PRD-007'], 'works']);
 });
 
 test('one offset for each batch is not blamed on a codec, a kill or a restart', limits, async () => {
   const ids = ['records/codecs', 'log/killed', 'log/restarted', 'offsets/several-lookups'];
-  const { findings } = await reportOf(brokerWith(...oneOffsetForEachBatch), ids);
-  expect(findings).toMatchObject([{ requirement: 'PRD-007', trigger: 'ordinary' }]);
+  const { entries } = await reportOf(brokerWith(...oneOffsetForEachBatch), ids);
+  expect(entries).toMatchObject([{ requirement: 'PRD-007', trigger: 'ordinary' }]);
 });
 
 test('tombstones that go too early are one entry, and no loss', limits, async () => {
-  const { findings } = await reportOf(brokerWith(dropsTombstones), [
+  const { entries } = await reportOf(brokerWith(dropsTombstones), [
     'compaction/last-value-stays',
     'compaction/tombstones',
   ]);
-  expect(findings).toMatchObject([{ requirement: 'CMP-004', consequence: 'records' }]);
+  expect(entries).toMatchObject([{ requirement: 'CMP-004', consequence: 'records' }]);
 });
 
 test('a commit that includes the transaction of an earlier process violates TXN-004', limits, async () => {
@@ -253,11 +253,11 @@ test(
         return inner.call(name, args);
       },
     };
-    const { verdicts, findings } = await reportOf(subject, [
+    const { verdicts, entries } = await reportOf(subject, [
       'offsets/nothing-that-late',
       'produce/read-your-write',
     ]);
     expect(verdicts).toEqual(['crash', 'pass']);
-    expect(findings).toMatchObject([{ found: expect.stringContaining('log.rs:7: index out of bounds') }]);
+    expect(entries).toMatchObject([{ found: expect.stringContaining('log.rs:7: index out of bounds') }]);
   },
 );

@@ -60,7 +60,7 @@ test('a missing instance id is no fault of ordinary traffic', async () => {
   expect(entry).toMatchObject({ name: 'RSP-003', trigger: 'fault' });
 });
 
-test('a walk lists the requests that it has sent', async () => {
+test('a scenario of the admin model lists the requests that it has sent', async () => {
   const faults = [
     {
       api: 'ApiVersions',
@@ -73,6 +73,6 @@ test('a walk lists the requests that it has sent', async () => {
     { do: 'grow', topic: 0, manner: 'once', waits: true },
     { do: 'configure-topic', target: 0, changes, manner: 'once', waits: true },
   ];
-  const [entry] = await entriesAfterRun(faults, [savedCase('own/walk', administrationOnOneBroker, steps)]);
+  const [entry] = await entriesAfterRun(faults, [savedCase('own/saved', administrationOnOneBroker, steps)]);
   expect(entry.found).toMatch(/after IncrementalAlterConfigs\(\S+ \S+ message.timestamp.type: \w+Time\)/);
 });

@@ -105,10 +105,10 @@ test.each(everyNth(6, limited))(
       release: newestRelease,
     });
     const claims = { profiles: ['protocol'], release: newestRelease };
-    const played = await runClientFeatures(subject, { claims, features });
+    const observed = await runClientFeatures(subject, { claims, features });
     const predicted = shownWith(
       names,
-      played.map((cell) => ({ ...cell, state: 'not tested', lacks: undefined })),
+      observed.map((cell) => ({ ...cell, state: 'not tested', lacks: undefined })),
     );
 
     const lacking = (cells) =>
@@ -116,6 +116,6 @@ test.each(everyNth(6, limited))(
         .filter(({ feature, lacks }) => lacks && features.includes(feature))
         .map(({ client, feature }) => `${client} ${feature}`)
         .sort();
-    expect(lacking(predicted)).toEqual(lacking(played));
+    expect(lacking(predicted)).toEqual(lacking(observed));
   },
 );

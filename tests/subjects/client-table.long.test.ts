@@ -29,8 +29,8 @@ const screen = { write: () => undefined, isTTY: false, colour: false, columns: 1
 const options = { claims: { profiles: ['protocol'], release: newestRelease } };
 const limits = { timeout: 120_000 };
 
-/** The states of one column, by the first word of the client. */
-async function column(wanted, ...faults) {
+/** Returns the state of one feature for each client, by the first word of the client. */
+async function statesOfFeature(wanted, ...faults) {
   const clients = await runClientFeatures(await faultyBroker(faults), { ...options, features: [wanted] });
   return Object.fromEntries(clients.map(({ client, state }) => [client.split(' ')[0], state]));
 }
@@ -54,7 +54,7 @@ test('transaction.version 2 without Produce v12 is reported as the missing versi
 });
 
 test('without InitProducerId only the producers break that cannot do without an id', limits, async () => {
-  expect(await column('produce', noProducerIds)).toMatchObject({
+  expect(await statesOfFeature('produce', noProducerIds)).toMatchObject({
     Java: 'breaks',
     'kafka-python': 'breaks',
     'franz-go': 'works',
@@ -74,7 +74,7 @@ test.each([
 
 test('a coordinator that never becomes ready breaks each client', limits, async () => {
   const starting = { api: 'FindCoordinator', response: (row) => 'errorCode' in row && { errorCode: 15 } };
-  expect(new Set(Object.values(await column('groups', starting)))).toEqual(new Set(['breaks']));
+  expect(new Set(Object.values(await statesOfFeature('groups', starting)))).toEqual(new Set(['breaks']));
 });
 
 test.each([
@@ -87,13 +87,13 @@ test.each([
     request: ({ groupId, memberId }) =>
       memberId && (when === 'always' || !seen.has(groupId)) && seen.add(groupId) && { memberId: 'forgotten' },
   };
-  expect(await column('transactions', forgets)).toMatchObject({ Java: state, librdkafka: state });
+  expect(await statesOfFeature('transactions', forgets)).toMatchObject({ Java: state, librdkafka: state });
   expect(seen.size).toBeGreaterThan(0);
 });
 
 test('kcat cannot consume without Fetch v4, although it has newer versions', limits, async () => {
   const newer = { api: 'ApiVersions', response: ({ apiKey }) => apiKey === 1 && { minVersion: 7 } };
-  expect(await column('consume', newer)).toMatchObject({ kcat: 'breaks', librdkafka: 'works' });
+  expect(await statesOfFeature('consume', newer)).toMatchObject({ kcat: 'breaks', librdkafka: 'works' });
 });
 
 test('a fetch session that loses its partitions breaks the clients that use sessions', limits, async () => {
@@ -101,7 +101,7 @@ test('a fetch session that loses its partitions breaks the clients that use sess
     api: 'Fetch',
     response: ({ responses }, { topics }) => responses && topics.length === 0 && { responses: [] },
   };
-  expect(await column('consume', forgets)).toMatchObject({ Java: 'breaks', sarama: 'works' });
+  expect(await statesOfFeature('consume', forgets)).toMatchObject({ Java: 'breaks', sarama: 'works' });
 });
 
 test('franz-go sends ApiVersions v5 with the cluster id even after a refusal', limits, async () => {
@@ -144,7 +144,7 @@ test.each([
   expect(await exceptions(['transactions'], upTo(api, max))).toContain(cell);
 });
 
-test('records without their headers break only the column consume', limits, async () => {
+test('records without their headers break only the feature consume', limits, async () => {
   const stripped = (batch) =>
     buildBatch({
       ...specOf(batch),

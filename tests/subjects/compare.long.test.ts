@@ -135,7 +135,7 @@ test.each([
   expect(requirementsAbout({ field, values }).slice(0, 1)).toEqual(named);
 });
 
-/** Of the fields that are not free. */
+/** Draws from the fields that are not free. */
 function drawnFields(count) {
   const all = Object.keys(readFields().fields).filter(
     (field) => generatedApis.includes(field.split('.')[0]) && !whyFree(field),

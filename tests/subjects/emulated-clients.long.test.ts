@@ -29,7 +29,7 @@ const release = newestRelease;
 const limits = { timeout: 120_000 };
 
 /** The differences that are intended, as `client form`. */
-const onlyPlayed = [
+const onlyEmulated = [
   // The real applications have other records, do not ask for the end of the log, and give reasons for the log
   // of the broker.
   /records\.frame=.* values of|records\.(attributes=18|baseSequence=)|timestamp=-1$|reason=/,
@@ -41,7 +41,7 @@ const onlyPlayed = [
 ];
 
 /** The requests of the applications, without those with which the runner prepares and checks them. */
-async function playedRequests(facts) {
+async function emulatedRequests(facts) {
   const session = await startCluster(await faultyBroker([]), { config: {}, brokers: 1, release });
   const requests = [];
   const runner = new KafkaClient(session, new Transcript());
@@ -64,9 +64,9 @@ test.each(knownClients)('$name sends only forms that the real client has sent', 
     .filter(({ client }) => client === facts.key)
     .map(decoded)
     .flatMap(formsOf);
-  const played = new Set((await playedRequests(facts)).flatMap(formsOf));
-  const others = [...played].filter((form) => !real.includes(form)).map((form) => `${facts.key} ${form}`);
-  expect(others.filter((form) => !onlyPlayed.some((rule) => rule.test(form)))).toEqual([]);
+  const emulated = new Set((await emulatedRequests(facts)).flatMap(formsOf));
+  const others = [...emulated].filter((form) => !real.includes(form)).map((form) => `${facts.key} ${form}`);
+  expect(others.filter((form) => !onlyEmulated.some((rule) => rule.test(form)))).toEqual([]);
 });
 
 /** Known bugs of the emulation: it reports these clients as broken, although the real ones work. */
@@ -96,11 +96,11 @@ test.each(everyNth(2, Object.entries(oddities(1))))(
 test.each(clientFeatures)(
   '%s works for every client with the lowest versions of the features',
   limits,
-  async (column) => {
-    const broker = withLimitations(await faultyBroker([]), limitationsOf(lowestVersionsFor(column)));
+  async (feature) => {
+    const broker = withLimitations(await faultyBroker([]), limitationsOf(lowestVersionsFor(feature)));
     const cells = await runClientFeatures(broker, {
       claims: { profiles: ['protocol'], release },
-      features: [column],
+      features: [feature],
     });
     expect(
       cells.filter(({ state }) => state !== 'works').map(({ client, cause }) => `${client}: ${cause}`),

@@ -48,14 +48,14 @@ async function entriesAfterRun(inner: Subject, cases) {
     { claims: isrClaims },
   );
 
-  const entries = entriesOf({ cases: results }).map((finding) => ({
-    ...finding,
+  const entries = entriesOf({ cases: results }).map((entry) => ({
+    ...entry,
     ...Object.fromEntries(
-      Object.values(linesOf(finding))
+      Object.values(linesOf(entry))
         .flat()
         .map(({ label, text }) => [label, text]),
     ),
-    events: finding.timeline?.lines.map(({ who, text }) => `${who} ${text}`),
+    events: entry.timeline?.lines.map(({ who, text }) => `${who} ${text}`),
   }));
   return { entries, longestMs, started };
 }

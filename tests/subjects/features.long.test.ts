@@ -97,11 +97,11 @@ describe(repeating('tests/subjects/features.long.test.ts'), { timeout: 300_000 }
     'a broker that ignores %s fails that first, and meets none of it',
     async (id) => {
       const { report, resultOf, exitCode } = await run(`ignores-feature:${id}`, [id]);
-      const findings = entriesOf(report);
+      const entries = entriesOf(report);
       expect([exitCode, resultOf(id).state, resultOf(id).met]).toEqual([1, 'failing', 0]);
       // Only harm to acknowledged data ranks higher, such as aborted records after the last restart.
       const featureOfEntry = ({ sample }) => featureOfResult(sample.result)?.id;
-      const first = findings.find((each) => featureOfEntry(each) === id || !each.harmsAcknowledged);
+      const first = entries.find((each) => featureOfEntry(each) === id || !each.harmsAcknowledged);
       expect(featureOfEntry(first)).toBe(id);
       const met = report.summary.requirements.filter(({ state }) => state === 'covered-pass');
       expect(met.filter((each) => featureOf(each.id)?.id === id)).toEqual([]);

@@ -2,7 +2,7 @@
  * Goal    of one serious fault and several harmless ones, the serious one is the first failure of the report,
  *         once, under its own rule. Nothing in the list depends on the words of labels and reasons.
  * Method  the simulated reference behind a proxy with the faults; `KTCK_SEED` chooses the harmless ones. The
- *         clients are played, and the cases run that check the serious rule, a rule that is known to fail
+ *         clients are emulated, and the cases run that check the serious rule, a rule that is known to fail
  *         with it, or one of the harmless ones. With `KTCK_ALL_CASES=1` all cases run that share a cluster.
  */
 
@@ -33,9 +33,9 @@ import {
 } from '../support/sim-run.ts';
 
 const claims = { profiles: ['protocol'], release: newestRelease };
-const withFewClients = (column) => ({
-  ...column,
-  axes: { client: column.axes.client.filter((key) => key === 'java' || key === 'kcat') },
+const withFewClients = (definition) => ({
+  ...definition,
+  axes: { client: definition.axes.client.filter((key) => key === 'java' || key === 'kcat') },
 });
 const code = (api, from, to) => ({
   api,
@@ -157,14 +157,14 @@ test.each(everyNth(5, serious))(
     ];
     const { results } = await simRun(broker, all, {}, { claims });
     const report = { cases: results, summary: { clients: cellsOf(results) } };
-    const findings = entriesOf(report);
-    const order = findings.map(
+    const entries = entriesOf(report);
+    const order = entries.map(
       ({ requirement, title, found }) => `${requirement ?? title}: ${found.slice(0, 100)}`,
     );
     const context = `${order.join('\n')}\n${repeating('tests/subjects/first-entry.long.test.ts')}`;
-    expect(findings.map(({ requirement }) => requirement).lastIndexOf(rule), context).toBe(0);
-    expect(findings[0].followers, context).toEqual(expect.arrayContaining(followers));
-    expect(findings.length, context).toBeGreaterThan(2);
+    expect(entries.map(({ requirement }) => requirement).lastIndexOf(rule), context).toBe(0);
+    expect(entries[0].followers, context).toEqual(expect.arrayContaining(followers));
+    expect(entries.length, context).toBeGreaterThan(2);
     expect(decisionsOf(scrambled(report, seed)), context).toEqual(decisionsOf(report));
   },
 );

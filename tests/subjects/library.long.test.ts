@@ -321,7 +321,7 @@ test.each([
 
 const entriesText = (cases: readonly CaseResult[]): string =>
   entriesOf({ cases })
-    .flatMap((finding) => Object.values(linesOf(finding)).flat())
+    .flatMap((entry) => Object.values(linesOf(entry)).flat())
     .map(({ label, text }) => `${label} ${text}`)
     .join('\n');
 

@@ -36,7 +36,7 @@ const run = (select: string, topic: string[] = []) =>
     argv: [],
   });
 
-test('the first finding says that no topic can be created', async () => {
+test('the first entry says that no topic can be created', async () => {
   const outcome = await run('offsets/*');
   expect(endingText(outcome, screen)).toMatch(
     /\n 1\) PIPE-011 CreateTopics is answered.*could not be created: UNKNOWN_SERVER_ERROR.*--topic/s,

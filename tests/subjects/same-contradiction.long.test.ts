@@ -34,10 +34,10 @@ async function reportOf(defects, chosen = ids) {
     {},
     { claims },
   );
-  const findings = entriesOf({ cases });
+  const entries = entriesOf({ cases });
   return {
-    findings,
-    entries: findings.map(({ requirement, trigger }) => `${requirement} ${trigger}`).sort(),
+    entries,
+    headings: entries.map(({ requirement, trigger }) => `${requirement} ${trigger}`).sort(),
     contradictions: [...new Set(cases.flatMap(({ contradictions = [] }) => contradictions))],
   };
 }
@@ -60,7 +60,7 @@ const defects = {
 };
 
 test('a correct broker has no contradiction', limits, async () => {
-  expect(await reportOf([])).toMatchObject({ entries: [], contradictions: [] });
+  expect(await reportOf([])).toMatchObject({ headings: [], contradictions: [] });
 });
 
 test.each([
@@ -70,9 +70,9 @@ test.each([
   ['drops headers', 'headers', 'VAL-013'],
   ['drops timestamp deltas', 'timestamps', 'BAT-003'],
 ])('a broker that %s has one entry, without a fault', limits, async (name, contradiction, requirement) => {
-  const { entries, contradictions, findings } = await reportOf([defects[name]]);
-  expect([entries, contradictions]).toEqual([[`${requirement} ordinary`], [contradiction]]);
-  expect(findings[0].cases.length).toBeGreaterThan(2);
+  const { headings, contradictions, entries } = await reportOf([defects[name]]);
+  expect([headings, contradictions]).toEqual([[`${requirement} ordinary`], [contradiction]]);
+  expect(entries[0].cases.length).toBeGreaterThan(2);
 });
 
 test('a broker that skips offsets has one entry', limits, async () => {
@@ -92,11 +92,11 @@ test('a broker that skips offsets has one entry', limits, async () => {
     ListOffsets: 'topics.partitions',
   };
   const skips = { apis: Object.keys(paths), response: (body, { api }) => withRows(body, paths[api], change) };
-  const { entries, contradictions } = await reportOf(
+  const { headings, contradictions } = await reportOf(
     [skips],
     ['offsets/both-ends', 'offsets/by-time', 'fetch/ends-agree'],
   );
-  expect([entries.length, contradictions], entries.join()).toEqual([1, ['gap']]);
+  expect([headings.length, contradictions], headings.join()).toEqual([1, ['gap']]);
 });
 
 test.each([
@@ -104,8 +104,8 @@ test.each([
   ['has no null keys', 'drops timestamp deltas', ['BAT-003', 'VAL-013']],
   ['reverses values', 'lists a wrong latest offset', ['BAT-001', 'LOF-001']],
 ])('a broker that %s and %s has two entries', limits, async (one, other, requirements) => {
-  const { entries } = await reportOf([defects[one], defects[other]]);
-  expect(entries).toEqual(requirements.map((id) => `${id} ordinary`));
+  const { headings } = await reportOf([defects[one], defects[other]]);
+  expect(headings).toEqual(requirements.map((id) => `${id} ordinary`));
 });
 
 test.each(['drops headers', 'reverses values', 'keeps values as text'])(

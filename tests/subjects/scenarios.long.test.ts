@@ -104,7 +104,7 @@ const modelWith = (steps) => ({
   end: async () => undefined,
 });
 
-async function played(definition, options) {
+async function runScenario(definition, options) {
   const scenarios = [];
   const keepEvidence = ({ executed }) => {
     scenarios.push(...executed.scenarios);
@@ -129,7 +129,7 @@ test('a failure shrinks to one step with the simplest values', async () => {
   const add = stepKind(30, numbers, async (context, step) =>
     context.check('PRD-007', 'it', isSmall(step), true),
   );
-  const { verdict, steps } = await played(drawnCase(modelWith({ add }), 1));
+  const { verdict, steps } = await runScenario(drawnCase(modelWith({ add }), 1));
   expect([verdict, steps.map(withoutZeros)]).toEqual(['fail', [[50]]]);
 });
 
@@ -139,7 +139,7 @@ test('a closed connection is shrunk and saved like a wrong answer', async () => 
     numbers,
     async (_, step) => isSmall(step) || unexpected('closed', 'it was closed'),
   );
-  const { verdict, steps } = await played(drawnCase(modelWith({ add }), 1));
+  const { verdict, steps } = await runScenario(drawnCase(modelWith({ add }), 1));
   expect([verdict, steps.map(withoutZeros)]).toEqual(['fail', [[50]]]);
 });
 
@@ -155,18 +155,18 @@ test.each([
     { verdict: 'crash' },
   ],
 ])('%s counts that only one attempt of shrinking meets', async (_, strike, wanted) => {
-  let plays = 0;
+  let runs = 0;
   const add = stepKind(1, numbers, async (context) =>
-    ++plays === 2 ? await strike(context) : context.check('PRD-007', 'it', 1, 2),
+    ++runs === 2 ? await strike(context) : context.check('PRD-007', 'it', 1, 2),
   );
-  expect(await played(drawnCase(modelWith({ add }), 1))).toMatchObject(wanted);
+  expect(await runScenario(drawnCase(modelWith({ add }), 1))).toMatchObject(wanted);
 });
 
 test('a loss is not shrunk to a milder failure of its requirement', async () => {
   const add = stepKind(1, numbers, async (context, step) =>
     context.check('PRD-009', 'it', [], ['a'], step.numbers.some((each) => each > 0) ? 'log' : 'other'),
   );
-  expect((await played(drawnCase(modelWith({ add }), 1))).steps).toEqual([{ do: 'add', numbers: [1] }]);
+  expect((await runScenario(drawnCase(modelWith({ add }), 1))).steps).toEqual([{ do: 'add', numbers: [1] }]);
 });
 
 test('a failure counts although its scenario becomes untestable afterwards', async () => {
@@ -174,7 +174,7 @@ test('a failure counts although its scenario becomes untestable afterwards', asy
     context.advise('PRD-009', 'it', 1, 2);
     context.untestable('it cannot go on');
   });
-  expect((await played(drawnCase(modelWith({ add }), 1))).verdict).toBe('fail');
+  expect((await runScenario(drawnCase(modelWith({ add }), 1))).verdict).toBe('fail');
 });
 
 test('shrinking makes no more attempts than its budget', async () => {
@@ -200,7 +200,7 @@ test.each([
   ['accepts holds', 'fail', ['PRD-009 fail']],
 ])('the steps "%s" give %s, and no verdict for what they do not check', async (kinds, verdict, checks) => {
   const steps = kinds.split(' ').map((kind) => ({ do: kind }));
-  expect(await played(savedCase('own/x', checking, steps))).toMatchObject({ verdict, checks });
+  expect(await runScenario(savedCase('own/x', checking, steps))).toMatchObject({ verdict, checks });
 });
 
 test.each([
@@ -218,13 +218,13 @@ test.each([
     stops: stepKind(0, {}, async (context) => context.check('PRD-029', 'it', 1, 2)),
   });
   const steps = kinds.split(' ').map((kind) => ({ do: kind }));
-  expect(await played(writtenCase('own/x', model, steps))).toMatchObject({ verdict });
+  expect(await runScenario(writtenCase('own/x', model, steps))).toMatchObject({ verdict });
 });
 
 test('a drawn scenario goes on past a failure, and reports and saves each failure once', async () => {
   const failing = (requirement) => stepKind(3, {}, async (context) => context.check(requirement, 'it', 1, 2));
   const model = modelWith({ one: failing('PRD-007'), other: failing('PRD-009') });
-  const { checks, saved } = await played(drawnCase(model, 1));
+  const { checks, saved } = await runScenario(drawnCase(model, 1));
   expect(checks).toEqual(['PRD-007 fail', 'PRD-009 fail']);
   expect(saved).toHaveLength(2);
   expect(saved).toEqual(expect.arrayContaining([[{ do: 'one' }], [{ do: 'other' }]]));
@@ -234,7 +234,10 @@ test('a violation outside the claimed profiles is neither shrunk nor saved', asy
   const stall = stepKind(3, {}, async (context) => context.advise('ISR-020', 'it', 1, 2));
   const definition = drawnCase({ ...modelWith({ stall }), checks: ['PRD-007', 'ISR-020'] }, 1);
   const claims = { ...allProfiles, profiles: ['protocol'] };
-  expect(await played(definition, { claims })).toMatchObject({ checks: ['ISR-020 inapplicable'], saved: [] });
+  expect(await runScenario(definition, { claims })).toMatchObject({
+    checks: ['ISR-020 inapplicable'],
+    saved: [],
+  });
 });
 
 test('the consumers of one group give no verdict where each wait is long', async () => {

@@ -1,6 +1,6 @@
 /**
- * Tests the cases of tiered storage on brokers that a subject file describes. The simulated reference plays
- * them.
+ * Tests the cases of tiered storage on brokers that a subject file describes. The simulated reference stands
+ * in for them.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -32,15 +32,18 @@ const claims = { profiles: ['protocol'], release: newestRelease };
 const suite = await briefSuite();
 const isUnusual = (text): boolean => typeof text === 'string' && /[^ -~]/.test(text);
 
-/** Runs the cases on a broker with these defects. Returns the entries, and the verdicts by case. */
+/**
+ * Runs the cases on a broker with these defects. Returns the headings of the entries, and the verdicts by
+ * case.
+ */
 async function reportOf(defects, ids: readonly string[]) {
   const subject = withLimitations(await openSimulated(claims), defects);
   const chosen = suite.filter(({ id }) => ids.includes(id));
   const { results: cases } = await simRun(subject, chosen, {}, { claims });
-  const findings = entriesOf({ cases });
+  const entries = entriesOf({ cases });
   return {
-    findings,
-    entries: findings.map(({ requirement, title }) => requirement ?? title).sort(),
+    entries,
+    headings: entries.map(({ requirement, title }) => requirement ?? title).sort(),
     verdicts: Object.fromEntries(cases.map(({ caseId, verdict }) => [caseId, verdict])),
   };
 }
@@ -106,14 +109,14 @@ test.each([
     'transactions/right-after-the-end',
   ];
   const unusual = ['protocol/group-id-beyond-ascii', 'protocol/group-id-after-a-restart'];
-  const { entries, verdicts, findings } = await reportOf(defects, [
+  const { headings, verdicts, entries } = await reportOf(defects, [
     ...plain,
     ...unusual,
     'protocol/similar-ids',
   ]);
   expect(verdicts).toMatchObject({ ...allWith('pass', plain), ...allWith('fail', unusual) });
-  expect(entries).toEqual(['WIRE-026']);
-  expect(findings[0].found).toContain('é€');
+  expect(headings).toEqual(['WIRE-026']);
+  expect(entries[0].found).toContain('é€');
 });
 
 const inCommits = (change) => ({
@@ -136,7 +139,7 @@ test.each([
     ({ committedOffset }) => ({ committedOffset: BigInt(Number(committedOffset)) }),
   ],
 ])('a broker that keeps %s fails only %s', limits, async (_, requirement, change) => {
-  const { entries } = await reportOf(
+  const { headings } = await reportOf(
     [inCommits(change)],
     [
       'committed-offsets/last-commit',
@@ -145,7 +148,7 @@ test.each([
       'protocol/text-beyond-ascii',
     ],
   );
-  expect(entries).toEqual([requirement]);
+  expect(headings).toEqual([requirement]);
 });
 
 const withSettings = [
@@ -158,8 +161,8 @@ const withSettings = [
 const others = ['config/accepted-settings', 'controller/faults', 'properties/topics'];
 
 test('a broker that refuses every topic setting has those tests skipped', limits, async () => {
-  const { entries, verdicts } = await reportOf([refusedTopicSettings], [...withSettings, ...others]);
-  expect(entries).toEqual([]);
+  const { headings, verdicts } = await reportOf([refusedTopicSettings], [...withSettings, ...others]);
+  expect(headings).toEqual([]);
   expect(verdicts).toEqual({ ...allWith('untestable', withSettings), ...allWith('pass', others) });
 });
 
@@ -176,19 +179,19 @@ test.each([
   ['describes the defaults', [ignoredTopicSettings]],
   ['describes none', [ignoredTopicSettings, withoutConfigApis]],
 ])('a broker that ignores every topic setting and %s has one entry', limits, async (_, defects) => {
-  const { entries } = await reportOf(defects, [...withSettings, ...others]);
-  expect(entries).toEqual(['CFG-054']);
+  const { headings } = await reportOf(defects, [...withSettings, ...others]);
+  expect(headings).toEqual(['CFG-054']);
 });
 
 test('ignored topic settings hide no bug in a test that can do without them', limits, async () => {
   const dropsDeltas = changesRecords((record) => ({ ...record, timestampDelta: 0n }));
-  const { entries } = await reportOf([ignoredTopicSettings, dropsDeltas], ['records/deltas']);
-  expect(entries).toEqual(['BAT-003']);
+  const { headings } = await reportOf([ignoredTopicSettings, dropsDeltas], ['records/deltas']);
+  expect(headings).toEqual(['BAT-003']);
 });
 
 test('a broker that ignores one topic setting fails the rule about that one', limits, async () => {
-  const { entries } = await reportOf([ignoredSetting('retention.ms')], ['retention/by-age']);
-  expect(entries).toEqual(['RET-001']);
+  const { headings } = await reportOf([ignoredSetting('retention.ms')], ['retention/by-age']);
+  expect(headings).toEqual(['RET-001']);
 });
 
 test(
@@ -205,13 +208,13 @@ test(
       apis: ['Metadata', 'ListOffsets'],
       response: (body, { api }) => withRows(body, 'topics', (topic) => hide(topic, api)),
     };
-    const { entries, verdicts } = await reportOf([lacksTopic], ['committed-offsets/after-cleaning']);
-    expect([entries, Object.values(verdicts)]).toEqual([[], ['untestable']]);
+    const { headings, verdicts } = await reportOf([lacksTopic], ['committed-offsets/after-cleaning']);
+    expect([headings, Object.values(verdicts)]).toEqual([[], ['untestable']]);
   },
 );
 
 test('a lookup that returns the start of a batch violates no rule about deltas', limits, async () => {
   const ids = ['records/deltas', 'records/extreme-values', 'offsets/by-time'];
-  const { entries, verdicts } = await reportOf([looksUpBatchStarts()], ids);
-  expect([entries, verdicts['records/deltas']]).toEqual([['LOF-003'], 'pass']);
+  const { headings, verdicts } = await reportOf([looksUpBatchStarts()], ids);
+  expect([headings, verdicts['records/deltas']]).toEqual([['LOF-003'], 'pass']);
 });

@@ -37,8 +37,8 @@ test('a promised state that does not come fails its requirement, also an undecla
     verdict: 'fail',
     message: 'timed out waiting for a new leader after 1 s',
   });
-  const [finding] = entriesOf({ cases: [result] });
-  expect(finding).toMatchObject({ requirement: 'GUA-013', rule: expect.stringContaining('as leader') });
+  const [entry] = entriesOf({ cases: [result] });
+  expect(entry).toMatchObject({ requirement: 'GUA-013', rule: expect.stringContaining('as leader') });
 });
 
 test('a promise of a profile that the subject does not claim leaves the case untestable', async () => {

@@ -152,7 +152,7 @@ export class ClusterHost {
     const firstDeadlines = deadlinesOf(subject.clock, timeoutScale, 0);
     const first = await openSession(subject, nodes, firstDeadlines, claims.release, probe?.unserved);
 
-    // A request that gets no response may have harmed the broker, so the tests get a new cluster then.
+    // The request that recognises Apache Kafka may end an unfinished broker. The tests then get a new one.
     if (this.#recognition === undefined) {
       this.#recognition = await recognise(first);
       if (this.#recognition.isUnanswered && subject.capabilities.has('restart')) {

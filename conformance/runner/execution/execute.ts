@@ -49,7 +49,8 @@ export async function execute(execution: Execution): Promise<Executed> {
   const leftovers: string[] = [];
   let next = execution;
   let known: Learnt | undefined;
-  // Each new start has learnt what the subject lacks, or which node leads its topic, so there are few.
+  // Each new start has learnt what the subject lacks, or where it has placed the replicas of a topic, so
+  // there are few.
   for (;;) {
     const preconditions = new Preconditions(session.learnt, known);
     const executed = await executeOnce(next, preconditions);

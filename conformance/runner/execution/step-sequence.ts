@@ -1,5 +1,5 @@
 /**
- * Filling the topics for a situation takes longer than its fault. So a whole run tests several situations on
+ * A situation needs topics in many states, and filling them takes time. So a run tests several situations on
  * one cluster as *steps* (`faults/step-table.ts`), and each step passes its filled topics and its journal to
  * the next one.
  *

@@ -44,11 +44,11 @@ export interface ListFacts
   readonly leastNodes: number;
 }
 
-/** What a node adds to the time of a group, by its start and its stop. */
+/** The time that the start and the stop of a node add to a group. */
 const nodeMs = 1_000;
-/** About so many cases of a shared cluster run at a time. */
+/** The usual number of tests that run at the same time on a shared cluster. */
 const usualJobs = 8;
-/** A faulty coordinator keeps the members of a group waiting for their timeouts. */
+/** A coordinator with a bug keeps the members of a group waiting for their timeouts. */
 const rebalanceMs = 60_000;
 
 /**
