@@ -8,7 +8,7 @@ import { basename, relative, resolve, sep } from 'node:path';
 import { asTyped } from '../conformance/driver/as-typed.ts';
 import { type Inspection, inspectDirectory } from '../conformance/inspect/check-directory.ts';
 import { nodeTree } from '../conformance/inspect/node-tree.ts';
-import type { Stop } from '../conformance/inspect/partition-view.ts';
+import type { Stop } from '../conformance/inspect/partition.ts';
 import { CommandError, exitCodes } from './exit.ts';
 
 /** Refuses to write a file into a directory that is only read. */

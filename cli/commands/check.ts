@@ -7,7 +7,7 @@ import { Command, Option } from 'commander';
 import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';
 import type { Inspection } from '../../conformance/inspect/check-directory.ts';
 import type { Severity } from '../../conformance/inspect/finding.ts';
-import type { Stop } from '../../conformance/inspect/partition-view.ts';
+import type { Stop } from '../../conformance/inspect/partition.ts';
 import { inspectionText } from '../../conformance/inspect/report-text.ts';
 import { inspectionSarif } from '../../conformance/inspect/sarif.ts';
 import { exitCodeOfData } from '../../conformance/judging/verdict/data-rule.ts';

@@ -1,5 +1,6 @@
 /**
- * Reads a compressed tar archive into memory, for fixtures: directories that real brokers wrote.
+ * Reads the fixtures that are data directories of real brokers, which are called images. Each is a compressed
+ * tar archive, and is unpacked into memory.
  *
  * Shape   path → bytes; directories are not kept.
  */
@@ -8,7 +9,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { parseTar } from 'nanotar';
 
-/** The files of an archive. */
+/** Returns the files of an archive by their paths. */
 export function filesOfArchive(archive: Uint8Array): Map<string, Uint8Array> {
   const files = parseTar(new Uint8Array(gunzipSync(archive))).filter(({ type }) => type === 'file');
   return new Map(files.map(({ name, data = new Uint8Array() }) => [name.replace(/^\.\//, ''), data]));
@@ -19,7 +20,7 @@ const fixtures = join(import.meta.dirname, '../../spec/fixtures/data-dirs');
 export const images = ['clean', 'killed', 'compacted', 'format'] as const;
 export const imageReleases = ['3.9.2', '4.3.1'] as const;
 
-/** The files of one image, with `data/` taken off. */
+/** Returns the files of one image, by their paths below `data/`. */
 export function imageFiles(name: string): Map<string, Uint8Array> {
   const files = filesOfArchive(readFileSync(join(fixtures, `${name}.tar.gz`)));
   return new Map([...files].map(([path, bytes]) => [path.replace(/^data\//, ''), bytes]));

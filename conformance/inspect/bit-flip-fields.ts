@@ -1,6 +1,6 @@
 /**
- * The fields of every file type, their positions in valid directories, and why some flipped bits cannot be
- * found.
+ * The table for `bit-flips.ts`: the fields of every type of file, their positions in valid directories, and
+ * why some flipped bits cannot be found.
  *
  * Shape   a field is a range of bytes in a file of an image; `blind` is the reason why some of its flipped
  *         bits are not found.
@@ -46,7 +46,7 @@ const batchLayout: Layout = [
   ['records_count', 4],
 ];
 
-/** Adjacent fields from a position on. */
+/** Returns fields that follow each other from a position on. */
 function laidOut(kind: string, file: string, at: number, layout: Layout): FlipField[] {
   let start = at;
   return layout.map(([field, length, blind]) => {
@@ -63,7 +63,7 @@ function batchFields(kind: string, file: string, bytes: Uint8Array, at: number):
   return [...laidOut(kind, file, at, batchLayout), { kind, field: 'records', file, start: at + 61, end }];
 }
 
-/** The n-th batch of a file. */
+/** Returns the position of the batch with this index in a file. */
 function positionOf(bytes: Uint8Array, index: number): number {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let at = 0;
@@ -171,7 +171,7 @@ export function imageSubject(): FlipSubject {
 const plain = (base: number): string => `plain-0/${String(base).padStart(20, '0')}`;
 const aborted = 'txn-0/00000000000000000003';
 
-/** A batch in the middle, the last one, and a marker. */
+/** Returns the fields of a batch in the middle of the log, of the last batch, and of a marker. */
 function logFields(bytesOf: BytesOf): FlipField[] {
   const [middle, last, marker] = [`${plain(17)}.log`, `${plain(91)}.log`, `${aborted}.log`];
   return [
@@ -200,7 +200,7 @@ const producerLayout: Layout = [
   ['current_txn_first_offset', 8],
 ];
 
-/** Second entries of indexes and of a snapshot. */
+/** Returns the fields of the second entry of each index and of a snapshot. */
 function derivedFields(): FlipField[] {
   const snapshot = 'txn-0/00000000000000000018.snapshot';
   const timeWide = 'any offset between the batch of that time and the next later one gives the same lookups';

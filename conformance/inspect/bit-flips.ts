@@ -1,5 +1,5 @@
 /**
- * Measures which single flipped bits the inspector finds, for every field of every file type in a valid
+ * Measures which single flipped bits `ktck check` finds, for every field of every file type in a valid
  * directory.
  *
  * Shape   `node conformance/inspect/bit-flips.ts` writes docs/generated/bit-flips.md, with `--print` only
@@ -22,7 +22,7 @@ export interface FlipRow {
   readonly tried: number;
   readonly found: Readonly<Record<Severity, number>>;
   readonly unseen: readonly number[];
-  /** Requirements it was found under. */
+  /** The requirements under which the flips were reported. */
   readonly under: readonly string[];
 }
 
@@ -86,7 +86,7 @@ export function flipAll(most = longBits): FlipRow[] {
   );
 }
 
-/** The page. */
+/** Returns the page `docs/generated/bit-flips.md`. */
 export function bitFlipsPage(rows: readonly FlipRow[]): string {
   const lines = rows.map(({ field, tried, found, unseen, under }) => {
     const why = unseen.length > 0 ? (field.blind ?? '**unexplained**') : '';

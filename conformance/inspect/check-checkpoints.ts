@@ -1,7 +1,7 @@
 /**
  * Checks the four offset checkpoints of a log directory: their format, and their offsets against the logs.
  *
- * Shape   `readCheckpoints` runs before the partitions are checked, `judgeCheckpoints` afterwards, when the
+ * Shape   `readCheckpoints` runs before the partitions are checked, `compareCheckpoints` afterwards, when the
  *         start and end of each log are known.
  * Units   offsets are bigint.
  * Source  kafka@1eb7644:storage/…/internals/checkpoint/OffsetCheckpointFile.java; chapter 12 of the
@@ -17,7 +17,7 @@ import { readCheckpoint } from './text-files.ts';
 import { readWhole } from './whole-file.ts';
 
 type CheckpointKind = keyof typeof offsetCheckpoints;
-/** The files. */
+/** The kinds of checkpoint files. */
 export const checkpointKinds = Object.keys(offsetCheckpoints) as CheckpointKind[];
 /** The offsets of a partition in each file. */
 export type Checkpoints = Readonly<Record<CheckpointKind, ReadonlyMap<string, Checkpointed>>> & {
@@ -79,10 +79,10 @@ export interface CheckpointedDirectory {
 }
 
 /** Compares the checkpoints with the logs. */
-export function judgeCheckpoints(findings: Findings, directory: CheckpointedDirectory): void {
+export function compareCheckpoints(findings: Findings, directory: CheckpointedDirectory): void {
   const { checkpoints, results, stop } = directory;
   for (const kind of checkpointKinds)
-    for (const [key, row] of checkpoints[kind]) judgeRow(findings, directory, kind, key, row);
+    for (const [key, row] of checkpoints[kind]) compareEntry(findings, directory, kind, key, row);
   if (stop !== 'clean') return;
   for (const [name, { log }] of results) {
     const key = name.slice(0, name.lastIndexOf(' '));
@@ -102,7 +102,7 @@ const followed = (follows: string | undefined): Pick<Compared, 'follows'> =>
   follows === undefined ? {} : { follows };
 
 /** Compares one entry with its log. */
-function judgeRow(
+function compareEntry(
   findings: Findings,
   directory: CheckpointedDirectory,
   kind: CheckpointKind,

@@ -1,8 +1,24 @@
 /**
- * Checks a data directory: a `log.dirs` entry, several of them, or one partition directory; and a remote
- * directory, with or without them.
+ * `ktck check`: finds damage in a data directory, without a broker and without writing to it.
  *
- * Shape   `inspectDirectory(tree)` returns findings and the number of checked partitions. It never writes.
+ *     log directory (check-root.ts) → partition (check-partition.ts) → one scan of its log (check-log.ts)
+ *                                                                       ├→ offset and time indexes
+ *                                                                       ├→ leader epochs
+ *                                                                       └→ producers and transactions
+ *
+ * All other files of a partition are derived from its batches. So each of their checks is a visitor of one
+ * scan (`log-visitor.ts`), and compares its file with what the batches say. The bytes come through
+ * `source.ts`, so the checks also work on an archive, and on the disk of a node under test.
+ *
+ * The invariant: a healthy directory gives no error, and a check that cannot finish has not passed. Apache
+ * Kafka leaves many states that look wrong but are normal, above all after a crash. Each has a rule with its
+ * cause in `ordinary-states.ts` and a row in its test, so fix a false positive there. Every limit is a row of
+ * `driver/limits.ts`, and a check that reaches one calls `Findings.addLimit`. Below the limits the time grows
+ * linearly with the size of the files.
+ *
+ * `tests/external/check-campaign.external.ts` looks for false positives in directories that Apache Kafka has
+ * written under a random workload, and `bit-flips.ts` looks for missed damage.
+ *
  * Errors  `NotKafka` if the directory has no files of Kafka; `Unreadable` if it cannot be listed.
  * Source  chapters 12, 13 and 18 of the specification.
  */
@@ -22,7 +38,7 @@ import {
   remoteRoot,
 } from './names.ts';
 import { stopOf } from './ordinary-states.ts';
-import type { Stop } from './partition-view.ts';
+import type { Stop } from './partition.ts';
 import { findRemote, hasObjects, type RemoteDirectory } from './remote-directory.ts';
 import { type DirectoryTree, joinPath, type TreeEntry } from './source.ts';
 import { Tiers } from './tiers.ts';
@@ -58,10 +74,12 @@ export interface Inspection {
 /** The depth to which log directories are searched below the inspected directory. */
 const deepest = 2;
 
-/** Checks everything in the tree. */
+/** Checks one partition directory, or the log directories and the remote directory in the tree. */
 export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = {}): Inspection {
   const findings = new Findings();
   const entries = tree.list('');
+
+  // A partition directory can be checked alone, without the checkpoints of its log directory.
   if (looksLikePartition(tree, entries)) {
     if (options.remote !== undefined)
       throw new NotKafka('A remote tier is compared with a whole log directory, not with one partition');
@@ -81,10 +99,14 @@ export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = 
     );
     return { findings: findings.sorted(), leftOut: findings.leftOut, logDirectories: [], partitions: 1 };
   }
+
+  // Find the log directories and the remote directory.
   const paths = logDirectories(tree, '', entries, deepest);
   const remote = remoteOf(tree, options, paths);
   if (paths.length === 0 && remote === undefined)
     throw new NotKafka('It has no Kafka files: no meta.properties, no checkpoint, no partition');
+
+  // Check each log directory with its partitions.
   const partitions: { path: string; name: string }[] = [];
   const identities: Identity[] = [];
   const images = new Map<string, ClusterImage>();
@@ -96,6 +118,8 @@ export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = 
     for (const name of result?.partitions ?? []) partitions.push({ path, name });
     if (result?.identity) identities.push(result.identity);
   }
+
+  // Compare the directories with each other, and their logs with the remote tier.
   compareIdentities(findings, identities);
   findDuplicates(findings, partitions);
   const summary = checkTiers({ tree, findings }, tiers, remote);

@@ -10,8 +10,9 @@ import { addFlaws, type Span } from './finding.ts';
 import { spanOf } from './java-text.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
 import { epochsNeededFrom } from './ordinary-states.ts';
-import { addWeighed, type Partition } from './partition-view.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { Partition } from './partition.ts';
+import { addRepairable } from './repairable.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 import { type CheckpointRow, readCheckpoint } from './text-files.ts';
 
 interface EpochEntry extends Span {
@@ -21,7 +22,7 @@ interface EpochEntry extends Span {
 }
 
 /** Reads the file, then visits the log. */
-export class EpochFollower implements LogVisitor {
+export class EpochCheck implements LogVisitor {
   readonly #partition: Partition;
   readonly #file: string;
   readonly #entries: readonly EpochEntry[];
@@ -57,14 +58,14 @@ export class EpochFollower implements LogVisitor {
 
   #wrong(message: string, span: Span | undefined, compared = {}): void {
     const place = { file: this.#file, ...(this.#end !== undefined && { segmentEnd: this.#end }) };
-    addWeighed(this.#partition, 'CKP-006', place, message, span && spanOf(span), compared);
+    addRepairable(this.#partition, 'CKP-006', place, message, span && spanOf(span), compared);
   }
 
   segment(segment: Segment): void {
     this.#end = segment.end;
   }
 
-  batch({ batch }: WalkedBatch): void {
+  batch({ batch }: ScannedBatch): void {
     const epoch = batch.partitionLeaderEpoch;
     if (!this.#isReadable || batch.magic < 2 || epoch < 0) return;
     const end = batch.baseOffset + BigInt(batch.lastOffsetDelta) + 1n;

@@ -7,8 +7,8 @@
  *         LogFileUtils.java.
  */
 import type { PartitionFile } from './names.ts';
-import { startMakesOf } from './ordinary-states.ts';
-import type { Partition } from './partition-view.ts';
+import { effectOnStart } from './ordinary-states.ts';
+import type { Partition } from './partition.ts';
 import { joinPath, type TreeEntry } from './source.ts';
 
 /** A directory entry with its parsed name. */
@@ -42,7 +42,7 @@ export function checkFileNames({ findings, path }: Partition, files: readonly Li
   const logs = basesOf(files, 'log');
   for (const { entry, is } of files) {
     const file = joinPath(path, entry.name);
-    const made = startMakesOf(entry.name, logs);
+    const made = effectOnStart(entry.name, logs);
     if (made === 'ends') {
       const message =
         'The name has the suffix of a segment file but no offset: Apache Kafka refuses to start. Move the file elsewhere';

@@ -52,13 +52,13 @@ export function checkIdentity(
   const nodeId = node && javaInteger(node.value, 32);
   if (!node) wrong(`${idKey} is missing`, undefined);
   else if (nodeId === undefined || nodeId < 0n)
-    wrong(`${idKey} is not a number${blankBehind(node)}: Apache Kafka refuses the directory`, node);
+    wrong(`${idKey} is not a number${trailingBlankHint(node)}: Apache Kafka refuses the directory`, node);
   if (number === 1 && !cluster?.value) wrong('cluster.id is missing', cluster);
   if (cluster?.value && !isUuidText(cluster.value))
-    wrong(`cluster.id is not a uuid, as Kafka generates them${blankBehind(cluster)}`, cluster, 'note');
+    wrong(`cluster.id is not a uuid, as Kafka generates them${trailingBlankHint(cluster)}`, cluster, 'note');
   if (directory && !isUuidText(directory.value))
     wrong(
-      `directory.id is not a uuid${blankBehind(directory)}: Apache Kafka refuses the directory`,
+      `directory.id is not a uuid${trailingBlankHint(directory)}: Apache Kafka refuses the directory`,
       directory,
     );
   else if (directory && isReservedDirectoryId(directory.value))
@@ -78,5 +78,5 @@ export function checkIdentity(
 }
 
 /** An explanation for a value that ends in a blank, which editors do not show. */
-const blankBehind = (property: Property | undefined): string =>
+const trailingBlankHint = (property: Property | undefined): string =>
   property !== undefined && /\s$/.test(property.value) ? ' because of trailing whitespace' : '';

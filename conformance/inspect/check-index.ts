@@ -20,13 +20,14 @@ import {
   usedEntries,
 } from './index-entries.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
-import { addWeighed, type Partition } from './partition-view.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { Partition } from './partition.ts';
+import { addRepairable } from './repairable.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 import type { ByteSource } from './source.ts';
 import { Window } from './source.ts';
 
 /** One index file, read by a cursor. */
-abstract class IndexFollower<Entry> implements LogVisitor {
+abstract class IndexCheck<Entry> implements LogVisitor {
   protected readonly partition: Partition;
   protected readonly window: Window;
   protected readonly file: string;
@@ -80,7 +81,7 @@ abstract class IndexFollower<Entry> implements LogVisitor {
   }
 
   protected wrong(requirement: RequirementId, message: string, span: { start: number; end: number }): void {
-    addWeighed(
+    addRepairable(
       this.partition,
       requirement,
       { file: this.file, ...(this.end !== undefined && { segmentEnd: this.end }) },
@@ -115,7 +116,7 @@ abstract class IndexFollower<Entry> implements LogVisitor {
 }
 
 /** Checks `.index`: each entry must point to the start of a batch. */
-export class OffsetIndexFollower extends IndexFollower<OffsetEntry> {
+export class OffsetIndexCheck extends IndexCheck<OffsetEntry> {
   #before: OffsetEntry | undefined;
   /** The entry of the current append. One of the batches in this append must end at its offset. */
   #open: { at: number; relative: number; endsOne: boolean } | undefined;
@@ -128,10 +129,10 @@ export class OffsetIndexFollower extends IndexFollower<OffsetEntry> {
     return offsetEntry(bytes);
   }
 
-  batch(walked: WalkedBatch, segment: Segment): void {
-    for (let entry = this.current(); entry && entry.position <= walked.position; entry = this.current()) {
+  batch(scanned: ScannedBatch, segment: Segment): void {
+    for (let entry = this.current(); entry && entry.position <= scanned.position; entry = this.current()) {
       this.#closeEntry();
-      if (entry.position === walked.position) this.#begin(entry, walked, segment);
+      if (entry.position === scanned.position) this.#begin(entry, scanned, segment);
       else this.wrongEntry(`no batch begins at position ${entry.position}`, [4, 8]);
       this.#ascends(entry);
       this.at += 1;
@@ -139,14 +140,14 @@ export class OffsetIndexFollower extends IndexFollower<OffsetEntry> {
     const open = this.#open;
     if (open === undefined || open.endsOne) return;
     const offset = segment.base + BigInt(open.relative);
-    const { batch } = walked;
+    const { batch } = scanned;
     // After cleaning, the entry has the offset of the last remaining record.
     const kept =
       batch.recordsCount <= batch.lastOffsetDelta && batch.records.some((one) => one.offset === offset);
-    open.endsOne = lastOffset(batch) === offset || kept || walked.isHuge;
+    open.endsOne = lastOffset(batch) === offset || kept || scanned.isHuge;
   }
 
-  #begin(entry: OffsetEntry, { batch }: WalkedBatch, segment: Segment): void {
+  #begin(entry: OffsetEntry, { batch }: ScannedBatch, segment: Segment): void {
     const offset = segment.base + BigInt(entry.relative);
     if (batch.baseOffset > offset)
       this.wrongEntry(`offset ${offset} is before the batch it points to, at ${batch.baseOffset}`, [0, 4]);
@@ -191,7 +192,7 @@ export class OffsetIndexFollower extends IndexFollower<OffsetEntry> {
 }
 
 /** Checks `.timeindex`: no record up to the offset of an entry may have a later timestamp. */
-export class TimeIndexFollower extends IndexFollower<TimeEntry> {
+export class TimeIndexCheck extends IndexCheck<TimeEntry> {
   #before: TimeEntry | undefined;
   #largest = -1n;
   /** The largest timestamp before the current batch. */
@@ -207,7 +208,7 @@ export class TimeIndexFollower extends IndexFollower<TimeEntry> {
     return timeEntry(bytes);
   }
 
-  batch({ batch }: WalkedBatch, segment: Segment): void {
+  batch({ batch }: ScannedBatch, segment: Segment): void {
     this.#sawBatches = true;
     const last = lastOffset(batch);
     // Entries with offsets before this batch can be checked now.

@@ -1,7 +1,7 @@
 /**
  * Checks the batches of a log: their order, lengths and checksums, and the order of the segments.
  *
- * Shape   `walkLog` reads all segments once and passes each batch to visitors, which check indexes, epochs,
+ * Shape   `scanLog` reads all segments once and passes each batch to visitors, which check indexes, epochs,
  *         producers, transactions and records.
  * Units   positions are bytes of a file, offsets bigint; the end of the log is exclusive.
  * Source  chapters 04 and 12 of the specification.
@@ -12,10 +12,10 @@ import { lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Span } from './finding.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
-import { type CleanerTraces, isMended, mayLackOffsets } from './ordinary-states.ts';
-import type { Partition } from './partition-view.ts';
+import { type CleanerTraces, isRecovered, mayLackOffsets } from './ordinary-states.ts';
+import type { Partition } from './partition.ts';
 import { checkRecords } from './records.ts';
-import { type Damage, type WalkedBatch, walkBatches } from './segment-walk.ts';
+import { type Damage, type ScannedBatch, scanBatches } from './segment-scan.ts';
 import { Window, withFile } from './source.ts';
 
 /** The result of reading the log. */
@@ -34,19 +34,19 @@ const int32 = 0x7fff_ffffn;
 const mostGaps = 1_000;
 
 /** Reads the segments in ascending order. */
-export function walkLog(
+export function scanLog(
   partition: Partition,
   segments: readonly Segment[],
   visitors: readonly LogVisitor[],
 ): LogSummary {
-  const walk = new LogWalk(partition, visitors);
-  for (const segment of segments) walk.segment(segment);
-  const summary = walk.summary(segments);
+  const scan = new LogScan(partition, visitors);
+  for (const segment of segments) scan.segment(segment);
+  const summary = scan.summary(segments);
   for (const visitor of visitors) visitor.logEnd?.(summary.end);
   return summary;
 }
 
-class LogWalk {
+class LogScan {
   readonly #partition: Partition;
   readonly #visitors: readonly LogVisitor[];
   /** The lowest valid offset of the next batch. */
@@ -66,7 +66,7 @@ class LogWalk {
   }
 
   summary(segments: readonly Segment[]): LogSummary {
-    this.#tellGaps();
+    this.#reportGaps();
     const last = segments.at(-1)?.base ?? 0n;
     const end = this.#next > last ? this.#next : last;
     return {
@@ -99,7 +99,7 @@ class LogWalk {
     for (const visitor of this.#visitors) visitor.segment?.(segment);
     let isFirstHere = true;
     withFile(tree, segment.file, (source) => {
-      for (const step of walkBatches(new Window(source))) {
+      for (const step of scanBatches(new Window(source))) {
         if (step.kind === 'damage') this.#damage(step, segment);
         else {
           this.#batch(step, segment, isFirstHere);
@@ -112,7 +112,7 @@ class LogWalk {
 
   /** Reports bytes that are no batch. In the last segment they can come from a crash. */
   #damage(damage: Damage, segment: Segment): void {
-    const isCut = damage.isTail && isMended(this.#partition, segment.end) && segment.end === undefined;
+    const isCut = damage.isTail && isRecovered(this.#partition, segment.end) && segment.end === undefined;
     // Zeros may be preallocated, so they do not show that records were there.
     const loss = isCut && !damage.isZeros ? this.#lossByTruncation(segment) : undefined;
     const isCrash = isCut && loss === undefined;
@@ -141,16 +141,16 @@ class LogWalk {
     return `, and loses the offsets ${end} to ${highWatermark - 1n}, which are below the high watermark`;
   }
 
-  #batch(walked: WalkedBatch, segment: Segment, isFirstHere: boolean): void {
-    const { batch } = walked;
+  #batch(scanned: ScannedBatch, segment: Segment, isFirstHere: boolean): void {
+    const { batch } = scanned;
     const { findings, path, isMarked } = this.#partition;
-    const span = { start: walked.position, end: walked.end };
+    const span = { start: scanned.position, end: scanned.end };
     if (!batch.crcValid) {
       this.#isDamaged = true;
       const isCut =
-        walked.end >= segment.sizeBytes &&
+        scanned.end >= segment.sizeBytes &&
         segment.end === undefined &&
-        isMended(this.#partition, undefined) &&
+        isRecovered(this.#partition, undefined) &&
         !isMarked; // Then the batch was complete when the node stopped.
       const loss = isCut ? this.#lossByTruncation(segment) : undefined;
       const isCrash = isCut && loss === undefined;
@@ -161,13 +161,13 @@ class LogWalk {
         actual: hex32(batch.crc),
       });
     }
-    this.#order(walked, segment, isFirstHere);
+    this.#order(scanned, segment, isFirstHere);
     if (batch.crcValid) {
       this.#traces.hasHoles ||= batch.recordsCount <= batch.lastOffsetDelta;
       this.#traces.hasKeyless ||= batch.records.some(({ key }) => key === null);
-      this.#hasUnreadRecords ||= walked.isHuge;
-      checkRecords(this.#partition, walked, segment);
-      for (const visitor of this.#visitors) visitor.batch?.(walked, segment);
+      this.#hasUnreadRecords ||= scanned.isHuge;
+      checkRecords(this.#partition, scanned, segment);
+      for (const visitor of this.#visitors) visitor.batch?.(scanned, segment);
     }
     const last = lastOffset(batch);
     if (batch.crcValid || last < this.#next + int32)
@@ -176,10 +176,10 @@ class LogWalk {
   }
 
   /** Compares offsets and epochs with those of the previous batch. */
-  #order(walked: WalkedBatch, segment: Segment, isFirstHere: boolean): void {
-    const { batch } = walked;
+  #order(scanned: ScannedBatch, segment: Segment, isFirstHere: boolean): void {
+    const { batch } = scanned;
     const { findings } = this.#partition;
-    const span = { start: walked.position, end: walked.position + 8 };
+    const span = { start: scanned.position, end: scanned.position + 8 };
     const wrong = (
       id: 'LOG-001' | 'LOG-002' | 'LOG-006',
       message: string,
@@ -206,7 +206,7 @@ class LogWalk {
       );
     this.#gap(batch, segment, span);
     if (batch.magic < 2) return;
-    const epochSpan = { start: walked.position + 12, end: walked.position + 16 };
+    const epochSpan = { start: scanned.position + 12, end: scanned.position + 16 };
     if (batch.partitionLeaderEpoch < this.#epoch) {
       const message = `The leader epoch of the batch at offset ${batch.baseOffset} is lower than the previous one`;
       const compared = { expected: `${this.#epoch} or more`, actual: batch.partitionLeaderEpoch };
@@ -224,7 +224,7 @@ class LogWalk {
   }
 
   /** Reports missing offsets, which are normal only in compacted logs. */
-  #tellGaps(): void {
+  #reportGaps(): void {
     const mayLack = this.#gaps.length > 0 && mayLackOffsets(this.#partition, this.#traces);
     if (mayLack === true) return;
     const [severity, why] =

@@ -10,9 +10,9 @@ import { controlTypeOf, lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Findings } from './finding.ts';
 import { metadataTopic } from './names.ts';
-import type { Partition } from './partition-view.ts';
+import type { Partition } from './partition.ts';
 import { checkRecords } from './records.ts';
-import { type WalkedBatch, walkBatches } from './segment-walk.ts';
+import { type ScannedBatch, scanBatches } from './segment-scan.ts';
 import { type DirectoryTree, Window, withFile } from './source.ts';
 import { isUuidText, readJsonObject, spanOfKey } from './text-files.ts';
 import { readWhole } from './whole-file.ts';
@@ -26,7 +26,7 @@ export function checkSnapshotFile(
   findings: Findings,
   file: string,
   epoch: number,
-  onBatch: (batch: WalkedBatch) => void = () => undefined,
+  onBatch: (batch: ScannedBatch) => void = () => undefined,
 ): void {
   let next = 0n;
   let [first, last]: (string | undefined)[] = [];
@@ -34,7 +34,7 @@ export function checkSnapshotFile(
   withFile(tree, file, (source) => {
     const whole = { start: 0, end: source.sizeBytes };
     if (source.sizeBytes > limits.fileBytes.most) return findings.addLimit('BAT-013', file, 'fileBytes');
-    for (const step of walkBatches(new Window(source))) {
+    for (const step of scanBatches(new Window(source))) {
       const span = { start: step.position, end: step.end };
       if (step.kind === 'damage') {
         findings.add('BAT-013', 'error', file, `There is no batch here: ${step.why}`, span);

@@ -6,21 +6,21 @@
  * Source  chapters 12, 13 and 16 of the specification.
  */
 
-import { EpochFollower } from './check-epochs.ts';
+import { EpochCheck } from './check-epochs.ts';
 import { basesOf, checkFileNames, isWhole, type Listed } from './check-file-names.ts';
-import { OffsetIndexFollower, TimeIndexFollower } from './check-index.ts';
-import { type LogSummary, walkLog } from './check-log.ts';
+import { OffsetIndexCheck, TimeIndexCheck } from './check-index.ts';
+import { type LogSummary, scanLog } from './check-log.ts';
 import { checkQuorumState, checkSnapshotFile } from './check-metadata.ts';
 import { applyBatch, type FoundSnapshot, SnapshotStates } from './check-snapshot-state.ts';
-import { SnapshotFollower } from './check-snapshots.ts';
-import { TransactionFollower } from './check-transactions.ts';
+import { SnapshotCheck } from './check-snapshots.ts';
+import { TransactionCheck } from './check-transactions.ts';
 import { ClusterImage } from './cluster-image.ts';
 import { capital } from './finding.ts';
 import { spanOf } from './java-text.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
 import { MetadataState } from './metadata-state.ts';
 import { fileName, metadataTopic, partitionFiles, remoteMetadataTopic, stemOf } from './names.ts';
-import type { Partition } from './partition-view.ts';
+import type { Partition } from './partition.ts';
 import { ProducerTable } from './producers.ts';
 import { RemoteMetadata } from './remote-metadata.ts';
 import { type ByteSource, joinPath, Unreadable } from './source.ts';
@@ -134,9 +134,9 @@ function snapshots(partition: Partition, files: readonly Listed[], image: Cluste
     const file = fileIn(partition, entry.name);
     const state = new MetadataState();
     guarded(partition, () =>
-      checkSnapshotFile(partition.tree, partition.findings, file, is.epoch, (walked) => {
-        image.batch(walked);
-        applyBatch(state, walked.batch);
+      checkSnapshotFile(partition.tree, partition.findings, file, is.epoch, (scanned) => {
+        image.batch(scanned);
+        applyBatch(state, scanned.batch);
       }),
     );
     return { file, endOffset: is.base, epoch: is.epoch, state };
@@ -179,7 +179,7 @@ function checkSegments(
   if (segments.length === 0) return undefined;
   const open: ByteSource[] = [];
   try {
-    return walkLog(partition, segments, [
+    return scanLog(partition, segments, [
       ...extra,
       ...visitors(partition, files, open, { indexes, times, aborted }),
     ]);
@@ -210,21 +210,21 @@ function visitors(
     return is.kind === 'snapshot' ? [{ offset: is.base, file, name: file }] : [];
   });
   return [
-    new SnapshotFollower(partition, producers, found),
-    new TransactionFollower(partition, producers, beside.aborted),
+    new SnapshotCheck(partition, producers, found),
+    new TransactionCheck(partition, producers, beside.aborted),
     perSegment(
       partition,
       open,
       '.index',
       beside.indexes,
-      (source, file) => new OffsetIndexFollower(partition, source, file),
+      (source, file) => new OffsetIndexCheck(partition, source, file),
     ),
     perSegment(
       partition,
       open,
       '.timeindex',
       beside.times,
-      (source, file) => new TimeIndexFollower(partition, source, file),
+      (source, file) => new TimeIndexCheck(partition, source, file),
     ),
     ...epochs(partition, files),
   ];
@@ -234,7 +234,7 @@ function epochs(partition: Partition, files: readonly Listed[]): LogVisitor[] {
   if (!files.some(({ is }) => is.kind === 'epochs')) return [missingEpochs(partition)];
   const file = fileIn(partition, partitionFiles.epochs);
   const bytes = readWhole(partition, 'CKP-006', file, 'checkpointBytes');
-  return bytes === undefined ? [] : [new EpochFollower(partition, file, bytes)];
+  return bytes === undefined ? [] : [new EpochCheck(partition, file, bytes)];
 }
 
 /**
@@ -277,7 +277,7 @@ function perSegment(
       current = make(source, file);
       current.segment?.(segment);
     },
-    batch: (walked, segment) => current?.batch?.(walked, segment),
+    batch: (scanned, segment) => current?.batch?.(scanned, segment),
     segmentEnd(segment, nextOffset) {
       current?.segmentEnd?.(segment, nextOffset);
       if (source === undefined) return;

@@ -1,8 +1,8 @@
 /**
  * Checks the remote objects of one partition, and compares them with its metadata if that is available.
  *
- * Shape   with metadata the finished copies must be whole, and other objects are leftovers. Without it every
- *         copy must be whole that has no whole twin.
+ * Shape   with metadata the finished copies must be whole, and other objects are leftovers. Without it a copy
+ *         must be whole unless another copy of its segment is.
  * Units   offsets are bigint, ends exclusive.
  */
 import {

@@ -6,12 +6,12 @@
  * Units   offsets are bigint, ends exclusive.
  * Source  chapter 45 of the specification.
  */
-import { EpochFollower } from './check-epochs.ts';
-import { OffsetIndexFollower, TimeIndexFollower } from './check-index.ts';
-import { type LogSummary, walkLog } from './check-log.ts';
+import { EpochCheck } from './check-epochs.ts';
+import { OffsetIndexCheck, TimeIndexCheck } from './check-index.ts';
+import { type LogSummary, scanLog } from './check-log.ts';
 import { guarded } from './check-partition.ts';
 import { readSnapshotFile } from './check-snapshots.ts';
-import { TransactionFollower } from './check-transactions.ts';
+import { TransactionCheck } from './check-transactions.ts';
 import type { LogVisitor } from './log-visitor.ts';
 import { type ObjectKind, objectKinds, stemOf } from './names.ts';
 import type { Partition } from './partition.ts';
@@ -37,8 +37,8 @@ export const missingKinds = ({ sizes }: StoredSegment): ObjectKind[] =>
   objectKinds.filter((kind) => kind !== 'txnindex' && !sizes.has(kind));
 
 /**
- * Adds findings; returns what the log has, if it can be read. `producers` has the transactions that are open
- * before the segment.
+ * Checks one remote segment, and returns the summary of its log if that can be read. `producers` has the
+ * transactions that are open before the segment.
  */
 export function checkRemoteSegment(
   place: RemotePlace,
@@ -51,7 +51,7 @@ export function checkRemoteSegment(
   checkSize(view, segment);
   if (segment.sizes.has('snapshot')) guarded(view, () => checkSnapshot(view));
   if (!segment.sizes.has('log')) return undefined;
-  const log = guarded(view, () => walkObjects(view, segment, producers));
+  const log = guarded(view, () => scanObjects(view, segment, producers));
   const { recorded } = segment;
   if (log && recorded && !log.isDamaged && log.end > recorded.end)
     view.findings.add(
@@ -106,7 +106,7 @@ function checkSnapshot(view: Partition): void {
     );
 }
 
-function walkObjects(view: Partition, segment: RemoteSegment, producers: ProducerTable): LogSummary {
+function scanObjects(view: Partition, segment: RemoteSegment, producers: ProducerTable): LogSummary {
   const { tree, path } = view;
   const { base, sizes, recorded } = segment;
   const opened: ByteSource[] = [];
@@ -116,11 +116,9 @@ function walkObjects(view: Partition, segment: RemoteSegment, producers: Produce
   };
   try {
     const visitors: LogVisitor[] = [
-      new TransactionFollower(view, producers, new Set(sizes.has('txnindex') ? [base] : [])),
-      ...(sizes.has('index') ? [new OffsetIndexFollower(view, open('index'), `${path}.index`)] : []),
-      ...(sizes.has('timeindex')
-        ? [new TimeIndexFollower(view, open('timeindex'), `${path}.timeindex`)]
-        : []),
+      new TransactionCheck(view, producers, new Set(sizes.has('txnindex') ? [base] : [])),
+      ...(sizes.has('index') ? [new OffsetIndexCheck(view, open('index'), `${path}.index`)] : []),
+      ...(sizes.has('timeindex') ? [new TimeIndexCheck(view, open('timeindex'), `${path}.timeindex`)] : []),
       ...(sizes.has('leader_epoch_checkpoint') ? epochVisitors(view) : []),
     ];
     // Any end marks the segment as closed.
@@ -130,7 +128,7 @@ function walkObjects(view: Partition, segment: RemoteSegment, producers: Produce
       sizeBytes: sizes.get('log') ?? 0,
       end: recorded?.end ?? base,
     };
-    return walkLog(view, [closed], visitors);
+    return scanLog(view, [closed], visitors);
   } finally {
     for (const source of opened) source.close();
   }
@@ -144,6 +142,6 @@ function epochVisitors(view: Partition): LogVisitor[] {
   const file = `${view.path}.leader_epoch_checkpoint`;
   const bytes = readWhole(view, 'CKP-006', file, 'checkpointBytes');
   if (bytes === undefined) return [];
-  const follower = new EpochFollower(view, file, bytes);
-  return [{ batch: (walked) => follower.batch(walked) }];
+  const check = new EpochCheck(view, file, bytes);
+  return [{ batch: (scanned) => check.batch(scanned) }];
 }

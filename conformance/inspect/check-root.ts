@@ -7,7 +7,12 @@
  */
 
 import { checkAssignments, type Placed } from './check-assignment.ts';
-import { type Checkpoints, checkpointKinds, judgeCheckpoints, readCheckpoints } from './check-checkpoints.ts';
+import {
+  type Checkpoints,
+  checkpointKinds,
+  compareCheckpoints,
+  readCheckpoints,
+} from './check-checkpoints.ts';
 import { checkIdentity, type Identity } from './check-identity.ts';
 import { checkSnapshotFile } from './check-metadata.ts';
 import { checkPartition, guarded, type PartitionResult } from './check-partition.ts';
@@ -23,8 +28,8 @@ import {
   remoteIndexes,
   rootFiles,
 } from './names.ts';
-import { isControllersOwn, isTiered, stopOf } from './ordinary-states.ts';
-import type { Partition, Stop } from './partition-view.ts';
+import { isMetadataOnly, isTiered, stopOf } from './ordinary-states.ts';
+import type { Partition, Stop } from './partition.ts';
 import { type DirectoryTree, joinPath, type TreeEntry } from './source.ts';
 import { readJsonObject } from './text-files.ts';
 import type { Tiers } from './tiers.ts';
@@ -104,14 +109,14 @@ export function checkRoot(
       placed.push({ path: at(name), ...partition, topicId });
   }
   if (image !== undefined) checkAssignments(findings, placed, image, identity);
-  if (stop === 'unclean' && !isControllersOwn(entries) && [...results.values()].some(({ log }) => log))
+  if (stop === 'unclean' && !isMetadataOnly(entries) && [...results.values()].some(({ log }) => log))
     findings.add(
       'RCV-007',
       'note',
       at(rootFiles.cleanShutdown),
       'The file is missing: the broker is running or was killed, and the next start recovers every log',
     );
-  judgeCheckpoints(findings, {
+  compareCheckpoints(findings, {
     path,
     stop,
     checkpoints,
@@ -129,7 +134,7 @@ function partitionsOf(
   entries: readonly TreeEntry[],
 ): [string, PartitionName][] {
   const found: [string, PartitionName][] = [];
-  const isAnyAllowed = isControllersOwn(entries);
+  const isAnyAllowed = isMetadataOnly(entries);
   for (const { name } of entries.filter(({ kind }) => kind === 'directory')) {
     const partition = partitionName(name);
     if (partition !== undefined) found.push([name, partition]);

@@ -1,5 +1,6 @@
 /**
- * Compares snapshots of the metadata with the log before them.
+ * Compares each snapshot of the metadata log with the state that the records before it give. If they
+ * differed, a node that starts from the snapshot would have other metadata than one that has read the log.
  *
  * Shape   a visitor of the pass over the log. A log that does not begin at offset 0 begins with the state of
  *         its oldest snapshot.
@@ -14,7 +15,7 @@ import type { LogVisitor, Segment } from './log-visitor.ts';
 import { Directory, type Entry } from './metadata-directory.ts';
 import { MetadataState } from './metadata-state.ts';
 import { metadataTopic } from './names.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 import { readStored } from './stored-records.ts';
 
 export interface FoundSnapshot {
@@ -35,7 +36,7 @@ export function applyBatch(state: MetadataState, batch: ParsedBatch): void {
 
 export class SnapshotStates implements LogVisitor {
   readonly #findings: Findings;
-  /** Those that the log has not reached, oldest first. */
+  /** The snapshots that the scan has not reached, oldest first. */
   readonly #ahead: FoundSnapshot[];
   #state: MetadataState | undefined;
   #next = 0n;
@@ -56,7 +57,7 @@ export class SnapshotStates implements LogVisitor {
     }
   }
 
-  batch({ batch, isHuge }: WalkedBatch): void {
+  batch({ batch, isHuge }: ScannedBatch): void {
     if (batch.baseOffset < this.#next) return; // In the snapshot with which the log begins.
     // Records are missing: nothing can be compared.
     if (batch.baseOffset > this.#next) this.#ahead.length = 0;

@@ -10,10 +10,11 @@ import { limits } from '../driver/limits.ts';
 import { crc32c } from '../wire/crc32c.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
 import { type ProducerField, wrongProducerFields } from './ordinary-states.ts';
-import { addWeighed, type Partition } from './partition-view.ts';
+import type { Partition } from './partition.ts';
 import type { ProducerState, ProducerTable } from './producers.ts';
+import { addRepairable } from './repairable.ts';
 import { ruleOf } from './rules.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 import { readSmall } from './source.ts';
 
 export const snapshotHeadBytes = 10;
@@ -85,7 +86,7 @@ function entryAt(view: DataView, at: number): SnapshotEntry {
 }
 
 /** Compares the snapshots of a partition with its log. */
-export class SnapshotFollower implements LogVisitor {
+export class SnapshotCheck implements LogVisitor {
   readonly #partition: Partition;
   readonly #producers: ProducerTable;
   readonly #waiting: { readonly offset: bigint; readonly file: string; readonly name: string }[];
@@ -112,7 +113,7 @@ export class SnapshotFollower implements LogVisitor {
   }
 
   /** Runs before the producer table gets the batch, because this visitor comes first. */
-  batch({ batch }: WalkedBatch): void {
+  batch({ batch }: ScannedBatch): void {
     if (this.#next !== undefined && batch.baseOffset > this.#next) this.#isComplete = false;
     this.#release(batch.baseOffset);
     this.#next = batch.baseOffset + BigInt(batch.lastOffsetDelta) + 1n;
@@ -143,7 +144,7 @@ export class SnapshotFollower implements LogVisitor {
     const { flaw } = snapshot;
     if (flaw) {
       const message = `A broker discards the snapshot: ${flaw.message}`;
-      addWeighed(this.#partition, 'RCV-014', place, message, { start: flaw.start, end: flaw.end });
+      addRepairable(this.#partition, 'RCV-014', place, message, { start: flaw.start, end: flaw.end });
       return;
     }
     if (this.#producers.isFull) return;
@@ -154,7 +155,7 @@ export class SnapshotFollower implements LogVisitor {
         const id = isOfTransactions ? ruleOf.snapshotOfTransactions : 'IDM-007';
         const message = `Producer ${entry.producerId}: its ${what} differs from the log before ${offset}`;
         const span = { start: start + from, end: start + to };
-        addWeighed(this.#partition, id, place, message, span, { expected, actual });
+        addRepairable(this.#partition, id, place, message, span, { expected, actual });
       }
     }
   }

@@ -31,7 +31,9 @@ export interface RemoteSummary {
 type Inspected = Pick<Partition, 'tree' | 'findings'>;
 type Recorded = RecordedPartition['segments'];
 
-/** Returns nothing if there is no remote tier and no log needs one. */
+/**
+ * Checks the remote tier against the local logs. Returns `undefined` if there is none and no log needs one.
+ */
 export function checkTiers(
   inspected: Inspected,
   tiers: Tiers,

@@ -12,17 +12,18 @@ import { limits } from '../driver/limits.ts';
 import { controlTypeOf } from '../wire/batch.ts';
 import { type AbortedEntry, abortedEntry, abortedEntryBytes } from './index-entries.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
-import { addWeighed, type Partition } from './partition-view.ts';
+import type { Partition } from './partition.ts';
 import type { EndedTransaction, ProducerTable } from './producers.ts';
+import { addRepairable } from './repairable.ts';
 import { ruleOf } from './rules.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 import { withFile } from './source.ts';
 
 /** Passes each batch to the producer table, and compares aborted transactions with the index. */
-export class TransactionFollower implements LogVisitor {
+export class TransactionCheck implements LogVisitor {
   readonly #partition: Partition;
   readonly #producers: ProducerTable;
-  /** Bases of segments that have the file. */
+  /** The base offsets of the segments that have a transaction index. */
   readonly #indexed: ReadonlySet<bigint>;
   /** The entries of the current segment, as they are in the file. */
   #entries: Uint8Array = new Uint8Array(0);
@@ -85,7 +86,7 @@ export class TransactionFollower implements LogVisitor {
 
   #wrong(message: string, span: { start: number; end: number } | undefined, compared = {}): void {
     const place = { file: this.#file, ...(this.#end !== undefined && { segmentEnd: this.#end }) };
-    addWeighed(this.#partition, ruleOf.transactionIndex, place, message, span, compared);
+    addRepairable(this.#partition, ruleOf.transactionIndex, place, message, span, compared);
   }
 
   #wrongEntry(at: number, message: string, part: readonly [number, number], compared = {}): void {
@@ -113,7 +114,7 @@ export class TransactionFollower implements LogVisitor {
       this.#wrongEntry(at, 'its last offset is not greater than that of the previous entry', [18, 26]);
   }
 
-  batch({ batch, position, end }: WalkedBatch, segment: Segment): void {
+  batch({ batch, position, end }: ScannedBatch, segment: Segment): void {
     if (this.#next !== undefined && batch.baseOffset > this.#next) this.#isComplete = false;
     if (batch.recordsCount <= batch.lastOffsetDelta) this.#isComplete = false;
     this.#next = batch.baseOffset + BigInt(batch.lastOffsetDelta) + 1n;

@@ -1,5 +1,6 @@
 /**
- * Topics from the metadata log: their ids, replicas and configurations.
+ * Collects the ids, replicas and settings of the topics from the metadata log. Other checks need them, for
+ * example to know whether a log is compacted and may have gaps.
  *
  * Shape   reads the newest snapshot and then the log. Records that are in both may be applied twice.
  * Source  kafka@1eb7644:metadata/…/common/metadata/TopicRecord.json, PartitionRecord.json, ConfigRecord.json;
@@ -10,7 +11,7 @@ import { decodeStored } from '../wire/stored.ts';
 import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';
 import type { LogVisitor } from './log-visitor.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 
 interface Topic {
   readonly name: string;
@@ -38,7 +39,7 @@ export class ClusterImage implements LogVisitor {
   /** `id partition node` of removed replicas, and `id` of deleted topics. */
   readonly #withdrawn = new Set<string>();
 
-  batch({ batch, isHuge }: WalkedBatch): void {
+  batch({ batch, isHuge }: ScannedBatch): void {
     this.isThere = true;
     this.isDamaged ||= isHuge;
     this.highestEpoch = Math.max(this.highestEpoch, batch.partitionLeaderEpoch);

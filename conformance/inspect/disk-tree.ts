@@ -1,7 +1,7 @@
 /**
  * Copies the files of a subject's node into memory, so that a case can inspect them.
  *
- * Shape   it leaves out large files that the inspector does not read, and large indexes, which a node
+ * Shape   it leaves out large files that the checks do not read, and large indexes, which a node
  *         preallocates and which stay so after a kill.
  * Errors  any other file beyond the limit ends the case as inconclusive.
  */

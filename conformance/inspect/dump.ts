@@ -30,7 +30,7 @@ import {
   rootFiles,
   type SegmentKind,
 } from './names.ts';
-import { type WalkedBatch, walkBatches } from './segment-walk.ts';
+import { type ScannedBatch, scanBatches } from './segment-scan.ts';
 import { type ByteSource, type DirectoryTree, joinPath, Window } from './source.ts';
 import { namedJson, readStored } from './stored-records.ts';
 
@@ -173,7 +173,7 @@ function frameAt(window: Window, position: number): { offset: bigint; end: numbe
 function* dumpBatches(source: ByteSource, options: DumpOptions): Generator<DumpItem, void> {
   const window = new Window(source);
   const start = positionBefore(window, options.offsets?.from ?? 0n);
-  for (const step of walkBatches(window, start, options.records)) {
+  for (const step of scanBatches(window, start, options.records)) {
     if (step.kind === 'damage') {
       const { position, end, why, isTail } = step;
       yield { kind: 'damage', start: position, end, fields: { why, isTail } };
@@ -198,7 +198,7 @@ function* dumpBatches(source: ByteSource, options: DumpOptions): Generator<DumpI
   }
 }
 
-function batchItem({ batch, position, end, isHuge }: WalkedBatch, withBytes: boolean): DumpItem {
+function batchItem({ batch, position, end, isHuge }: ScannedBatch, withBytes: boolean): DumpItem {
   const {
     records: _,
     position: __,
@@ -222,7 +222,7 @@ function lastSequenceOf({ baseSequence, lastOffsetDelta }: ParsedBatch): number 
   return sum > 0x7fff_ffff ? sum - 0x8000_0000 : sum;
 }
 
-function recordItem({ batch, position, end }: WalkedBatch, record: ParsedRecord, topic: string): DumpItem {
+function recordItem({ batch, position, end }: ScannedBatch, record: ParsedRecord, topic: string): DumpItem {
   const { baseSequence, baseOffset } = batch;
   const base64 = (bytes: Uint8Array | null): Json => (bytes === null ? null : bytes.toBase64());
   const stored = readStored(topic, batch, record);

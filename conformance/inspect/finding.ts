@@ -1,5 +1,6 @@
 /**
- * Findings of `ktck check`: one sentence about one place in one file, under one requirement.
+ * The findings of `ktck check`. Each is one sentence about one place in one file, with its requirement and
+ * one of three severities.
  *
  * Shape   `error` a requirement is violated, and recovery at the next start would lose data, or there is no
  *         start; `warning` no requirement is violated, but neither a running broker nor a crash leaves this

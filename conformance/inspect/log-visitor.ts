@@ -5,7 +5,7 @@
  * Shape   a visitor gets the start and end of each segment, and each valid batch.
  * Units   offsets are bigint, ends exclusive.
  */
-import type { WalkedBatch } from './segment-walk.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 
 /** One `.log` file. */
 export interface Segment {
@@ -19,7 +19,7 @@ export interface Segment {
 /** Takes part in the pass over a log. */
 export interface LogVisitor {
   segment?(segment: Segment): void;
-  batch?(walked: WalkedBatch, segment: Segment): void;
+  batch?(scanned: ScannedBatch, segment: Segment): void;
   /** Called at the end of a segment, with the offset after its last batch. */
   segmentEnd?(segment: Segment, nextOffset: bigint): void;
   logEnd?(end: bigint): void;

@@ -1,5 +1,6 @@
 /**
- * A directory of metadata, as `ktck shell` shows it: names with values or with further directories.
+ * A tree of names and values, in which `ktck shell` shows the metadata of a cluster as if it were a file
+ * system.
  *
  * Shape   `put` makes the directories of a path; names are given in order, numbers before texts.
  * Errors  none: what is not there is `undefined`.

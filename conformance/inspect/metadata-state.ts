@@ -1,5 +1,6 @@
 /**
- * The state of a cluster, as the records of its metadata log or of a snapshot make it.
+ * Replays the records of a metadata log or snapshot into the state of the cluster, for `ktck shell` and for
+ * the check of snapshots.
  *
  * Shape   `apply` takes one record after the other; `tree` returns everything in directories. Their names are
  *         those of kafka-metadata-shell, the fields those of the records.
@@ -15,8 +16,8 @@ export type Fields = { readonly [name: string]: Json };
 type Table = Map<string, Fields | Json>;
 
 /**
- * The directory of a record that is kept whole, what names it there, and the fields that are already in the
- * name.
+ * How a record is shown that replaces its predecessor: its directory, its name there, and the fields to leave
+ * out.
  */
 interface Whole {
   readonly directory: string;
@@ -41,7 +42,7 @@ const wholes: Readonly<Record<string, Whole>> = {
   UserScramCredentialRecord: {
     directory: 'scram',
     name: credential,
-    // Nobody should copy these into a ticket.
+    // The secrets are left out, because output is often pasted into tickets.
     without: ['mechanism', 'name', 'salt', 'storedKey', 'serverKey'],
   },
 };
@@ -77,7 +78,7 @@ export class MetadataState {
   /** By topic id. */
   readonly #topics = new Map<string, Topic>();
   readonly #topicIdsByName = new Map<string, string>();
-  /** Records since a BeginTransactionRecord. */
+  /** The records since a BeginTransactionRecord, which apply only when the transaction ends. */
   #held: Named[] | undefined;
 
   apply(message: string, value: Tree): void {
@@ -221,8 +222,8 @@ function registrationChange({ fenced, inControlledShutdown, logDirs, cordonedLog
 }
 
 /**
- * Fields that are left out do not change. Every change increases the partition epoch, a change of leader the
- * leader epoch too.
+ * Applies a PartitionChangeRecord. Fields that it omits do not change. Every change increases the partition
+ * epoch, a change of leader the leader epoch too.
  */
 function changed(before: Fields, change: Fields): Fields {
   const { partitionId: _, topicId: __, leader, leaderRecoveryState, ...lists } = change;
@@ -237,7 +238,7 @@ function changed(before: Fields, change: Fields): Fields {
   };
 }
 
-/** Without empty fields; names within a list of features or listeners have no order. */
+/** Removes empty fields, and sorts lists of features or listeners by name. */
 function tidy(value: Json | Fields): Json {
   if (value === null || typeof value !== 'object' || Array.isArray(value)) return value as Json;
   const fields = Object.entries(value as Fields).filter(([, field]) => !isNothing(field));

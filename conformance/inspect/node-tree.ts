@@ -1,5 +1,5 @@
 /**
- * Reads a directory of the file system for the inspector. It never writes, and follows links, as a broker
+ * Reads a directory of the file system for `ktck check`. It never writes, and follows links, as a broker
  * does.
  *
  * Errors  `Unreadable`, with the operating system's reason.

@@ -1,5 +1,5 @@
 /**
- * Ranges of offsets: which of them a remote segment holds for a log, and which nothing holds.
+ * Computes which offsets of a log its remote segments hold, and which offsets are in none of them.
  *
  * Shape   pure functions.
  * Units   offsets are bigint, ends exclusive.

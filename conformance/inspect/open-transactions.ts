@@ -1,5 +1,6 @@
 /**
- * The open transactions of a log, in the order in which they began.
+ * Tracks the open transactions of a log in the order in which they began, because the oldest one gives the
+ * last stable offset.
  *
  * Shape   a linked list, so that each call takes constant time however many producers the log has.
  */

@@ -1,9 +1,8 @@
 /**
- * What Apache Kafka itself leaves on disk, and what its next start makes of it: every rule by which
- * `ktck check` tells an ordinary state from damage.
+ * The rules by which `ktck check` tells an ordinary state from damage. Apache Kafka leaves many states on
+ * disk that look wrong, and its next start repairs some of them.
  *
- * Shape   pure functions, one a rule. A state that looks wrong and is ordinary gets its rule here, with its
- *         cause.
+ * Shape   each rule is one pure function, whose comment gives the cause of the state.
  * Units   offsets are bigint, ends exclusive.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#loadLogs,
  *         storage/…/internals/log/LogLoader.java, ProducerStateManager.java, ProducerAppendInfo.java,
@@ -20,19 +19,18 @@ import type { TreeEntry } from './source.ts';
 // ---- Recovery
 
 /**
- * Returns the stop after which a partition's files are judged. The marker of a clean stop does not speak of
- * the metadata log, which every start recovers, nor of a stray directory, which an earlier start has set
- * aside as it found it.
+ * Returns whether a partition counts as stopped cleanly. The marker of a clean stop does not cover the
+ * metadata log, which every start recovers, or a stray directory, which an earlier start has renamed without
+ * recovery.
  */
 export const stopOf = ({ topic, state }: Pick<Partition, 'topic' | 'state'>, stop: Stop): Stop =>
   topic === metadataTopic || state === 'stray' ? 'unclean' : stop;
 
 /**
- * Whether the next start checks the segment that ends there and makes its indexes anew; `undefined` is the
- * end of the last segment. After an unclean stop that is the segment of the recovery point and every one
- * behind it.
+ * Whether the next start checks the segment with this end offset, and rebuilds its indexes; `undefined`
+ * stands for the last segment. After an unclean stop it does so from the segment with the recovery point on.
  */
-export function isMended(partition: Partition, segmentEnd: bigint | undefined): boolean {
+export function isRecovered(partition: Partition, segmentEnd: bigint | undefined): boolean {
   if (partition.stop !== 'unclean') return false;
   const from = partition.recoveryPoint?.offset ?? 0n;
   return segmentEnd === undefined || segmentEnd > from;
@@ -41,11 +39,11 @@ export function isMended(partition: Partition, segmentEnd: bigint | undefined): 
 // ---- A log directory
 
 /**
- * Only brokers look at every directory in an entry of log.dirs. A node that is a controller alone, or a
- * metadata.log.dir of its own, has a metadata log and none of the checkpoints that every broker makes as it
- * starts.
+ * Whether a directory has only the metadata log, and none of the checkpoints that every broker creates at its
+ * start. It then belongs to a controller or is a separate metadata.log.dir, where Kafka ignores unknown
+ * directories.
  */
-export function isControllersOwn(entries: readonly TreeEntry[]): boolean {
+export function isMetadataOnly(entries: readonly TreeEntry[]): boolean {
   const partitions = entries.flatMap(({ name, kind }) =>
     kind === 'directory' ? (partitionName(name) ?? []) : [],
   );
@@ -60,17 +58,16 @@ export function isControllersOwn(entries: readonly TreeEntry[]): boolean {
 // ---- Names
 
 /**
- * Kafka takes the number before the first dot of such a name for an offset, in all that it does to the file.
+ * Matches the file names in which Kafka parses the part before the first dot as an offset.
  */
 const isNumbered = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/;
 
 /**
- * What the next start makes of a file in a partition directory by its name: it `ends` there when the name
- * should have a number and has none, as `._00000000000000000000.log` has, which archives made on a Mac bring;
- * for `7.log` it makes an empty segment at offset 7, behind which the records of the segment before are not
- * found.
+ * Returns what a file name does to the next start. The start `ends` if the name lacks its number, as
+ * `._00000000000000000000.log` does, which archives from a Mac contain. For `7.log` it creates an empty
+ * segment at offset 7, which hides the later records of the previous segment.
  */
-export function startMakesOf(name: string, logs: ReadonlySet<bigint>): 'ends' | 'empty segment' | undefined {
+export function effectOnStart(name: string, logs: ReadonlySet<bigint>): 'ends' | 'empty segment' | undefined {
   if (!isNumbered.test(name)) return undefined;
   const offset = javaInteger(name.slice(0, name.indexOf('.')), 64);
   if (offset === undefined) return 'ends';
@@ -80,16 +77,16 @@ export function startMakesOf(name: string, logs: ReadonlySet<bigint>): 'ends' | 
 // ---- The start of a log
 
 /**
- * Batches before this offset need no leader epoch. DeleteRecords moves the log start and cuts the epochs at
- * once, while the segment keeps its batches. The start of the metadata log is written down nowhere: it lies
- * at most at its newest snapshot.
+ * Returns the offset below which batches need no leader epoch. DeleteRecords moves the log start offset and
+ * truncates the epochs at once, while the segment keeps its batches. The start of the metadata log is not
+ * stored, and is at most its newest snapshot.
  */
 export const epochsNeededFrom = ({ topic, newestSnapshot, logStart }: Partition): bigint =>
   (topic === metadataTopic ? newestSnapshot : logStart?.offset) ?? 0n;
 
 /**
- * With remote storage a log begins before its first segment on this disk. Where the metadata does not tell,
- * the directory does in which the broker keeps the indexes of remote segments.
+ * Whether a topic has remote storage, so that its log may begin before its first local segment. If the
+ * metadata does not know the topic, the broker's cache of remote indexes decides.
  */
 export const isTiered = (
   image: ClusterImage | undefined,
@@ -113,20 +110,20 @@ export const mayHaveStaleStart = (
 
 // ---- Compaction
 
-/** What the batches of a log say of a cleaner. */
+/** The signs in a log's batches that it is compacted, or is not. */
 export interface CleanerTraces {
   /** A batch has fewer records than offsets. */
   hasHoles: boolean;
-  /** A record has no key: no compacted topic takes it. */
+  /** A record has no key, which a compacted topic would have refused. */
   hasKeyless: boolean;
 }
 
 const alwaysCompacted = /^__(consumer_offsets|transaction_state|share_group_state)$/;
 
 /**
- * Whether offsets may be missing from the log because a cleaner took their records out: `unknown` where
- * nothing tells. A replica that was copied from a compacted leader has the gaps of that one, and no row in
- * the cleaner's checkpoint before its own first cleaning.
+ * Whether offsets may be missing from the log because compaction has removed their records, or `unknown`. A
+ * replica that was copied from a compacted leader has its gaps, but no entry in the cleaner's checkpoint
+ * before its own first cleaning.
  */
 export function mayLackOffsets(partition: Partition, traces: CleanerTraces): boolean | 'unknown' {
   const { topic, cleaner, image, stop } = partition;
@@ -143,11 +140,11 @@ export type ProducerField = keyof ProducerState;
 const ofBatch: readonly ProducerField[] = ['lastSequence', 'lastOffset', 'offsetDelta'];
 
 /**
- * The fields of a producer's snapshot entry that cannot have come from the log before it.
+ * Returns the fields of a producer's snapshot entry that cannot have come from the log before it.
  *
  * A producer that was idle for producer.id.expiration.ms is forgotten, unless its transaction is open; when
- * it comes back, its entry begins anew. A cleaner takes records, batches and markers out that the entry still
- * speaks of, and a recovery does not see what the cleaner took out: both are ordinary.
+ * it comes back, its entry begins anew. Compaction removes records, batches and markers that the entry still
+ * describes, and a recovery does not see them. Both differences are ordinary.
  */
 export function wrongProducerFields(
   entry: ProducerState,

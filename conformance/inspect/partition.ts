@@ -1,5 +1,6 @@
 /**
- * A partition directory with the information that the log directory has about it.
+ * The input of the checks of one partition: its directory, and what the checkpoints and the metadata log say
+ * about it.
  *
  * Units   offsets are bigint, ends exclusive.
  */

@@ -12,7 +12,7 @@ import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Directory } from './metadata-directory.ts';
 import { MetadataState } from './metadata-state.ts';
 import { fileName, metadataTopic, rootFiles } from './names.ts';
-import { walkBatches } from './segment-walk.ts';
+import { scanBatches } from './segment-scan.ts';
 import { type DirectoryTree, joinPath, Window, withFile } from './source.ts';
 import { readStored } from './stored-records.ts';
 
@@ -22,7 +22,7 @@ export class NoMetadata extends Error {
 }
 
 export interface ReadMetadata {
-  /** Everything, with `provenance`. */
+  /** The whole state, with the directory `provenance`. */
   readonly root: Directory;
   /** Why records were left out, and how many. */
   readonly unknown: ReadonlyMap<string, number>;
@@ -34,7 +34,7 @@ interface Based {
   readonly base: bigint;
 }
 
-/** `path` is a directory in the tree, or one file. */
+/** Reads the metadata in the tree, or only that in one `file`. */
 export function readMetadata(tree: DirectoryTree, file?: string): ReadMetadata {
   const reader = new Reader(tree);
   if (file !== undefined) reader.readFile(file);
@@ -105,7 +105,7 @@ class Reader {
     else this.#readSnapshot({ file, base: is.kind === 'checkpoint' ? is.base : 0n });
   }
 
-  /** The features with which the first controller will begin. */
+  /** Reads the features with which the first controller will begin. */
   #readBootstrap(path: string): void {
     const file = joinPath(path, rootFiles.bootstrap);
     if (this.#tree.list(path).some(({ name }) => name === rootFiles.bootstrap))
@@ -128,7 +128,7 @@ class Reader {
     this.#snapshot = file;
   }
 
-  /** Up to the first damage, where the next start ends the log. */
+  /** Reads a segment up to its first damage, where the next start ends the log. */
   #readLog(file: string, from: bigint): void {
     this.#read(file, (batch) => {
       if (lastOffset(batch) < from) return;
@@ -141,7 +141,7 @@ class Reader {
   /** Returns the position of the first damage. */
   #read(file: string, visit: (batch: ParsedBatch) => void): number | undefined {
     return withFile(this.#tree, file, (source) => {
-      for (const step of walkBatches(new Window(source))) {
+      for (const step of scanBatches(new Window(source))) {
         if (step.kind === 'damage' || !step.batch.crcValid) return step.position;
         visit(step.batch);
       }

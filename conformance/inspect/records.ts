@@ -9,14 +9,14 @@ import { deleteHorizonMs, lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Segment } from './log-visitor.ts';
 import { remoteMetadataTopic } from './names.ts';
-import type { Partition } from './partition-view.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { Partition } from './partition.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 import { readStored } from './stored-records.ts';
 
 /** Checks one batch with a valid checksum. */
-export function checkRecords({ findings, topic }: Partition, walked: WalkedBatch, { file }: Segment): void {
-  const { batch, limit } = walked;
-  const span = { start: walked.position, end: walked.end };
+export function checkRecords({ findings, topic }: Partition, scanned: ScannedBatch, { file }: Segment): void {
+  const { batch, limit } = scanned;
+  const span = { start: scanned.position, end: scanned.end };
   const at = `the batch at offset ${batch.baseOffset}`;
   if (limit !== undefined) {
     findings.addLimit('BAT-006', file, limit, span);

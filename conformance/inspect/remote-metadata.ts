@@ -9,7 +9,7 @@ import { decodeStored } from '../wire/stored.ts';
 import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';
 import type { LogVisitor } from './log-visitor.ts';
-import type { WalkedBatch } from './segment-walk.ts';
+import type { ScannedBatch } from './segment-scan.ts';
 
 /** By their numbers in the records. */
 export const segmentStates = [
@@ -51,7 +51,7 @@ export class RemoteMetadata implements LogVisitor {
   /** By `tieredKey`. */
   readonly partitions = new Map<string, RecordedPartition>();
 
-  batch({ batch }: WalkedBatch): void {
+  batch({ batch }: ScannedBatch): void {
     if (batch.control) return;
     for (const { value } of batch.records) {
       try {

@@ -21,7 +21,7 @@ export function countBySeverity(findings: readonly Finding[]): Record<Severity, 
   return counts;
 }
 
-/** The whole report. */
+/** Formats the whole report. */
 export function inspectionText(inspection: Inspection, options: { readonly colour?: boolean } = {}): string {
   const paint: Paint = (text, style) =>
     options.colour ? styleText(style, text, { validateStream: false }) : text;
@@ -43,7 +43,7 @@ interface Group {
   readonly findings: readonly Finding[];
 }
 
-/** Findings by file. Adjacent files with the same single finding are grouped. */
+/** Groups the findings by file. Adjacent files with the same single finding are grouped. */
 function alike(findings: readonly Finding[]): Group[] {
   const groups: { files: string[]; findings: Finding[] }[] = [];
   for (const finding of findings) {
@@ -54,7 +54,7 @@ function alike(findings: readonly Finding[]): Group[] {
   const folded: Group[] = [];
   for (const group of groups) {
     const last = folded.at(-1);
-    if (last && saysTheSame(last, group)) last.files.push(...group.files);
+    if (last && hasSameFinding(last, group)) last.files.push(...group.files);
     else folded.push(group);
   }
   return folded;
@@ -62,7 +62,7 @@ function alike(findings: readonly Finding[]): Group[] {
 
 const folderOf = (file: string | undefined): string => file?.slice(0, file.lastIndexOf('/') + 1) ?? '';
 
-function saysTheSame(one: Group, other: Group): boolean {
+function hasSameFinding(one: Group, other: Group): boolean {
   const [left, right] = [one.findings[0], other.findings[0]];
   const isAlone =
     one.findings.length === 1 &&

@@ -1,4 +1,7 @@
-/** The requirements that the inspector reports for checks that belong to other chapters. */
+/**
+ * The requirements under which `ktck check` reports some errors, although they belong to other chapters than
+ * those on storage.
+ */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 
 export const ruleOf = {

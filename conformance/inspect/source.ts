@@ -1,10 +1,10 @@
 /**
- * The read-only interface to files that the inspector uses: on a disk, in an archive or in memory.
+ * The read-only interface through which `ktck check` reads files: on a disk, in an archive or in memory.
  *
  * Shape   `DirectoryTree` lists and opens; a `Window` reads a file of any size through one small buffer.
  * Units   positions and lengths are bytes. The size is determined at opening; bytes that are appended later
  *         are ignored.
- * Errors  `Unreadable` if a path cannot be listed, opened or read; the inspector turns it into a finding.
+ * Errors  `Unreadable` if a path cannot be listed, opened or read; the check turns it into a finding.
  */
 
 export interface TreeEntry {
@@ -86,7 +86,7 @@ export class Window {
     this.sizeBytes = source.sizeBytes;
   }
 
-  /** The bytes there, fewer at the end of the file. */
+  /** Returns `length` bytes from this position, or fewer at the end of the file. */
   bytes(position: number, length: number): Uint8Array {
     const wanted = Math.max(0, Math.min(length, this.sizeBytes - position));
     const from = position - this.#start;

@@ -44,10 +44,10 @@ export function readCheckpoint(bytes: Uint8Array, words: number): { rows: Checkp
   return { rows, flaws };
 }
 
-/** The 16 bytes of a uuid as Kafka writes it: 22 characters of base64url. */
+/** Whether the text is a uuid as Kafka writes it: 22 characters of base64url. */
 export const isUuidText = (text: string): boolean => /^[A-Za-z0-9_-]{21}[AQgw]$/.test(text);
 
-/** The two reserved topic ids: the zero id and that of the metadata log. */
+/** Whether a topic id is reserved: the zero id, or that of the metadata log. */
 export const isReservedTopicId = (text: string): boolean => /^A{21}[AQ]$/.test(text);
 
 /**
@@ -61,7 +61,7 @@ export function isReservedDirectoryId(text: string): boolean {
   return view.getBigInt64(0) === 0n && view.getBigInt64(8) < 100n;
 }
 
-/** `partition.metadata`: two lines, the version and the topic id. */
+/** Parses `partition.metadata`, which has two lines: the version and the topic id. */
 export function readPartitionMetadata(bytes: Uint8Array): { topicId?: Property; flaws: Flaw[] } {
   const flaws: Flaw[] = [];
   const found = new Map<string, Property>();
@@ -85,7 +85,7 @@ export function readPartitionMetadata(bytes: Uint8Array): { topicId?: Property; 
 
 const utf8 = new TextDecoder();
 
-/** A JSON object; `undefined` when the text is none. */
+/** Parses a JSON object, or returns `undefined`. */
 export function readJsonObject(bytes: Uint8Array): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(utf8.decode(bytes));
@@ -97,7 +97,7 @@ export function readJsonObject(bytes: Uint8Array): Record<string, unknown> | und
   }
 }
 
-/** Where a key of a JSON text and its value stand; the whole text when it is not found. */
+/** Returns the range of a key and its value in a JSON text, or of the whole text if it lacks the key. */
 export function spanOfKey(bytes: Uint8Array, key: string): Span {
   const found = new RegExp(`"${key}"\\s*:\\s*("[^"]*"|[^,}\\]]*)`).exec(
     Buffer.from(bytes).toString('latin1'),

@@ -1,6 +1,6 @@
 /**
- * What the log directories of a node say about the remote tier: the local part of each tiered log, and the
- * remote metadata.
+ * Collects the local part of each tiered log and the remote metadata from the log directories of a node, so
+ * that `check-tiers.ts` can compare them with the remote tier.
  *
  * Units   offsets are bigint.
  */

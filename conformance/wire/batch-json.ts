@@ -1,5 +1,5 @@
 /**
- * Record batches ↔ JSON, for `ktck decode batch` and `ktck encode batch`.
+ * Converts record batches to JSON and back, for `ktck decode batch` and `ktck encode batch`.
  *
  * Shape   one object per batch with the names of `ParsedBatch`; int64 as decimal text, key, value and header
  *         values as base64. Encoding takes the same objects; length, CRC and validity are computed again, so
@@ -17,7 +17,7 @@ import { WireError } from './wire-error.ts';
 
 const base64 = (bytes: Uint8Array | null): Json => (bytes === null ? null : bytes.toBase64());
 
-/** One batch as JSON, its stored bytes left out. */
+/** Converts one batch to JSON, without its stored bytes. */
 export function batchToJson(batch: ParsedBatch): Json {
   const { bytes: _, records, error, ...header } = batch;
   const fields = Object.entries(header).map(([key, value]) => [
@@ -39,7 +39,7 @@ export function batchToJson(batch: ParsedBatch): Json {
   };
 }
 
-/** Every batch of a byte stream; damage is shown, not refused. */
+/** Converts every batch of a byte stream. Damage is shown, and does not throw. */
 export const batchesToJson = (bytes: Uint8Array): Json =>
   parseBatches(bytes, { tolerant: true }).map(batchToJson);
 
@@ -78,15 +78,15 @@ function list(fields: Fields, key: string, path: string): readonly Json[] {
   return value as readonly Json[];
 }
 
-/** Leaves out what is not said, so that the builder's own defaults hold. */
-function said<Shape extends object>(shape: { [Key in keyof Shape]: Shape[Key] | undefined }): Shape {
+/** Leaves out the undefined fields, so that the builder's defaults apply. */
+function defined<Shape extends object>(shape: { [Key in keyof Shape]: Shape[Key] | undefined }): Shape {
   return Object.fromEntries(Object.entries(shape).filter(([, value]) => value !== undefined)) as Shape;
 }
 
 function recordFromJson(json: Json, baseOffset: bigint, path: string): RecordSpec {
   const fields = fieldsOf(json, path);
   const offset = wide(fields, 'offset', path);
-  return said<RecordSpec>({
+  return defined<RecordSpec>({
     key: bytes(fields, 'key', path),
     value: bytes(fields, 'value', path),
     headers: list(fields, 'headers', path).map((each, index) => {
@@ -129,7 +129,7 @@ function batchFromJson(json: Json, path: string): Uint8Array {
     producerEpoch: integer(fields, 'producerEpoch', path),
     baseSequence: integer(fields, 'baseSequence', path),
   };
-  return buildBatch(said<BatchSpec>(spec as { [Key in keyof BatchSpec]: BatchSpec[Key] }));
+  return buildBatch(defined<BatchSpec>(spec as { [Key in keyof BatchSpec]: BatchSpec[Key] }));
 }
 
 function legacyFromJson(

@@ -1,9 +1,9 @@
 /**
- * Record batches as the runner reads them: every header field, and the records where they can be read.
+ * Parses record batches: every header field, and the records as far as they can be read.
  *
- * Shape   `parseBatches(bytes)` for what must be sound, `readBatches(bytes)` for damaged bytes: what was
- *         seen, why and where it stopped. A partial batch at the end is ignored, as every client must.
- *         Messages of v0 and v1 appear in the same form (legacy.ts).
+ * Shape   `parseBatches` throws at damage. `readBatches` returns the batches before it, and why and where it
+ *         stopped. A partial batch at the end is ignored, as every client must. Messages of v0 and v1 appear
+ *         in the same form (legacy.ts).
  * Units   offsets and timestamps are bigint; `position` counts bytes from the start of the input.
  * Errors  `WireError` where the stream or the records of a batch cannot be read; a wrong CRC is not an error
  *         but `crcValid: false`.
@@ -20,7 +20,7 @@ import { TooManyElements, WireError } from './wire-error.ts';
 export { type BatchSpec, buildBatch, type RecordSpec, specOf } from './build-batch.ts';
 export type { ParsedBatch, ParsedRecord } from './parsed.ts';
 
-/** What a reader sees of a byte stream, however damaged. */
+/** The batches that can be read from a byte stream, which may be damaged. */
 export interface BatchStream {
   readonly batches: readonly ParsedBatch[];
   /** Why the stream ends here although bytes follow that are more than a partial batch. */
@@ -34,7 +34,10 @@ const lengthEnd = 12;
 const magicAt = 16;
 export const headerBytes = 61;
 
-/** The batches of a byte stream. `tolerant` gives what was seen before damage instead of an error. */
+/**
+ * Parses the batches of a byte stream. With `tolerant` it returns those before any damage, and does not
+ * throw.
+ */
 export function parseBatches(
   bytes: Uint8Array,
   options: { readonly tolerant?: boolean } = {},
@@ -50,7 +53,7 @@ export function parseBatches(
 }
 
 /**
- * Walks a byte stream as Kafka's own reader does: to its end, to a partial batch, or to the first batch that
+ * Scans a byte stream as Kafka's own reader does: to its end, to a partial batch, or to the first batch that
  * cannot be one. Without `withRecords` it reads only the header and the checksum of a batch of format 2.
  */
 export function readBatches(bytes: Uint8Array, { withRecords = true } = {}): BatchStream {
@@ -79,7 +82,7 @@ export function readBatches(bytes: Uint8Array, { withRecords = true } = {}): Bat
   }
 }
 
-/** The header fields, from bytes that may be too few: what is missing reads as zero. */
+/** Parses the header fields. Missing bytes are read as zeros. */
 function parseHeader(whole: Uint8Array, position: number): Omit<ParsedBatch, 'records' | 'codec'> {
   const padded = whole.length < headerBytes ? new Uint8Array(headerBytes) : whole;
   if (padded !== whole) padded.set(whole);
@@ -127,9 +130,8 @@ function parseBatch(whole: Uint8Array, position: number, withRecords: boolean): 
 }
 
 /**
- * The records of a payload. Bytes after the last record spoil that record too: Kafka's reader looks for them
- * before it hands it out.
- * `cut` is why the payload ends early, if it does.
+ * Parses the records of a payload. Bytes after the last record invalidate that record too, because Kafka's
+ * reader checks for them before it returns it. `cut` is why the payload ends early, if it does.
  */
 function parseRecords(
   payload: Uint8Array,
@@ -197,7 +199,7 @@ function parseHeaders(reader: Reader): ParsedRecord['headers'] {
   if (count < 0) reader.fail(`the header count is ${count}`);
   if (count > reader.remaining)
     reader.fail(`${count} headers are announced, ${reader.remaining} bytes are left`);
-  reader.makes(count);
+  reader.countElements(count);
   const headers: { key: string; value: Uint8Array | null }[] = [];
   for (let index = 0; index < count; index += 1) {
     const keyLength = reader.varint();
@@ -208,10 +210,13 @@ function parseHeaders(reader: Reader): ParsedRecord['headers'] {
   return headers;
 }
 
-/** The offset of the last record, were none of them compacted away. */
+/** Returns the last offset of a batch, even if compaction has removed that record. */
 export const lastOffset = (batch: ParsedBatch): bigint => batch.baseOffset + BigInt(batch.lastOffsetDelta);
 
-/** When a compacted tombstone or marker may go: its batch says so in the place of the base timestamp. */
+/**
+ * Returns the time from which compaction may remove a batch's tombstones or marker. It replaces the base
+ * timestamp.
+ */
 export const deleteHorizonMs = (batch: ParsedBatch): bigint | undefined =>
   batch.magic === 2 && (batch.attributes & 0x40) !== 0 ? batch.baseTimestamp : undefined;
 
@@ -226,8 +231,8 @@ const controlTypes = [
 ] as const;
 
 /**
- * What a control record says by its key: an int16 version, then an int16 type. `undefined` for a key too
- * short or a type not known.
+ * Returns the type of a control record, whose key has an int16 version and an int16 type. It is `undefined`
+ * for a short key or an unknown type.
  */
 export function controlTypeOf(record: ParsedRecord): (typeof controlTypes)[number] | undefined {
   if (record.key === null || record.key.length < 4) return undefined;

@@ -1,11 +1,11 @@
 /**
- * Forges record batches: sound by default, wrong in any way that is asked for.
+ * Builds record batches. They are valid by default, but cases also need wrong checksums, counts and lengths.
  *
- * Shape   `buildBatch({ records: [{ value: 'a' }] })` is a batch a producer would send. Every header field
- *         can be said otherwise; length and CRC are computed last, so that they fit whatever else was said,
- *         unless they too are given.
- * Units   a record without a timestamp has −1, Kafka's "no timestamp": no clock is read here and retention
- *         cannot take it for old.
+ * Shape   `buildBatch({ records: [{ value: 'a' }] })` is a batch as a producer would send it. Every header
+ *         field can be overridden. Length and CRC are computed last, so they fit the other fields unless they
+ *         are given too.
+ * Units   a record without a timestamp has −1, Kafka's "no timestamp": no clock is read here, and retention
+ *         does not treat it as old.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/DefaultRecordBatch.java,
  *         DefaultRecord.java; KIP-98.
  */
@@ -26,7 +26,7 @@ export interface RecordSpec {
   /** Defaults to the record's place in the batch. */
   readonly offsetDelta?: number;
   readonly attributes?: number;
-  /** Says another length than the record has. */
+  /** Overrides the length that is written before the record. */
   readonly length?: number;
 }
 
@@ -60,7 +60,7 @@ export interface BatchSpec {
 
 const noTimestamp = -1n;
 
-/** One batch of magic 2. */
+/** Builds one batch of magic 2. */
 export function buildBatch(spec: BatchSpec): Uint8Array {
   const records = spec.records ?? [];
   const timestamps = records.map((record) => record.timestamp ?? noTimestamp);
@@ -96,7 +96,8 @@ function attributesOf(spec: BatchSpec, codec: Codec): number {
   );
 }
 
-const bytesOf = (given: Uint8Array | string | null | undefined): Uint8Array | null =>
+/** Returns a key or value as bytes. A string is encoded as UTF-8. */
+export const bytesOf = (given: Uint8Array | string | null | undefined): Uint8Array | null =>
   typeof given === 'string' ? utf8Bytes(given) : (given ?? null);
 
 function writeNullable(writer: Writer, bytes: Uint8Array | null): void {
@@ -104,7 +105,7 @@ function writeNullable(writer: Writer, bytes: Uint8Array | null): void {
   if (bytes !== null) writer.raw(bytes);
 }
 
-/** The payload of a batch before compression. */
+/** Encodes the records of a batch, without compression. */
 export function encodeRecords(records: readonly RecordSpec[], baseTimestamp: bigint): Uint8Array {
   const payload = new Writer();
   for (const [index, record] of records.entries()) {
@@ -127,7 +128,10 @@ export function encodeRecords(records: readonly RecordSpec[], baseTimestamp: big
   return payload.finish();
 }
 
-/** How to build a parsed batch again: the same bytes when it was uncompressed and sound. */
+/**
+ * Returns the specification that builds a parsed batch again. A valid, uncompressed batch gets the same
+ * bytes.
+ */
 export function specOf(batch: ParsedBatch): BatchSpec {
   return {
     ...(batch.codec !== 'unknown' && { codec: batch.codec }),

@@ -30,3 +30,6 @@ export function fromBase64(text: string): Uint8Array | undefined {
   if (letters.length % 4 === 1 || !/^[A-Za-z0-9+/]*$/.test(letters)) return undefined;
   return Uint8Array.fromBase64(letters);
 }
+
+/** Converts the hex of a fixture to the base64 that an adapter takes. */
+export const hexToBase64 = (hex: string): string => Uint8Array.fromHex(hex).toBase64();

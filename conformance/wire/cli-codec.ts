@@ -1,10 +1,10 @@
 /**
- * `ktck decode` and `ktck encode` without options and files, which cli/ reads: converts any request,
- * response, stored record or batch between hex or base64 and a field tree or JSON.
+ * Implements `ktck decode` and `ktck encode`, which convert a request, response, stored record or batch
+ * between bytes and a tree of fields or JSON. `cli/` reads their options and files.
  *
  * Shape   `what` is `request` (its header says which), `batch`, `metadata`, `group-key`, `transaction-key`,
- *         `share-key` (they say themselves which), or the name of a message with a version. JSON is the form
- *         of the golden vectors (json.ts, batch-json.ts).
+ *         `share-key` (their first bytes say which), or the name of a message with a version. JSON is the
+ *         form of the golden vectors (json.ts, batch-json.ts).
  * Errors  `WireError`, `SyntaxError` for text that is not JSON; the command line shows the message and exits
  *         65.
  */
@@ -35,7 +35,7 @@ export interface Target {
   readonly what: string;
   /** Needed for a message by name, unless it is `stored`. */
   readonly version?: number;
-  /** The bytes are led by type and version, as a record of an internal topic is. */
+  /** The bytes begin with a type and a version, as a record of an internal topic does. */
   readonly stored?: boolean;
   /** The bytes are a whole frame: its four bytes of length come first. */
   readonly framed?: boolean;
@@ -44,8 +44,8 @@ export interface Target {
 export type TextForm = 'hex' | 'base64';
 
 /**
- * Bytes from a text: hex where it can be hex, else base64, unless `form` says which. Hex may have `0x` before
- * it or before each byte, and blanks, colons or commas between bytes.
+ * Parses a text as hex if possible, and otherwise as base64, unless `form` says which it is. Hex may have
+ * `0x` before it or before each byte, and blanks, colons or commas between bytes.
  */
 export function bytesFromText(text: string, form?: TextForm): Uint8Array {
   const digits = text.replace(/0x(?=[0-9a-f])|[\s:,]/gi, '');
@@ -67,7 +67,7 @@ export const bytesToText = (bytes: Uint8Array, form: TextForm): string =>
 
 const storedFamilies = ['metadata', 'group-key', 'transaction-key', 'share-key'];
 
-/** Takes the length off a whole frame, after comparing it. */
+/** Checks the length of a whole frame, and removes it. */
 function payloadOf(target: Target, bytes: Uint8Array): Uint8Array {
   if (target.framed !== true) return bytes;
   const reader = new Reader(bytes);
@@ -77,7 +77,7 @@ function payloadOf(target: Target, bytes: Uint8Array): Uint8Array {
   return bytes.subarray(4);
 }
 
-/** What a request says it is. */
+/** Reads the API and the version from the header of a request. */
 function requestOf(payload: Uint8Array): { api: string; version: number } {
   const reader = new Reader(payload);
   const key = reader.int16();
@@ -86,8 +86,7 @@ function requestOf(payload: Uint8Array): { api: string; version: number } {
 }
 
 /**
- * The sentence for a message that cannot be decoded without its version, or nothing where the target needs
- * none.
+ * Returns an error message if the target needs a version and has none.
  */
 export function missingVersion(target: Target): string | undefined {
   const { what, version, stored } = target;
@@ -104,7 +103,7 @@ function versionOf(target: Target): number {
   throw new WireError(missingVersion(target) ?? `the version of ${target.what} is missing`, '', -1);
 }
 
-/** The message, or an error that names those with a similar name. */
+/** Returns the schema of a message, or throws an error that suggests similar names. */
 function messageNamed(name: string): ReturnType<typeof messageOf> {
   if ((messageNames as readonly string[]).includes(name)) return messageOf(name);
   const wanted = name.toLowerCase();
@@ -124,7 +123,7 @@ function storedJson(stored: DecodedStored, name: string, bytes: Uint8Array): Jso
   };
 }
 
-/** Bytes → JSON. */
+/** Decodes bytes to JSON. */
 export function decodeToJson(target: Target, bytes: Uint8Array): Json {
   const payload = payloadOf(target, bytes);
   if (target.what === 'batch') return batchesToJson(payload);
@@ -140,7 +139,7 @@ export function decodeToJson(target: Target, bytes: Uint8Array): Json {
   return { message, version, ...decoded };
 }
 
-/** Bytes → a field tree over a hexdump. Damage is shown where it stands. */
+/** Decodes bytes to a tree of fields above a hexdump, and marks any damage. */
 export function decodeToTree(target: Target, bytes: Uint8Array): string {
   const payload = payloadOf(target, bytes);
   return renderFrame(traceOf(target, payload), payload);
@@ -166,7 +165,7 @@ function traceOf(target: Target, payload: Uint8Array): Trace {
   return traceMessage(target.what, version, payload);
 }
 
-/** How many bytes lead a stored record: three varints for metadata, an int16 for the rest. */
+/** Returns the size of a stored record's prefix: three varints for metadata, an int16 for the rest. */
 function storedLead(message: string, payload: Uint8Array): number {
   if (messageOf(message).kind !== 'metadata') return 2;
   const reader = new Reader(payload);
@@ -175,8 +174,8 @@ function storedLead(message: string, payload: Uint8Array): number {
 }
 
 /**
- * JSON → bytes: takes what `decodeToJson` gives, `{header, value, unknownTags}`, or for `batch` one batch or
- * a list.
+ * Encodes JSON in the form that `decodeToJson` returns: `{header, value, unknownTags}`, or for `batch` one
+ * batch or a list.
  */
 export function encodeFromJson(target: Target, json: Json): Uint8Array {
   const payload = target.what === 'batch' ? batchesFromJson(json) : encodeWhole(target, json);

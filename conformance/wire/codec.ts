@@ -1,6 +1,15 @@
 /**
- * The runner's codec: any message of Kafka, any version, bytes ↔ untyped tree. It shares nothing with the
- * reference but the schemas.
+ * The runner's codec, which turns any version of any message of Kafka into a plain tree, and back. It has no
+ * code for single messages, but interprets the schemas of `spec/protocol`, and is written to be easy to read
+ * rather than fast. Record batches have no schema, so `batch.ts` reads them and `build-batch.ts` builds them.
+ *
+ * It shares only the schemas with the reference broker, because a shared mistake would pass every test. Its
+ * own tests compare it with messages that Apache Kafka's classes have written, and with the codec of the
+ * reference.
+ *
+ * A broker under test may return any bytes. So the codec compares a length with the remaining bytes before it
+ * allocates anything, and limits what a batch may decompress to. An error names the field and the byte, which
+ * a report then shows (`trace.ts`).
  *
  * Shape   `decodeMessage` and `encodeMessage` for a body alone; whole frames are in request.ts. Values: see
  *         tree.ts.

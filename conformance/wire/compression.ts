@@ -1,11 +1,11 @@
 /**
- * The five compression types of record batches, both ways.
+ * Compresses and decompresses the records of a batch, with each of Kafka's five compression types.
  *
  * Shape   `compress(codec, bytes)` and `decompress(codec, bytes)`; the number in the batch's attributes is
  *         `codecNames.indexOf`.
- * Units   `limitBytes` bounds what comes out, 256 MiB unless said otherwise: a batch that unfolds into more
- *         is refused, not unfolded.
- * Errors  `CompressionError`. `decompressPartly` gives what came out before the error.
+ * Units   `limitBytes` limits the output, by default to 256 MiB. A batch that decompresses to more is
+ *         refused.
+ * Errors  `CompressionError`. `decompressPartly` returns the output before the error.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/CompressionType.java; snappy is
  *         in xerial's framing, lz4 in frames of independent blocks (KIP-110, KAFKA-3160).
  */
@@ -26,7 +26,7 @@ export const codecNames = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 export type Codec = (typeof codecNames)[number];
 
 /**
- * Above what producers send: a record batch of 1 MB that unfolds into 100 MB is usual for repetitive text.
+ * The limit is above what producers send. With repetitive text a batch of 1 MB often decompresses to 100 MB.
  */
 const defaultLimitBytes = 256 * 1024 * 1024;
 
@@ -52,7 +52,7 @@ function lz4(): typeof Lz4 {
   return addon;
 }
 
-/** Bytes as a broker or client would store them under that codec. */
+/** Compresses bytes as a broker or client would with that codec. */
 export function compress(codec: Codec, bytes: Uint8Array): Uint8Array {
   switch (codec) {
     case 'none':
@@ -74,7 +74,7 @@ export interface DecompressOptions {
   readonly legacyLz4?: boolean;
 }
 
-/** What the bytes unfold into. */
+/** Decompresses the bytes, or throws a `CompressionError`. */
 export function decompress(codec: Codec, bytes: Uint8Array, options: DecompressOptions = {}): Uint8Array {
   const limitBytes = options.limitBytes ?? defaultLimitBytes;
   try {
@@ -98,7 +98,10 @@ export function decompress(codec: Codec, bytes: Uint8Array, options: DecompressO
   }
 }
 
-/** The same, but what came out before an error is kept: a stream that is cut has a readable beginning. */
+/**
+ * Decompresses the bytes, and keeps the output before an error, because a cut stream has a readable
+ * beginning.
+ */
 export function decompressPartly(
   codec: Codec,
   bytes: Uint8Array,
@@ -163,7 +166,7 @@ function decompressSnappy(bytes: Uint8Array, limitBytes: number): Uint8Array {
 const hasXerialMagic = (bytes: Uint8Array, at: number): boolean =>
   xerialHeader.subarray(0, xerialMagicBytes).every((byte, index) => bytes[at + index] === byte);
 
-/** The header of a further stream. Kafka compares the version here, and not in the first header. */
+/** Skips the header of a further stream. Kafka compares the version here, and not in the first header. */
 function skipXerialHeader(view: DataView, at: number): number {
   const end = at + xerialHeader.length;
   if (end > view.byteLength) throw new CompressionError('snappy: the stream ends in a header');

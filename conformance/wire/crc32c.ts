@@ -36,5 +36,5 @@ function checksum(table: Int32Array, bytes: Uint8Array, before: number): number 
 
 const castagnoli = tableOf(0x82f6_3b78);
 
-/** CRC-32C; `before` is that of the bytes that came before these. */
+/** Computes CRC-32C. `before` is the checksum of the preceding bytes. */
 export const crc32c = (bytes: Uint8Array, before = 0): number => checksum(castagnoli, bytes, before);

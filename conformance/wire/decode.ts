@@ -1,9 +1,9 @@
 /**
- * Bytes → tree: walks a message's fields in the order of the schema.
+ * Decodes the bytes of a message into a tree, field by field in the order of its schema.
  *
  * Shape   one function for a struct, one for a field, one for a single value; the reader keeps position and
  *         path.
- * Errors  `WireError`. A count is compared with the bytes that are left before anything is made for it.
+ * Errors  `WireError`. A count is compared with the bytes that are left before anything is allocated for it.
  * Source  kafka@1eb7644:generator/src/main/java/org/apache/kafka/message/MessageDataGenerator.java; KIP-482.
  */
 import type { Reader } from './reader.ts';
@@ -17,7 +17,7 @@ export interface DecodeContext {
   readonly flexible: boolean;
   /** Give tagged fields that were not sent their defaults; else they are absent from the tree. */
   readonly fillDefaults: boolean;
-  /** Told of every field, element and length with its bytes; for hexdumps. */
+  /** Called with the byte range of every field, element and length, for hexdumps. */
   readonly onField?: (path: string, start: number, end: number, value: Value | undefined) => void;
 }
 
@@ -85,7 +85,7 @@ function decodeTags(
     const size = reader.uvarint();
     const field = fields.find((candidate) => candidate.isTagged(version) && candidate.tag === tag);
     if (field === undefined) {
-      reader.makes(1);
+      reader.countElements(1);
       const data = reader.take(size);
       context.onField?.(`${reader.path}<tag ${tag}>`, start, reader.at, data);
       unknown.push({ tag, data });
@@ -118,10 +118,10 @@ function decodeArray(field: Field, context: DecodeContext): Value {
   const start = reader.at;
   const count = field.isCompact(version) ? reader.uvarint() - 1 : reader.int32();
   if (count < 0) return nullOf(field, context, start);
-  // Every element takes at least one byte, so a count above what is left is a lie.
+  // Every element takes at least one byte, so a count above the remaining bytes is invalid.
   if (count > reader.remaining)
     reader.fail(`an array has the length ${count}, but only ${reader.remaining} bytes are left`, start);
-  reader.makes(count);
+  reader.countElements(count);
   const values: Value[] = [];
   for (let index = 0; index < count; index += 1) {
     values.push(reader.within(index, () => traced(context, () => decodeOne(field, context))));

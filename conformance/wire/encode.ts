@@ -1,5 +1,5 @@
 /**
- * Tree → bytes: walks a message's fields in the order of the schema.
+ * Encodes a tree as the bytes of a message, field by field in the order of its schema.
  *
  * Shape   a field that the tree omits takes its default; a tagged field at its default is left out; tags are
  *         written in ascending order.
@@ -8,20 +8,17 @@
  *         be dropped.
  * Source  kafka@1eb7644:generator/src/main/java/org/apache/kafka/message/MessageDataGenerator.java; KIP-482.
  */
+
 import { defaultOf, type Field } from './schema.ts';
 import { sameValue, type Tree, type UnknownTag, type Value } from './tree.ts';
 import { uuidBytes } from './uuid.ts';
-import { WireError } from './wire-error.ts';
+import { refuse } from './wire-error.ts';
 import { utf8Bytes, Writer } from './writer.ts';
 
 interface EncodeContext {
   readonly writer: Writer;
   readonly version: number;
   readonly flexible: boolean;
-}
-
-function refuse(reason: string, path: string): never {
-  throw new WireError(reason, path, -1);
 }
 
 const inside = (path: string, key: string): string => (path === '' ? key : `${path}.${key}`);

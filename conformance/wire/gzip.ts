@@ -19,7 +19,7 @@ const fail = (reason: string): never => {
   throw new CompressionError(`gzip: ${reason}`);
 };
 
-/** The content of all members, at most `limitBytes`. */
+/** Returns the content of all members, at most `limitBytes`. */
 export function unpackGzip(bytes: Uint8Array, limitBytes: number): Uint8Array {
   const contents: Uint8Array[] = [];
   let total = 0;

@@ -1,15 +1,15 @@
 /**
- * Bytes and their meaning as text: the decoded tree with the place of each field, and a hexdump with marked
- * ranges.
+ * Shows a message as text, for reports and `ktck decode`: its tree with the position of each field, and a
+ * hexdump with marked ranges.
  *
- * Shape   plain lines without colour, at most 110 columns; a marked byte has `^^` under it, a marked field a
- *         `>` before it.
+ * Shape   plain lines without colour, at most 110 characters long; a marked byte has `^^` under it, a marked
+ *         field a `>` before it.
  * Units   offsets are hexadecimal, as in the dump.
  */
 import type { Trace, TraceNode } from './trace.ts';
 import type { Value } from './tree.ts';
 
-/** A range of bytes to be pointed at. */
+/** A range of bytes to mark. */
 export interface Mark {
   readonly offset: number;
   readonly length: number;
@@ -19,7 +19,10 @@ const hex = (value: number, digits: number): string => value.toString(16).padSta
 const touches = (mark: Mark, offset: number, length: number): boolean =>
   mark.offset < offset + length && offset < mark.offset + Math.max(mark.length, 1);
 
-/** Sixteen bytes a line; lines far from every mark are left out when there are more than `maxLines`. */
+/**
+ * Renders sixteen bytes in each line. Lines far from every mark are left out when there are more than
+ * `maxLines`.
+ */
 export function renderHexdump(bytes: Uint8Array, marks: readonly Mark[] = [], maxLines = 64): string {
   const starts = Array.from({ length: Math.ceil(bytes.length / 16) }, (_, line) => line * 16);
   const wanted = starts.length <= maxLines ? starts : nearMarks(starts, marks, maxLines);
@@ -52,7 +55,8 @@ function dumpLine(bytes: Uint8Array, start: number, marks: readonly Mark[]): str
 }
 
 /**
- * The fields with offset, first bytes and value; one line each. Long arrays are cut after `maxNodes` lines.
+ * Renders one line for each field, with its offset, first bytes and value. Long arrays are cut after
+ * `maxNodes` lines.
  */
 function renderTree(trace: Trace, bytes: Uint8Array, marks: readonly Mark[] = [], maxNodes = 400): string {
   const lines: string[] = [];
@@ -85,7 +89,7 @@ function renderTree(trace: Trace, bytes: Uint8Array, marks: readonly Mark[] = []
   return lines.join('\n');
 }
 
-/** The last part of the path, and what is there. */
+/** Returns the last part of a node's path, with its value. */
 function label(node: TraceNode): string {
   const name = /(\[\d+\]|<tag \d+>|[^.[\]<>]+)$/.exec(node.path)?.[0] ?? node.path;
   if (node.value !== undefined) return `${name} = ${valueText(node.value)}`;
@@ -97,7 +101,7 @@ function valueText(value: Value): string {
   return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }
 
-/** Tree over hexdump: what a failure shows. */
+/** Renders the tree above the hexdump, as a failure shows them. */
 export function renderFrame(trace: Trace, bytes: Uint8Array, marks: readonly Mark[] = []): string {
   const errorMark =
     trace.error === undefined || trace.error.offset < 0 ? [] : [{ offset: trace.error.offset, length: 1 }];

@@ -1,16 +1,17 @@
 /**
- * Trees ↔ JSON, in the form of the golden vectors.
+ * Converts the tree of a message to JSON and back, in the form that the fixtures have.
  *
  * Shape   int64 and uint32 are decimal strings, bytes and records are base64, a uuid is its 22 characters,
- *         everything else is itself; unknown tagged fields are `{tag, hex}`. float64 values that JSON has no
- *         word for are the strings NaN, Infinity, -Infinity.
+ *         everything else is itself; unknown tagged fields are `{tag, hex}`. float64 values that JSON cannot
+ *         express are the strings NaN, Infinity, -Infinity.
  * Errors  `WireError` with the field path for a text that is not what its field needs; names and ranges are
  *         checked by encode.ts.
  */
+
 import { fromBase64, fromHex } from './bytes.ts';
 import { type Field, messageOf } from './schema.ts';
 import type { Tree, UnknownTag, Value } from './tree.ts';
-import { WireError } from './wire-error.ts';
+import { refuse } from './wire-error.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
@@ -33,10 +34,6 @@ export function tagsFromJson(json: Json, path: string): UnknownTag[] {
       return refuse('{tag: number, hex: text} is expected', `${path}[${index}]`);
     return { tag, data };
   });
-}
-
-function refuse(reason: string, path: string): never {
-  throw new WireError(reason, path, -1);
 }
 
 function structToJson(fields: readonly Field[], tree: Tree): Json {

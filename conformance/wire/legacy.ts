@@ -1,6 +1,6 @@
 /**
- * Messages of v0 and v1, as brokers before 0.11 stored them: alone, or wrapped as the compressed value of
- * another message.
+ * Parses and builds messages of the formats v0 and v1, which brokers before 0.11 stored: alone, or wrapped as
+ * the compressed value of another message.
  *
  * Shape   one message, with all it wraps, is one `ParsedBatch`; fields that v2 brought have the value "none".
  * Units   inside a v1 wrapper offsets count from 0, and the wrapper's own offset is that of its last message;
@@ -10,13 +10,14 @@
  *         LegacyRecord.java; KIP-31, KIP-32.
  */
 
+import { bytesOf } from './build-batch.ts';
 import { joinBytes } from './bytes.ts';
 import { codecNames, compress, decompressPartly } from './compression.ts';
 import { crc32 } from './crc32c.ts';
 import type { ParsedBatch, ParsedRecord } from './parsed.ts';
 import { Reader } from './reader.ts';
 import { WireError } from './wire-error.ts';
-import { utf8Bytes, Writer } from './writer.ts';
+import { Writer } from './writer.ts';
 
 interface Message {
   readonly offset: bigint;
@@ -119,7 +120,7 @@ function unwrap(wrapper: Message, payload: Uint8Array): { records: ParsedRecord[
   };
 }
 
-/** What can still be said of a message whose inside cannot be read. */
+/** Returns the outer fields of a message whose content cannot be read. */
 function shellOf(whole: Uint8Array): Message {
   const reader = new Reader(whole);
   const offset = reader.int64();
@@ -186,10 +187,7 @@ export interface LegacyMessageSpec {
   readonly crc?: number;
 }
 
-const bytesOf = (given: Uint8Array | string | null | undefined): Uint8Array | null =>
-  typeof given === 'string' ? utf8Bytes(given) : (given ?? null);
-
-/** One message of magic 0 or 1, to be sent to a broker that must refuse or convert it. */
+/** Builds one message of magic 0 or 1, for a broker that must refuse or convert it. */
 export function buildLegacyMessage(spec: LegacyMessageSpec): Uint8Array {
   const covered = new Writer();
   covered.int8(spec.magic);
@@ -207,7 +205,7 @@ export function buildLegacyMessage(spec: LegacyMessageSpec): Uint8Array {
   return joinBytes([head.finish(), body]);
 }
 
-/** A v1 wrapper around messages, compressed with gzip or snappy. */
+/** Builds a v1 wrapper around messages, compressed with gzip or snappy. */
 export function buildWrapper(
   codec: 'gzip' | 'snappy',
   messages: readonly Omit<LegacyMessageSpec, 'magic'>[],

@@ -1,7 +1,7 @@
 /**
  * Reads LZ4 frames as Kafka does: independent blocks, checksums of header and blocks, and neither size nor
- * checksum of the content (KAFKA-20528). Only the first frame counts. Own code, so that the output is bounded
- * block by block and so that the wrong header checksum of v0 messages can be read.
+ * checksum of the content (KAFKA-20528). Only the first frame counts. This is not a library, so that the
+ * output is bounded block by block and so that the wrong header checksum of v0 messages can be read.
  *
  * Errors  `CompressionError`: a bad magic number, dependent blocks, a wrong checksum, a block that does not
  *         decode, too much output.
@@ -121,8 +121,8 @@ export function unpackLz4(bytes: Uint8Array, limitBytes: number, anyChecksum = f
 }
 
 /**
- * One block: runs of literals, and copies of what came out before. The output grows only as far as it is
- * filled.
+ * Decompresses one block, which consists of literals and of copies of earlier output. The output grows only
+ * as far as it is filled.
  */
 function unpackBlock(block: Uint8Array, limit: number): Uint8Array {
   let out = new Uint8Array(Math.min(limit, Math.max(64, block.length * 4)));

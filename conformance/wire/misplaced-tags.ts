@@ -11,7 +11,7 @@ function misplacedIn(fields: readonly Field[], struct: Tree): string[] {
   });
 }
 
-/** The names of these fields. */
+/** Returns the names of the misplaced tagged fields in a response. */
 export function misplacedTags(api: string, version: number, frame: Uint8Array): string[] {
   const { body, unknownTags } = decodeResponse(api, version, frame);
   const struct = { ...body, unknownTags: unknownTags.body.map(({ tag }) => ({ tag })) };

@@ -1,5 +1,6 @@
 /**
- * `ktck decode --ndjson`: messages in, values out, line for line.
+ * Implements `ktck decode --ndjson`, which reads one message from each line, and writes one line with its
+ * value.
  *
  * Shape   in: `{"message","version","hex"}`, the hex with the header where the kind has one. Out:
  *         `{"header","value","hex"}`, `hex` being the re-encoding of what was decoded; `unknownTags` beside
@@ -44,7 +45,7 @@ export function decodeWhole(name: string, version: number, bytes: Uint8Array): D
   };
 }
 
-/** A header's unknown tags stand inside it, as those of a nested struct do. */
+/** Converts a header to JSON. Its unknown tags are inside it, as those of a nested struct do. */
 function headerJson(name: string, header: ReturnType<typeof decodeMessage>): Json {
   const json = toJson(name, header.value) as { readonly [key: string]: Json };
   return header.unknownTags.length === 0 ? json : { ...json, unknownTags: tagsToJson(header.unknownTags) };

@@ -1,6 +1,6 @@
 /**
- * A batch and a record as the runner reads them. Apart from `batch.ts`, because readers of old formats and
- * builders need the shape alone.
+ * The types of a parsed batch and its records. They are not in `batch.ts`, because the builders and the
+ * parser of old formats need only them.
  *
  * Units   timestamps are milliseconds since 1970; positions and lengths are bytes.
  */

@@ -1,5 +1,6 @@
 /**
- * One connection that speaks the runner's codec, for reading back what another client has stored.
+ * A minimal client on one socket, without a subject or a transcript. It reads back what another client has
+ * stored, and passes on the frames of a proxy.
  *
  * Shape   `call` sends a request and waits for its answer; one at a time. `fetchAll` gives every batch of a
  *         partition.
@@ -18,7 +19,7 @@ const answerTimeoutMs = 60_000;
 const leaderless = new Set([3, 5, 6]);
 const fetchBytes = 1024 * 1024;
 
-/** A client that shows what stands in the log, as it stands there. */
+/** A connection to one broker, which returns batches exactly as the log has them. */
 export class RawClient {
   readonly #socket: Socket;
   #received: Uint8Array = new Uint8Array(0);
@@ -38,7 +39,7 @@ export class RawClient {
     return new RawClient(socket);
   }
 
-  /** The body of the answer to one request. */
+  /** Sends a request, and returns the body of its response. */
   async call(api: string, version: number, body: Tree): Promise<Tree> {
     this.#correlationId += 1;
     const header = { correlationId: this.#correlationId, clientId: 'ktck-raw' };
@@ -68,7 +69,8 @@ export class RawClient {
   }
 
   /**
-   * The end offset of a partition. Right after a creation or a restart nobody leads it: that is waited for.
+   * Returns the end offset of a partition. It waits for a leader, which a new or restarted partition lacks at
+   * first.
    */
   async endOffset(topic: string, partition = 0): Promise<bigint> {
     const deadline = performance.now() + answerTimeoutMs;
@@ -77,7 +79,7 @@ export class RawClient {
       const passing = leaderless.has(answer.errorCode as number) && performance.now() < deadline;
       if (!passing) expectSuccess(`ListOffsets of ${topic}-${partition}`, answer);
       if (answer.errorCode === 0) return answer.offset as bigint;
-      await aMoment();
+      await pause();
     }
   }
 
@@ -89,11 +91,11 @@ export class RawClient {
       if (end >= offset) return;
       if (performance.now() > deadline)
         throw new Error(`${topic} ends at ${end} and does not reach ${offset}`);
-      await aMoment();
+      await pause();
     }
   }
 
-  /** Every batch of a partition, with its records. */
+  /** Fetches every batch of a partition, with its records. */
   async fetchAll(topic: string, partition = 0): Promise<ParsedBatch[]> {
     const end = await this.endOffset(topic, partition);
     const all: ParsedBatch[] = [];
@@ -168,5 +170,5 @@ function expectSuccess(what: string, answer: Tree): void {
   if (answer.errorCode !== 0) throw new Error(`${what} was answered with error ${answer.errorCode}`);
 }
 
-/** Between two looks at something that another process is about to change. */
-const aMoment = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 10));
+/** Pauses between two polls. */
+const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 10));

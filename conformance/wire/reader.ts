@@ -1,7 +1,7 @@
 /**
  * Reads the protocol's primitive types from bytes, front to back.
  *
- * Shape   a cursor that remembers the field path it is in, so that every complaint names its place.
+ * Shape   a cursor that remembers the field path it is in, so that every error names its field.
  * Errors  `WireError`; nothing is allocated for a length before the length was compared with what is left.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/protocol/ByteBufferAccessor.java;
  *         KIP-482.
@@ -60,8 +60,11 @@ export class Reader {
     return this.bytes.subarray(start, start + length);
   }
 
-  /** So many elements or unknown tags are about to be made: a few bytes can ask for an object each. */
-  makes(count: number): void {
+  /**
+   * Counts elements or unknown tags against the limit before they are allocated, because each few bytes can
+   * need an object.
+   */
+  countElements(count: number): void {
     this.#made += count;
     if (this.#made > this.mostElements)
       throw new TooManyElements(`more than ${this.mostElements} elements in one message`, this.path, this.at);
@@ -92,7 +95,7 @@ export class Reader {
     return utf8.decode(this.take(length));
   }
 
-  /** At most five bytes; the bits above 32 of the fifth are dropped, as Kafka drops them. */
+  /** Reads at most five bytes. The bits above 32 of the fifth are dropped, as Kafka drops them. */
   uvarint(): number {
     const start = this.at;
     let value = 0;

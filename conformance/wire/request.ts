@@ -1,5 +1,6 @@
 /**
- * Whole requests and responses, header and body, without the four bytes of length before them.
+ * Encodes and decodes whole requests and responses: header and body, without the four bytes of length before
+ * them.
  *
  * Shape   an API is named as in spec/protocol/api-keys: `Produce`. Decoding fills tagged fields that were not
  *         sent with their defaults.
@@ -18,7 +19,7 @@ export interface RequestHeader {
   readonly clientId: string | null;
   readonly unknownTags?: { readonly header?: readonly UnknownTag[]; readonly body?: readonly UnknownTag[] };
   /**
-   * Say another key, version or header version than the ones the bytes are written by: for requests that lie.
+   * These fields override the key, version or header version that the header states, for invalid requests.
    */
   readonly apiKey?: number;
   readonly apiVersion?: number;

@@ -1,9 +1,8 @@
 /**
- * A message schema as the runner parses it: ranges as predicates, field names in camelCase, defaults as
- * values.
+ * Parses the schema of a message for the codec: version ranges become predicates, field names camelCase, and
+ * defaults values.
  *
- * Shape   `messageOf(name)` is read from spec/protocol once and kept; `Field.has(version)` and friends answer
- *         everything the walker asks.
+ * Shape   `messageOf(name)` reads it from spec/protocol once, and keeps it.
  * Errors  an unknown message is a `WireError`.
  */
 import { type FieldSchema, messageSchema } from '../../spec/protocol/messages.ts';
@@ -41,7 +40,7 @@ export interface Message {
   headerVersion(version: number): number | undefined;
 }
 
-/** `0-2, 5` → a predicate; `none` and absence hold for no version. */
+/** Converts a range such as `0-2, 5` to a predicate. `none` and an absent range match no version. */
 export function range(text: string | undefined): In {
   if (text === undefined || text === 'none') return () => false;
   const spans = text.split(',').map((span) => {

@@ -1,5 +1,6 @@
 /**
- * Reads one raw snappy block. Own code, so that a length is believed only as far as the input can fill it.
+ * Reads one raw snappy block. This is not a library, so that a declared length is allocated only if the input
+ * can fill it.
  *
  * Errors  `CompressionError`: a length the input cannot reach, a copy from before the block, a block that
  *         ends early.

@@ -1,5 +1,5 @@
 /**
- * Records of internal topics: the type and version that lead their keys and values.
+ * Encodes and decodes the records of internal topics, whose keys and values begin with a type and a version.
  *
  * Shape   a family is a log: `metadata`, `remote-log` (value: frame version 1, type, version as unsigned
  *         varints), `group`, `transaction`, `share` (key: int16 type; value: int16 version, its type told by
@@ -31,7 +31,7 @@ const frameVersion = 1;
 const isFramed = (kind: string): kind is 'metadata' | 'remote-log' =>
   kind === 'metadata' || kind === 'remote-log';
 
-/** Whether the message is led by a type or version when it is stored. */
+/** Whether the message begins with a type or version when it is stored. */
 const isStoredKind = (kind: string): boolean =>
   /^(metadata|(group|transaction|share)-(key|value))$/.test(kind);
 
@@ -45,7 +45,7 @@ function messageOfType(family: StoredFamily, type: number): { name: string; vers
   return found;
 }
 
-/** Whether the key says what it is and is of no type that is known here: one of a later release. */
+/** Whether a key has a type that is not known here, such as one of a later release. */
 export function isOfUnknownType(family: KeyFamily, key: Uint8Array): boolean {
   if (key.length < 2) return false;
   return findMessage(family, new DataView(key.buffer, key.byteOffset).getInt16(0)) === undefined;
@@ -71,7 +71,7 @@ function findMessage(family: StoredFamily, type: number): { name: string; versio
   return byVersion && { name: byVersion.name, version: type };
 }
 
-/** Reads a stored metadata record or a stored key, which says itself what it is. */
+/** Reads a stored metadata record or a stored key, whose first bytes give its type. */
 export function decodeStored(family: StoredFamily, bytes: Uint8Array): DecodedStored {
   const reader = new Reader(bytes);
   if (!isFramed(family)) {
@@ -108,7 +108,7 @@ function keyVersion(name: string, lead: number): number {
   throw new WireError(`a ${name} cannot have the prefix ${lead}`, '', 0);
 }
 
-/** The bytes a record of that message and version is stored as. */
+/** Encodes a message as a stored record, with its prefix. */
 export function encodeStored(
   name: string,
   version: number,

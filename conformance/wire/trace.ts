@@ -1,8 +1,8 @@
 /**
- * Where each field of a message stands in its bytes: the frame tree behind a hexdump.
+ * Finds the byte range of each field of a message, so that a hexdump can mark the field of a failed check.
  *
  * Shape   a node for every field, element and unknown tag; a field's range holds its length and its children.
- *         What can be read before an error is there, and the error with it.
+ *         After an error the trace has the fields before it, and the error.
  * Units   `offset` and `length` count bytes of the payload that was given; a frame's four bytes of length are
  *         not part of it.
  * Errors  none: a message that cannot be read is a trace with an `error`.
@@ -15,11 +15,11 @@ import type { Value } from './tree.ts';
 import { WireError } from './wire-error.ts';
 
 export interface TraceNode {
-  /** As in expectations: `responses[0].topic`. Header fields are led by `header.`. */
+  /** As in expectations: `responses[0].topic`. Header fields begin with `header.`. */
   readonly path: string;
   readonly offset: number;
   readonly length: number;
-  /** Only of a leaf. */
+  /** The value, which only a leaf has. */
   readonly value?: Value;
   readonly children: readonly TraceNode[];
 }
@@ -31,7 +31,7 @@ export interface Trace {
   readonly end: number;
 }
 
-/** Events come children first; a parent takes the nodes that stand before it and below its path. */
+/** Builds the tree. Children are reported first, so a parent takes the earlier nodes below its path. */
 class Collector {
   readonly nodes: TraceNode[] = [];
   readonly #prefix: string;

@@ -32,7 +32,7 @@ export interface Fixture<Name extends MessageName = MessageName> {
   readonly json: Readonly<Record<string, unknown>>;
   /** The JSON Schema of `json` for this message and version. It refers to no other schema. */
   readonly schema: Readonly<Record<string, unknown>>;
-  /** Of a request or response: the header that precedes `bytes` in a frame. */
+  /** The header that precedes `bytes` in a frame. Only requests and responses have one. */
   readonly header?: Pick<
     Fixture<'RequestHeader' | 'ResponseHeader'>,
     'message' | 'version' | 'bytes' | 'value'

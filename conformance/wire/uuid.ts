@@ -6,9 +6,9 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** 16 bytes → 22 characters. */
+/** Converts 16 bytes to 22 characters. */
 export const uuidText = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64url');
 
-/** 22 characters → 16 bytes. */
+/** Converts 22 characters to 16 bytes. */
 export const uuidBytes = (text: string): Uint8Array | undefined =>
   /^[\w-]{22}$/.test(text) ? new Uint8Array(Buffer.from(text, 'base64url')) : undefined;

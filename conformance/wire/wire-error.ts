@@ -23,3 +23,8 @@ export class WireError extends Error {
 
 /** A message has more elements than its reader takes. It may be valid. */
 export class TooManyElements extends WireError {}
+
+/** Throws for a value that does not fit the field at this path. */
+export function refuse(reason: string, path: string): never {
+  throw new WireError(reason, path, -1);
+}

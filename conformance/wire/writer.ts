@@ -2,8 +2,7 @@
  * Writes the protocol's primitive types into a growing buffer.
  *
  * Shape   `new Writer()`, any number of writes, `finish()` gives the bytes.
- * Errors  none here: ranges are checked by who knows the field (encode.ts), so that a batch can be forged
- *         with any value.
+ * Errors  none. `encode.ts` checks the ranges of fields, so that a batch can be built with any value.
  */
 import { Buffer } from 'node:buffer';
 

@@ -1,6 +1,6 @@
 /**
- * ZooKeeper's protocol, as far as Kafka's brokers speak it: requests, replies and events, without the four
- * bytes of length before them.
+ * Encodes and decodes the part of ZooKeeper's protocol that Kafka's brokers use: requests, replies and
+ * events, without the four bytes of length before them.
  *
  * Shape   `encodeZkRequest(xid, request)`, `decodeZkRequest(payload)`, `decodeZkReply(op, payload)`. Fields
  *         have the names of zookeeper.jute; data is a Uint8Array, or null.

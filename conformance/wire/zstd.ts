@@ -1,5 +1,5 @@
 /**
- * zstd both ways.
+ * Compresses and decompresses zstd, as Kafka reads it.
  *
  * Errors  whatever `node:zlib` throws.
  * Source  RFC 8878: frames one after another are one stream, and skippable frames have no content.
@@ -7,7 +7,7 @@
 import * as zlib from 'node:zlib';
 import { joinBytes } from './bytes.ts';
 
-/** One frame. */
+/** Compresses the bytes into one frame. */
 export const packZstd = (bytes: Uint8Array): Uint8Array => new Uint8Array(zlib.zstdCompressSync(bytes));
 
 /** The content of all frames, at most `limitBytes`. */

@@ -176,7 +176,7 @@ export class BrokerScenario implements Scenario {
     this.#replicas.checkElectable(this.image, new Map(electable));
   }
 
-  /** Of the topics that the controller or any broker knows. */
+  /** Returns the ids of the topics that the controller or any broker knows. */
   #topicIds(): ReadonlySet<string> {
     const ids = new Set(this.image.topicsById.keys());
     for (const replicas of this.#members.replicas.values())

@@ -68,7 +68,7 @@ export class Faults {
   readonly #cluster: SimCluster;
   readonly #plan: RunPlan;
   readonly #context: FaultContext;
-  /** Of each node that has been started: the settings of its next process. */
+  /** The settings for the next process of each node that has been started. */
   readonly #settings = new Map<number, Settings>();
   #waiting: readonly PlannedFault[];
   #active: Active[] = [];

@@ -32,7 +32,7 @@ export class Members {
   readonly make: AnyNodeMaker;
   readonly #options: MembersOptions;
   readonly #brokers = new Map<number, KRaftBroker | ZkBroker>();
-  /** Those of the latest process of each broker that has opened its logs. */
+  /** The replicas of the latest process of each broker that has opened its logs. */
   readonly #replicas = new Map<number, ReplicaManager>();
   readonly #controllers = new Map<number, ControllerServer>();
   readonly #znodeImage = new ZnodeImage();
@@ -70,7 +70,7 @@ export class Members {
     return undefined;
   }
 
-  /** Of the brokers that run and have opened their logs. */
+  /** The replicas of the brokers that run and have opened their logs. */
   get replicas(): ReadonlyMap<number, ReplicaManager> {
     const running = new Map<number, ReplicaManager>();
     for (const [node, replicas] of this.#replicas)
@@ -78,7 +78,7 @@ export class Members {
     return running;
   }
 
-  /** Those of them that have a remote tier. */
+  /** The running brokers that have a remote tier. */
   get tieredBrokers(): readonly TieredBroker[] {
     return [...this.replicas].flatMap(([node, replicas]) => {
       const metadata = this.#brokers.get(node)?.remoteMetadata;

@@ -13,7 +13,7 @@ import { type DerivedFiles, derivedFiles, type Harm } from './derived-files.ts';
 import { type Layout, layoutOf, type Mode, type Size } from './layout.ts';
 
 export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'hold', 'disk', 'directory'] as const;
-/** Of a simulation with tiered storage. */
+/** The kinds of faults in a simulation with tiered storage. */
 export const tieredFaultKinds = [...faultKinds, 'remote', 'files', 'start'] as const;
 export type FaultKind = (typeof tieredFaultKinds)[number];
 
@@ -116,10 +116,10 @@ const REMOTE_OPERATIONS = [['put', 'get', 'remove'], ['put', 'remove'], ['put'],
 const MOST_REMOTE_DELAY_MS = 1_500;
 const REMOTE_FAIL_PERCENTS = [0, 10, 40, 100];
 /**
- * Some runs begin no fault in the first part of each cycle: clients need a cluster that works to get into new
- * states.
+ * Some runs begin no fault in the first part of each period: clients need a cluster that works to get into
+ * new states.
  */
-const CYCLE_MS = 20_000;
+const PERIOD_MS = 20_000;
 const CALM_MS = [0, 5_000, 10_000];
 
 export interface FaultOptions extends Size {
@@ -148,7 +148,7 @@ export function planFaults(options: FaultOptions, random: Random): PlannedFault[
     return found;
   });
   return faults
-    .filter(({ kind, fromMs }) => kind === 'start' || fromMs % CYCLE_MS >= calmMs)
+    .filter(({ kind, fromMs }) => kind === 'start' || fromMs % PERIOD_MS >= calmMs)
     .sort((one, other) => one.fromMs - other.fromMs);
 }
 
@@ -247,7 +247,10 @@ function planStart({ brokers }: FaultOptions, draw: Draw): PlannedFault[] {
   return [{ ...span, kind: 'start', node: 1 + draw('node', brokers), config }];
 }
 
-/** Of one broker, or of all: only then a leader cannot learn from another replica what it has lost. */
+/**
+ * Plans the loss of derived files on one broker, or on all, so that no replica can give a leader what it has
+ * lost.
+ */
 function planFiles(size: Size, draw: Draw): object[] {
   const { brokers } = layoutOf(size);
   const nodes = draw('all', 4) === 0 ? brokers : [1 + draw('node', brokers.length)];

@@ -37,7 +37,7 @@ export interface SimulationOptions {
 
 export interface SimulationResult {
   readonly counts: Counts;
-  /** Of everything that happened; the same seed always gives the same one. */
+  /** The hash of everything that happened; the same seed always gives the same one. */
   readonly hash: string;
   /** Turns of actors, and news of connections. */
   readonly events: number;

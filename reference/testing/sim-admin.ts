@@ -59,7 +59,7 @@ export function createTopicWith(
 export const deleteTopic = (cluster: SimCluster, node: number, name: string): number | undefined =>
   ask(cluster, node, 'DeleteTopics', 5, { topicNames: [name], timeoutMs: 10_000 })?.responses[0]?.errorCode;
 
-/** Of partition 0; `null` cancels. */
+/** Reassigns partition 0. `null` cancels its reassignment. */
 export function reassign(
   cluster: SimCluster,
   node: number,
@@ -71,7 +71,7 @@ export function reassign(
   return answer?.responses[0]?.partitions[0]?.errorCode;
 }
 
-/** Those of partition 0, as the node shows them. */
+/** Returns the replicas of partition 0, as the node shows them. */
 export function replicasOf(cluster: SimCluster, node: number, name: string): readonly number[] | undefined {
   const answer = ask(cluster, node, 'Metadata', 12, { topics: [{ name }], allowAutoTopicCreation: false });
   return answer?.topics[0]?.partitions[0]?.replicaNodes;

@@ -1,6 +1,6 @@
 /**
- * A transaction coordinator over the replicas of a `ReplicaRig`, called without a network. The test plays the
- * brokers that get its markers.
+ * A transaction coordinator over the replicas of a `ReplicaRig`, called without a network. The test acts as
+ * the brokers that get its markers.
  *
  *     const rig = new TransactionRig();
  *     const [first] = rig.init('t');               // the answers so far

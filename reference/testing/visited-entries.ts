@@ -1,6 +1,6 @@
 /**
- * Counts the entries of maps and sets that some work walks over, to show that its cost does not grow with the
- * cluster.
+ * Counts the entries of maps and sets that some work iterates over, to show that its cost does not grow with
+ * the cluster.
  *
  *     expect(visitedEntries(() => controller.elected(epoch, now))).toBe(0);
  *

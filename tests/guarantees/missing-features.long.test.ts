@@ -10,8 +10,8 @@ import { leftOutOf } from '../../conformance/judging/attempts.ts';
 import { isEnforced } from '../../conformance/judging/claims.ts';
 import { assess } from '../../conformance/judging/verdict/assessment.ts';
 import { decidingCases } from '../../conformance/judging/verdict/deciding-cases.ts';
+import { smallBugs } from '../../conformance/mutants/messages/bugs.ts';
 import { drawableLimitations, limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
-import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
 import { withNumbers } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -178,7 +178,7 @@ test('a leader epoch that is always wrong for a missing offset violates only its
 
 const isAboutCrash = (id) =>
   requirements[id]?.trigger === 'node-loss' && isEnforced(requirements[id], isrClaims);
-const wrongValues = Object.entries(smallFaults).filter(
+const wrongValues = Object.entries(smallBugs).filter(
   ([, { response, violates }]) => response && !isAboutCrash(violates),
 );
 

@@ -3,9 +3,9 @@
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
+import { smallBugs } from '../../conformance/mutants/messages/bugs.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { nameOfCall, withLatency, withStall } from '../../conformance/mutants/messages/disturbed-subject.ts';
-import { smallFaults } from '../../conformance/mutants/messages/faults.ts';
 import type { Limitation } from '../../conformance/mutants/messages/limitation.ts';
 import { withLimitations } from '../../conformance/mutants/messages/limited-subject.ts';
 import { type Bug, lostCommit, skippedFirstBatch } from '../../conformance/mutants/messages/wrong-data.ts';
@@ -44,7 +44,7 @@ const sending = (api: string): string[] => idsOf(quick.filter(({ apis = {} }) =>
 const apis = ['DeleteRecords', 'DescribeGroups', 'EndTxn', 'OffsetCommit', 'InitProducerId', 'SyncGroup'];
 const always = (): boolean => true;
 
-const wrongAnswers = Object.entries(smallFaults)
+const wrongAnswers = Object.entries(smallBugs)
   .filter(([, { unserved }]) => unserved === undefined)
   .map(([name, fault]) => ({ name, limitations: [fault], cases: checking(fault.violates) }));
 

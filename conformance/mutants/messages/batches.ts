@@ -1,5 +1,6 @@
 /**
  * Correct brokers that store records in a format of their own, and build the batches of each Fetch response.
+ * They show that no case relies on the batches that Apache Kafka would return.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
@@ -24,7 +25,7 @@ const codecBits = 0x07;
 const sequences = 2 ** 31;
 const unlimited = Number.POSITIVE_INFINITY;
 
-/** Markers, emptied batches and old formats are served as they are. */
+/** Whether a batch may be rebuilt. Markers, emptied batches and old formats are served as they are. */
 const hasData = ({ magic, control, crcValid, error, records }: ParsedBatch): boolean =>
   magic === 2 && !control && crcValid && error === undefined && records.length > 0;
 
@@ -49,14 +50,17 @@ function batchLike(stored: ParsedBatch, records: readonly ParsedRecord[], last: 
   });
 }
 
-/** An incremental Fetch lists only the partitions that have changed. */
+/** Finds a partition in the request. An incremental Fetch lists only the partitions that have changed. */
 const askedFor = ({ body }: Sent, topic: Tree, { partitionIndex }: Tree): Tree | undefined =>
   asList(body.topics)
     .filter((asked) => asked.topic === topic.topic && asked.topicId === topic.topicId)
     .flatMap(({ partitions }) => asList(partitions))
     .findLast(({ partition }) => partition === partitionIndex);
 
-/** Only the first batch of a response may exceed the limits of the request. */
+/**
+ * Defines a broker that rebuilds the batches of each Fetch response. Only the first batch may exceed the
+ * limits of the request.
+ */
 const rebuilding = (rebuild: Rebuild): Limitation => ({
   apis: ['Fetch'],
   response(body, sent) {

@@ -1,6 +1,7 @@
 /**
- * The names of limitations, and seeded combinations of them. A limitation that has a state, or that only one
- * test needs, has no name: the test builds it, often with struct-changes.ts or wrong-data.ts.
+ * Finds a limitation by the name that `builtin:limited/NAME` gives it, and draws combinations of names from a
+ * seed. A limitation that has a state, or that only one test needs, has no name: the test builds it, often
+ * with struct-changes.ts or wrong-data.ts.
  *
  * Shape   a name is `kind` or `kind:what`, or `kind:what:number`; see `limitationForms`. Where requests are
  *         not served, the API `others` stands for all except ApiVersions.
@@ -11,9 +12,9 @@ import { configDefinition } from '../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import { specifiedRange } from '../../driver/subject/ranges.ts';
+import { seriousBugs, smallBugs } from './bugs.ts';
 import { namedDefects } from './defects.ts';
 import { designs } from './designs.ts';
-import { seriousFaults, smallFaults } from './faults.ts';
 import { brokerOfStage, ignoredFeatures } from './features.ts';
 import type { Limitation } from './limitation.ts';
 import {
@@ -35,8 +36,8 @@ const placements: Readonly<Record<string, Limitation>> = {
   'forces-factor': forcedFactor,
   'hides-replicas': hiddenReplicas,
 };
-const faults = Object.entries({ ...smallFaults, ...seriousFaults, ...namedDefects }).map(
-  ([name, fault]) => [`fault:${name}`, fault] as const,
+const bugs = Object.entries({ ...smallBugs, ...seriousBugs, ...namedDefects }).map(
+  ([name, bug]) => [`fault:${name}`, bug] as const,
 );
 const ids: Readonly<Record<string, Limitation>> = {
   'other-ids': otherNodeIds,
@@ -55,7 +56,7 @@ const fixed = new Map<string, Limitation>([
   ...Object.entries(placements),
   ...Object.entries(ids),
   ...Object.entries(designs),
-  ...faults,
+  ...bugs,
   ...Object.entries(ignoredFeatures).map(([id, ignored]) => [`ignores-feature:${id}`, ignored] as const),
 ]);
 
@@ -68,7 +69,7 @@ export const limitationForms: readonly string[] = [
   ...fixed.keys(),
 ];
 
-/** `undefined` if there is none with this name. */
+/** Returns the limitation with this name, or `undefined`. */
 export function limitationNamed(name: string): Limitation | undefined {
   const [, kind, what = '', number] = /^(\w+):([\w.]+)(?::(\d+))?$/.exec(name) ?? [];
   const form = number === undefined ? kind : `${kind} number`;
@@ -105,7 +106,7 @@ export const selfTests: ReadonlyMap<string, readonly string[]> = new Map([
   ['out-of-order', ['fault:reversed-responses']],
 ]);
 
-/** No client works without these, so they are only narrowed. */
+/** No client works without these APIs, so a limitation removes only some of their versions. */
 const basicApis = ['Metadata', 'Produce', 'Fetch', 'ListOffsets'];
 const otherApis = [
   ...['CreateTopics', 'DeleteTopics', 'CreatePartitions', 'DeleteRecords', 'OffsetForLeaderEpoch'],
@@ -147,7 +148,7 @@ const families: readonly (readonly string[])[] = [
 
 export const drawableLimitations: readonly string[] = families.flat();
 
-/** Two to four names. */
+/** Draws the names of two to four limitations. */
 export function drawLimitations(seed: number): string[] {
   const random = chanceOf(seed, 'limitations');
   const chosen = [...families];

@@ -1,6 +1,6 @@
 /**
- * The wrapper that changes the messages between the runner and a subject. All other operations pass
- * unchanged.
+ * Wraps a subject, so that a function can change the messages between the runner and its brokers. All other
+ * operations pass unchanged.
  */
 import type { Subject } from '../../driver/subject/subject.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -17,7 +17,7 @@ interface OpenConnection {
   readonly overtaken?: Result[];
 }
 
-/** `initialBrokers` is the size of the cluster until another one is started. */
+/** Returns the wrapped subject. `initialBrokers` is the size of the cluster until another one is started. */
 export function withChangedMessages(
   inner: Subject,
   limitations: readonly Limitation[],

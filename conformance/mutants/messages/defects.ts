@@ -1,4 +1,6 @@
-/** Defects that were seen in products, as layers before a correct broker. */
+/**
+ * Defects that were seen in products. Each is imitated by changing the messages of a correct broker.
+ */
 
 import { asList } from '../../driver/client/destinations.ts';
 import {
@@ -17,7 +19,7 @@ import { type Limitation, withRows } from './limitation.ts';
 
 type BatchChange = (batch: ParsedBatch) => BatchSpec;
 
-/** Markers, old formats and damaged bytes stay as they are. */
+/** Changes the batches at a path of a message. Markers, old formats and damaged bytes stay as they are. */
 const withBatches = (body: Tree, path: string, change: BatchChange): Tree =>
   withRows(body, path, (row) => {
     const { batches } = readBatches((row.records ?? new Uint8Array(0)) as Uint8Array);
@@ -138,7 +140,7 @@ export function ownAssignment(moment: 'before' | 'after'): Limitation {
   };
 }
 
-/** Those without a parameter or a state, by their names in the catalogue. */
+/** The defects that have no parameter and no state, by their names in the catalogue. */
 export const namedDefects: Readonly<Record<string, Limitation>> = {
   'drops-tombstones': dropsTombstones,
   'base-offset-zero': baseOffsetZero,

@@ -8,14 +8,16 @@ import { filteredAborts, mergedBatches, recompressedBatches, splitBatches } from
 import { type Limitation, withRows } from './limitation.ts';
 
 /**
- * The first replica is the preferred leader, synonyms are listed by precedence, and offsets from the newest.
- * MARK-033 orders the aborted transactions.
+ * The lists whose order has a meaning. The first replica is the preferred leader, synonyms are listed by
+ * precedence, and offsets from the newest. MARK-033 orders the aborted transactions.
  */
 const orderedLists = ['replicaNodes', 'replicas', 'synonyms', 'oldStyleOffsets', 'abortedTransactions'];
-/** Their results have no names, or are pages of a sorted list. */
+/** The APIs whose results must keep their order, because they have no names or are pages of a sorted list. */
 const orderedApis = ['CreateAcls', 'DeleteAcls', 'DescribeTopicPartitions'];
 
-/** Reversed, and rotated so that consecutive responses differ. The first element never stays first. */
+/**
+ * Reverses a list, and rotates it so that consecutive responses differ. The first element never stays first.
+ */
 function reordered(list: readonly Value[], turn: number): Value[] {
   const reversed = list.toReversed();
   const at = turn % Math.max(1, list.length - 1);

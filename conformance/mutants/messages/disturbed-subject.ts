@@ -1,4 +1,7 @@
-/** Simulated subjects on which something happens that the runner has not asked for. */
+/**
+ * Wraps a simulated subject so that something happens that the runner has not asked for, such as a retriable
+ * error or a pause. The tests of the runner use it to show that a correct broker still passes.
+ */
 
 import { apiName } from '../../../spec/protocol/api-keys.ts';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
@@ -8,7 +11,9 @@ import type { Tree } from '../../wire/tree.ts';
 import { withRows } from './limitation.ts';
 import { withLimitations } from './limited-subject.ts';
 
-/** The runner then treats it like processes: it repeats cases, and looks for stalls. */
+/**
+ * Makes a simulated subject appear as real processes, so that the runner repeats cases and looks for stalls.
+ */
 export const asReal = (subject: Subject): Subject => ({
   ...subject,
   clock: 'real',

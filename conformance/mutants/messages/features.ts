@@ -9,7 +9,7 @@ import { asList } from '../../driver/client/destinations.ts';
 import type { Capability } from '../../driver/subject/capabilities.ts';
 import { buildBatch, type ParsedBatch, parseBatches, specOf } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { smallFaults } from './faults.ts';
+import { smallBugs } from './bugs.ts';
 import { type Limitation, unlessInvalid, withNumbers, withRows } from './limitation.ts';
 
 const changing = (names: readonly string[], change: (body: Tree) => Tree): Limitation => ({
@@ -17,7 +17,7 @@ const changing = (names: readonly string[], change: (body: Tree) => Tree): Limit
   request: (sent) => ({ ...sent, body: change(sent.body) }),
 });
 
-/** By API, the response that the client gets in place of any effect. */
+/** Defines a broker that gives these responses to these APIs, and does nothing else for them. */
 const answering = (answers: Readonly<Record<string, (body: Tree) => Tree>>): Limitation => ({
   apis: Object.keys(answers),
   answer: ({ api, body }) => answers[api]!(body),
@@ -62,7 +62,7 @@ const lonelyMembers = answering({
 });
 
 export const ignoredFeatures: Partial<Record<FeatureId, Limitation>> = {
-  requests: smallFaults['ignores-max-wait']!,
+  requests: smallBugs['ignores-max-wait']!,
   indexing: changing(['ListOffsets'], (body) =>
     withRows(body, 'topics.partitions', (row) =>
       Number(row.timestamp) >= 0 ? { ...row, timestamp: -2n } : row,
@@ -84,8 +84,8 @@ export const ignoredFeatures: Partial<Record<FeatureId, Limitation>> = {
     ({ producerId, transactional }) =>
       producerId >= 0n && !transactional && { producerId: -1n, producerEpoch: -1, baseSequence: -1 },
   ),
-  retention: smallFaults['no-retention']!,
-  compaction: smallFaults['no-cleaner']!,
+  retention: smallBugs['no-retention']!,
+  compaction: smallBugs['no-cleaner']!,
   transactions: withBatches(
     ({ transactional, attributes }) =>
       transactional && {
@@ -123,7 +123,7 @@ export const ignoredFeatures: Partial<Record<FeatureId, Limitation>> = {
   },
 };
 
-/** What the subject file of a broker offers only from this feature on. */
+/** The capabilities that the subject file of a broker offers only from each feature on. */
 const capabilitiesOf: Partial<Record<FeatureId, readonly Capability[]>> = {
   durability: ['restart', 'kill', 'pause'],
   retention: ['config'],

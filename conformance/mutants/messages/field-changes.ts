@@ -16,7 +16,7 @@ import { withBody } from './limitation.ts';
 const dayMs = 86_400_000;
 const isTime = /(Ms|[tT]ime|[tT]imestamp)$/;
 
-/** `isChanged` is asked about each field that the response has. */
+/** Returns the response with other values in the fields for which `isChanged` holds. */
 export function withOtherValues(
   payload: Uint8Array,
   sent: Sent,

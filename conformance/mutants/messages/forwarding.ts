@@ -1,5 +1,6 @@
 /**
- * Forwards a request to the leader or coordinator, where the node would redirect the client.
+ * Imitates a broker that forwards a request to the leader or coordinator, where Apache Kafka would redirect
+ * the client.
  *
  * Shape   a request is forwarded once, and only if the node has refused all of its entries. If that fails,
  *         the client gets the refusal.

@@ -1,6 +1,6 @@
 /**
- * The format of a faulty broker with changed messages: one way in which it is wrong, unfinished or different
- * on purpose.
+ * A *limitation* is one way in which a broker is wrong, unfinished or different on purpose. It changes the
+ * messages of a correct broker, so that the tests can see how the runner judges other people's brokers.
  */
 
 import { asList } from '../../driver/client/destinations.ts';

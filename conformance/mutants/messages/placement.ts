@@ -1,4 +1,6 @@
-/** Brokers that place replicas, or number their nodes, in their own way. */
+/**
+ * Limitations that imitate brokers which place replicas, or number their nodes, in their own way.
+ */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Limitation, withNumbers, withRows } from './limitation.ts';

@@ -1,4 +1,6 @@
-/** Brokers that refuse, ignore or raise a setting. */
+/**
+ * Limitations that imitate brokers which refuse a setting, ignore it, or raise it to a minimum.
+ */
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';

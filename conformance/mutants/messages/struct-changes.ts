@@ -23,12 +23,12 @@ function changed(value: Value, change: Change, request: Tree): Value {
   return { ...inner, ...change(inner, request) };
 }
 
-export function inStructs(faults: readonly StructChange[]): Limitation {
+export function inStructs(changes: readonly StructChange[]): Limitation {
   const applied = (side: 'request' | 'response', body: Tree, request: DecodedRequest): Tree =>
-    faults.reduce(
-      (tree, fault) =>
-        fault.api === request.api && fault[side] && fault.when?.(request) !== false
-          ? (changed(tree, fault[side], request.body) as Tree)
+    changes.reduce(
+      (tree, each) =>
+        each.api === request.api && each[side] && each.when?.(request) !== false
+          ? (changed(tree, each[side], request.body) as Tree)
           : tree,
       body,
     );

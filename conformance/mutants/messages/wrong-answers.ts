@@ -21,7 +21,7 @@ import { withBody } from './limitation.ts';
 type Random = (bound: number) => number;
 type Path = readonly (string | number)[];
 
-interface Fault {
+interface Damage {
   readonly api: string;
   readonly path: Path;
   readonly change: (value: Value) => Value;
@@ -38,7 +38,7 @@ export class WrongAnswers {
   changed = 'nothing';
   #random: Random = () => 0;
   #responsesToSpare = Number.POSITIVE_INFINITY;
-  #fault: Fault | undefined;
+  #damage: Damage | undefined;
   #operations = 0;
 
   constructor(inner: Subject) {
@@ -66,7 +66,7 @@ export class WrongAnswers {
   /** Responses are right again. */
   end(): void {
     this.changed = 'nothing';
-    this.#fault = undefined;
+    this.#damage = undefined;
     this.#responsesToSpare = Number.POSITIVE_INFINITY;
     this.#operations = 0;
   }
@@ -74,17 +74,17 @@ export class WrongAnswers {
   #spoiled(frame: Uint8Array, sent: Sent): Uint8Array {
     const { api } = sent;
     const isFirst = this.#responsesToSpare-- === 0;
-    if (!isFirst && !(this.#fault?.isLasting && this.#fault.api === api)) return frame;
+    if (!isFirst && !(this.#damage?.isLasting && this.#damage.api === api)) return frame;
     const spoiled = withBody(frame, sent, (body) => {
-      const { path, change } = isFirst ? this.#choose(api, body) : this.#fault!;
+      const { path, change } = isFirst ? this.#choose(api, body) : this.#damage!;
       return changedAt(body, path, change) as Tree;
     });
-    // The field cannot hold that value, so the next response gets a fault.
+    // The field cannot hold that value, so the next response is changed.
     if (isFirst && !spoiled) this.#responsesToSpare = 0;
     return spoiled ?? frame;
   }
 
-  #choose(api: string, body: Tree): Fault {
+  #choose(api: string, body: Tree): Damage {
     const places = placesIn(body, []);
     const lists = places.filter(({ value }) => Array.isArray(value));
     const among = lists.length > 0 && this.#random(2) === 0 ? lists : places;
@@ -93,8 +93,8 @@ export class WrongAnswers {
     const [how, change] = changes[this.#random(changes.length)]!;
     const isLasting = this.#random(2) === 0;
     this.changed = `${api} ${path.join('.')}: ${how}${isLasting ? ', from then on' : ''}`;
-    this.#fault = { api, path, change, isLasting };
-    return this.#fault;
+    this.#damage = { api, path, change, isLasting };
+    return this.#damage;
   }
 }
 
@@ -109,7 +109,7 @@ function placesIn(value: Value, path: Path): { readonly path: Path; readonly val
   return [{ path, value }, ...value.slice(0, 3).flatMap((inner, at) => placesIn(inner, [...path, at]))];
 }
 
-function changedAt(value: Value, [step, ...rest]: Path, change: Fault['change']): Value {
+function changedAt(value: Value, [step, ...rest]: Path, change: Damage['change']): Value {
   if (step === undefined) return change(value);
   if (!isNested(value) || !(step in value)) return value;
   const inner = changedAt((value as Tree)[step]!, rest, change);
@@ -117,7 +117,7 @@ function changedAt(value: Value, [step, ...rest]: Path, change: Fault['change'])
 }
 
 /** The ways in which a value of this type can be wrong, by name. */
-function changesOf(sample: Value, random: Random): Record<string, Fault['change']> {
+function changesOf(sample: Value, random: Random): Record<string, Damage['change']> {
   const list = (value: Value): readonly Value[] => (Array.isArray(value) ? value : []);
   if (Array.isArray(sample)) {
     return {

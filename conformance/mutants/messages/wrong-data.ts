@@ -1,4 +1,7 @@
-/** Bugs that give wrong data while `isOn` says so, as changes to the messages of a correct broker. */
+/**
+ * Bugs that lose or repeat data, for the tests of the runner. Each changes the messages of a correct broker,
+ * and only while `isOn` holds, so that a test can choose the moment.
+ */
 
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -24,7 +27,7 @@ const withFirstPartition = (topic: Tree): Tree => ({
   partitions: asList(topic.partitions).filter(({ partitionIndex }) => partitionIndex === 0),
 });
 
-/** For topics with one partition. Each has a hidden, empty one that takes its place. */
+/** Makes the log of a topic with one partition appear empty: a hidden second partition takes its place. */
 export const emptiedLog: Bug = (isOn) => [
   {
     apis: ['CreateTopics'],
@@ -73,7 +76,7 @@ export const unreadableFetch: Bug = (isOn) => [
   { apis: ['Fetch'], frame: (payload, sent) => (isOn(sent) ? payload.subarray(0, 20) : payload) },
 ];
 
-/** The broker gets a retry without its producer id. */
+/** Stores a retry again, because the broker gets it without its producer id. */
 export const storedRetry: Bug = (isOn) => {
   const seen = new Set<string>();
   const plainIfRepeated = (row: Tree): Tree => {

@@ -1,5 +1,5 @@
 /**
- * Faults in the responses of one API, made from their names.
+ * Builds a limitation with wrong responses to one API from its name in the catalogue.
  *
  * Shape   `wrong:FIELD:VALUE` changes a field such as `Fetch.responses.partitions.highWatermark`, with
  *         `:empty` or `:failed` only in such responses. `rejects:API:ERROR` does nothing and returns the
@@ -29,7 +29,7 @@ export const wrongResponseForms: readonly string[] = [
   'header:API',
 ];
 
-/** `undefined` if there is none with this name. */
+/** Returns the limitation with this name, or `undefined`. */
 export function wrongResponseNamed(name: string, release: string): Limitation | undefined {
   const [kind, what = '', value = '', condition = 'always'] = name.split(':');
   const [api = '', ...path] = what.split('.');
@@ -83,7 +83,7 @@ function withField(
   return { ...row, [field!.key]: field!.isArray ? asList(value).map(inner) : inner(value as Tree) };
 }
 
-/** The value itself if the field cannot have the wrong one. */
+/** Returns the wrong value, or the original one if the field cannot hold it. */
 function wrongValue(field: Field, value: Value, wrong: (typeof wrongValues)[number], version: number): Value {
   const { type, isArray, isNullable } = field;
   if (wrong === 'null') return isNullable(version) ? null : value;
@@ -102,7 +102,10 @@ const emptyValues: Readonly<Record<string, Value>> = {
   records: new Uint8Array(0),
 };
 
-/** Header v1 has a count of tagged fields after the correlation id. */
+/**
+ * Gives a response the other version of its header. Header v1 has a count of tagged fields after the
+ * correlation id.
+ */
 function withOtherHeader(payload: Uint8Array, { api, version }: Sent): Uint8Array {
   const hasTags = headerVersion(api, 'Response', version) === 1;
   const rest = hasTags ? [payload.subarray(5)] : [Uint8Array.of(0), payload.subarray(4)];

@@ -22,15 +22,15 @@ export const origins = ['requirement', 'safety', 'public-fix', 'known', 'held-ou
 export type Origin = (typeof origins)[number];
 
 /**
- * In the order in which they are tried. The last is the cluster of the example, if it also claims the profile
- * `apache`.
+ * The clusters on which a bug is searched, in the order in which they are tried. The last is the cluster of
+ * the example, if it also claims the profile `apache`.
  */
 export const clusters = ['equalNodes', 'exampleCluster', 'apacheProfile'] as const;
 export type Cluster = (typeof clusters)[number];
 
 /** An entry of any origin. */
 export interface Bug extends SourceChange {
-  /** It is never reused. */
+  /** The id, which is never reused. */
   readonly id: string;
   readonly symptom?: string;
   /** Why the entry is written in this way. */

@@ -1,4 +1,7 @@
-/** The cases that can meet a requirement that has no mutant. */
+/**
+ * Names the cases that must pass for a requirement that has no mutant. For other requirements these are the
+ * cases that fail on their mutants.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 
 /** All of these must pass. A requirement that only one case checks needs no entry. */

@@ -30,7 +30,7 @@ export interface ClientCase extends CaseFacts {
   run(context: ClientContext): Promise<void>;
 }
 
-/** What a sweep has drawn for its clients. */
+/** The settings and the workload that were drawn for the clients of a case. */
 export interface Variation {
   readonly consumer: LibrarySettings;
   readonly producer: LibrarySettings;

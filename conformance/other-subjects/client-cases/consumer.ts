@@ -178,9 +178,9 @@ export class Consumer {
   ): Promise<boolean> {
     const { expect, subject } = this.#context;
     const instead = await subject.until(isDone);
-    const fault = instead && `it had to ${what}, but ${instead}`;
-    expectNone(expect, requirement, [violation('stall', subject.errors.length === 0 && fault)]);
-    expectNone(expect, 'CLT-001', [violation('error', subject.errors.length > 0 && fault)]);
+    const failure = instead && `it had to ${what}, but ${instead}`;
+    expectNone(expect, requirement, [violation('stall', subject.errors.length === 0 && failure)]);
+    expectNone(expect, 'CLT-001', [violation('error', subject.errors.length > 0 && failure)]);
     return instead === undefined;
   }
 

@@ -1,3 +1,7 @@
+/**
+ * Reports what a client has done wrong as a failed check. The message is a whole sentence, because a wrong
+ * order or a stall has no single expected value.
+ */
 import type { Expect } from '../../driver/checks/expect.ts';
 import { type Consequence, consequences, type Meaning } from '../../driver/checks/meaning.ts';
 import type { CheckedId } from './client-case.ts';
@@ -25,22 +29,22 @@ export const worstFirst = (one: Violation, other: Violation): number =>
   consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence);
 
 /**
- * Checks that `faults` has no violation and no sentence. Otherwise the requirement fails with the first
+ * Checks that `found` has no violation and no sentence. Otherwise the requirement fails with the first
  * violation of each consequence, and with the first sentence.
  */
 export function expectNone(
   expect: Expect<CheckedId>,
   requirement: CheckedId,
-  faults: readonly (Violation | Sentence)[],
+  found: readonly (Violation | Sentence)[],
   meaning: Meaning = {},
 ): void {
-  const violations = faults.filter((fault) => typeof fault === 'object' && fault !== null).sort(worstFirst);
+  const violations = found.filter((each) => typeof each === 'object' && each !== null).sort(worstFirst);
   const firsts = violations.filter((each, at) => each.consequence !== violations[at - 1]?.consequence);
   for (const { message, consequence, focus } of firsts) {
     focus?.client.foci.push({ requirement, consequence, focus });
     expect(requirement, message, bugOfTheClient, { ...meaning, consequence }).equals('none');
   }
-  const sentence = faults.find((fault) => typeof fault === 'string');
+  const sentence = found.find((each) => typeof each === 'string');
   if (sentence !== undefined || violations.length === 0)
     expect(requirement, sentence ?? 'none', bugOfTheClient, meaning).equals('none');
 }

@@ -37,16 +37,16 @@ export function misplacedRecords(client: RunningClient, stored: readonly TopicRe
  * producer's writes. A record whose send failed may be in the log: its answer may have been lost. Order and
  * single copies hold for an idempotent producer.
  */
-export function faultsOfWrites(
+export function checkWrites(
   client: RunningClient,
   sent: readonly NewRecord[],
   stored: readonly TopicRecord[],
   idempotent: boolean,
 ): Violation[] {
-  const faults = new Map<Violation['consequence'], Violation>();
+  const found = new Map<Violation['consequence'], Violation>();
   const add = (consequence: Violation['consequence'], message: string, ...records: NewRecord[]): void => {
-    if (!faults.has(consequence))
-      faults.set(consequence, { consequence, message, focus: focusOn(client, ...records) });
+    if (!found.has(consequence))
+      found.set(consequence, { consequence, message, focus: focusOn(client, ...records) });
   };
   const reported = new Set(client.named('sent').map(({ value }) => value));
   /** By partition: the last record that was reported as sent. */
@@ -71,5 +71,5 @@ export function faultsOfWrites(
     }
     latest.set(copy.partition, copy);
   }
-  return [...faults.values()];
+  return [...found.values()];
 }

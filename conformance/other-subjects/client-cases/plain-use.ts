@@ -1,6 +1,6 @@
 /**
- * Uses a client without any fault. An error meets most MUSTs, and so does silence where a rule forbids
- * something. Neither says anything about a client that fails here too.
+ * Cases that use a client without any fault, to show that it works at all. Most MUSTs are met by reporting an
+ * error, and some by silence, so a client that always fails would otherwise pass them.
  *
  * Errors  the case ends as inconclusive, with what the client has done instead.
  */

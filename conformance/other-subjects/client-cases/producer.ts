@@ -4,7 +4,7 @@ import { CaseEnded } from '../../driver/endings.ts';
 import type { ClientArgs, NewRecord } from '../../driver/subject/client-adapter.ts';
 import type { CheckedId, ClientContext } from './client-case.ts';
 import { expectNone, violation } from './expect-none.ts';
-import { faultsOfWrites } from './histories.ts';
+import { checkWrites } from './histories.ts';
 import { shown } from './record-texts.ts';
 import { commonSettings } from './settings.ts';
 import type { Topic } from './topic.ts';
@@ -127,7 +127,7 @@ export class Producer {
     subject.requireSituations();
     const stored = await this.#topic.stored('read_uncommitted');
     expectNone(expect, requirement, [
-      ...faultsOfWrites(subject, this.sent, stored, this.#idempotent),
+      ...checkWrites(subject, this.sent, stored, this.#idempotent),
       violation('stall', instead),
     ]);
   }

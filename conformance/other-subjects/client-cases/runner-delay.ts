@@ -1,6 +1,6 @@
 /**
- * Measures how long the runner keeps a client waiting: while its own event loop is late, or a broker is late
- * with an answer.
+ * Measures how long the runner keeps a client waiting, because its own event loop or a broker is late. That
+ * time must not count against the client as a stall.
  *
  * Units   real milliseconds.
  */

@@ -1,5 +1,6 @@
 /**
- * The client of one case: operations go to its adapter, and its events are collected while the case waits.
+ * The client library under test, as a case sees it. Operations go to its adapter, and its events are
+ * collected while the case waits for a condition.
  *
  * Units   real milliseconds.
  * Errors  `AdapterError` for a broken adapter; `unsupported` ends the case as inapplicable.
@@ -307,7 +308,7 @@ export class RunningClient {
     for (const { api, requestBytes, bodyStart } of this.proxy.exchanges
       .slice(position)
       .slice(-4 * manyEqualRequests)) {
-      const key = `${api} ${Buffer.from(requestBytes.subarray(bodyStart)).toString('base64')}`;
+      const key = `${api} ${requestBytes.subarray(bodyStart).toBase64()}`;
       counts.set(key, (counts.get(key) ?? 0) + 1);
       if (counts.get(key) === manyEqualRequests) return api;
     }

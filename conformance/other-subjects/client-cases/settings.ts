@@ -1,11 +1,13 @@
-/** The settings of a client where its case says nothing else. */
+/**
+ * The default settings with which a case opens a client.
+ */
 import type { LibrarySettings } from '../../driver/subject/client-adapter.ts';
 import type { ClientContext } from './client-case.ts';
 import type { Topic } from './topic.ts';
 
 /**
- * Unless its age is drawn, Metadata does not grow old within a case, so that a client has to ask for it by
- * itself after an error.
+ * Returns the settings that consumers and producers share. Unless its age is drawn, Metadata does not grow
+ * old within a case, so that a client has to ask for it by itself after an error.
  */
 export function commonSettings(
   { proxy, variation }: ClientContext,

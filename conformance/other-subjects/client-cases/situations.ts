@@ -1,4 +1,7 @@
-/** Real answers of the brokers that several cases are about. */
+/**
+ * Describes real responses that a client must have received before its case has a verdict, for
+ * `proxy.situation`.
+ */
 
 import { asList } from '../../driver/client/destinations.ts';
 import { lastOffset, readBatches } from '../../wire/batch.ts';

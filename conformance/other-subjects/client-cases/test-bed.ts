@@ -1,4 +1,7 @@
-/** The proxies and the processes of the client that one execution of a case has started. */
+/**
+ * Owns the proxies and the client processes that one attempt of a client case starts, and ends them all
+ * afterwards.
+ */
 
 import { KafkaClient } from '../../driver/client/kafka-client.ts';
 import { Transcript } from '../../driver/client/transcript.ts';

@@ -1,6 +1,6 @@
 /**
- * The requests of a client, the calls and events of its application, and the changes of the cluster, in one
- * order.
+ * Builds the timeline that a report shows for a failed client case: the client's requests, the calls and
+ * events of its application, and the changes of the cluster, in one order.
  *
  * Units   milliseconds since the first line. An event has the time at which the runner collected it.
  */
@@ -27,7 +27,7 @@ export interface TimelineLine extends Pick<AccountLine, 'mark' | 'isFault'> {
   readonly isAfter?: boolean;
 }
 
-/** Their responses can move the position. */
+/** The APIs whose responses can move the position of a consumer. */
 const positionApis: readonly string[] = ['SyncGroup', 'OffsetFetch', 'ListOffsets', 'OffsetForLeaderEpoch'];
 const offsetFields: readonly string[] = [
   'fetchOffset',

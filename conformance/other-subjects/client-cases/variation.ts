@@ -1,6 +1,6 @@
 /**
- * The settings and the workload that a sweep draws for its clients. The seed and the name of the case decide
- * them.
+ * Draws the settings and the workload for the clients of a case, because some bugs show only with unusual
+ * settings. The seed and the name of the case decide them.
  */
 import type { Arbitrary } from 'fast-check';
 import type { LibrarySettings, OfferedSettings } from '../../driver/subject/client-adapter.ts';

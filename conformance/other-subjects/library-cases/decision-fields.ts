@@ -1,5 +1,7 @@
 /**
- * Says which requirement determines each field in the answer to a decision, and when a field is free.
+ * A library's decision is compared with that of Apache Kafka, but a correct one may differ where no
+ * requirement decides. These tables say which requirement determines each field of an answer, and when a
+ * field is free.
  *
  * Shape   a field is its path without the indexes of lists, such as `state.brokers.epoch`. An entry also
  *         covers the fields below it. The `checks` of a vector come before both tables.

@@ -90,10 +90,10 @@ async function probe(
   { kind, files }: Assumption,
 ): Promise<{ limit: bigint; leftOut: string } | undefined> {
   const passed: DecisionVector[] = [];
-  let faults = 0;
+  let errors = 0;
   const call: ModelContext['call'] = async (name, args) =>
     await context.call(name, args).catch((error: unknown) => {
-      if (error instanceof AdapterError) faults += 1;
+      if (error instanceof AdapterError) errors += 1;
       throw error;
     });
   const vectors = files
@@ -101,11 +101,11 @@ async function probe(
     .filter(
       (each) => each.operation === operation && each.config.epochs?.length !== 0 && !hasLaterLogStart(each),
     );
-  // After each fault a new process has to start, and a missing answer takes a whole timeout.
+  // After each error a new process has to start, and a missing answer takes a whole timeout.
   for (const vector of vectors)
-    if (faults === 0 && (await passesAll({ ...context, call }, [vector]))) passed.push(vector);
+    if (errors === 0 && (await passesAll({ ...context, call }, [vector]))) passed.push(vector);
   const raisedBy = (amount: bigint): DecisionVector[] => passed.map((each) => moved(each, kind, amount));
-  if (faults > 0 || passed.length === 0)
+  if (errors > 0 || passed.length === 0)
     return { limit: 0n, leftOut: `large ${kind}s in ${operation}, which already fails with small ones` };
   if (!(await passesAll(context, raisedBy(smallAmount))))
     return {

@@ -1,5 +1,6 @@
 /**
- * Reads the vectors of spec/vectors/decisions, and compares an answer with one.
+ * Compares a library's answer with a *vector*: a recorded decision of Apache Kafka, from
+ * spec/vectors/decisions.
  *
  * Shape   a vector names the parts of the answer that it is about, as JSON Pointers. The other parts are
  *         compared as `decision-fields.ts` says.

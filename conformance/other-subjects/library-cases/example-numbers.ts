@@ -1,6 +1,6 @@
 /**
- * Finds and changes the offsets, epochs, ids and timestamps of an example, also those in its record batches.
- * Negative numbers mean "none", and stay.
+ * Finds and changes the offsets, epochs, ids and timestamps of an example, also those in its record batches,
+ * so that `magnitudes.ts` can repeat it with larger numbers. Negative numbers mean "none", and stay.
  */
 import { batchFields, type LibraryOperationName } from '../../driver/library/operations.ts';
 import { lastOffset, type ParsedBatch, parseBatches } from '../../wire/batch.ts';

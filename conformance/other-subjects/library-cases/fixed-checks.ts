@@ -4,7 +4,10 @@ import { meaningOf } from '../../driver/checks/meaning.ts';
 import { type Comparisons, comparisonsOf } from '../../faults/workload/comparisons.ts';
 import type { Checks } from '../../faults/workload/context.ts';
 
-/** `where` ends each label. A requirement whose situation is `false` can fail, but is not met. */
+/**
+ * Returns the checks. `where` ends each label. A requirement whose situation is `false` can fail, but is not
+ * met.
+ */
 export function fixedChecks(
   expect: Expect,
   where: string,

@@ -82,8 +82,8 @@ async function useLogAt(context: ModelContext, file: string, startOffset: bigint
 }
 
 /**
- * `undefined` if the library does not open a given log. No log that begins at offset 0 outgrows
- * floating-point numbers, so these are allowed.
+ * Probes whether the library opens a log that ktck has written, and returns `undefined` if not. No log that
+ * begins at offset 0 outgrows floating-point numbers, so these are allowed.
  */
 export const givenLogOf = async (
   context: ModelContext,

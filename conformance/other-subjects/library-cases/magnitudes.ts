@@ -1,5 +1,6 @@
 /**
- * Repeats an example with numbers of other magnitudes.
+ * Repeats an example with larger numbers. With small ones a library passes even if it uses too narrow a type,
+ * or compares numbers as text. A *boundary* is a number at which such a bug shows, such as 2³¹.
  *
  * Shape   all numbers of one kind, in the request and in the expected answer, move by the same amount, which
  *         changes no decision. The amount puts a boundary between two neighbouring numbers of the example.
@@ -138,7 +139,7 @@ export function* atAllMagnitudes<Example extends object>(
     if (amounts.size > 0) yield movedBy(operation, example, amounts);
 }
 
-/** Of a longer list, evenly spaced examples are repeated. */
+/** At most this many examples are repeated. They are spaced evenly over a longer list. */
 const mostRepeated = 90;
 
 /**
@@ -163,7 +164,7 @@ export interface Answered<Name extends LibraryOperationName> {
   readonly ok: LibraryOk<Name>;
 }
 
-/** For examples with one correct answer. */
+/** Runs examples that have one correct answer, each at all magnitudes. */
 export async function answersAtAllMagnitudes<Name extends LibraryOperationName, Row>(
   { answers }: LibraryContext,
   operation: Name,

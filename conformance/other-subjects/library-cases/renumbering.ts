@@ -1,5 +1,6 @@
 /**
- * Gives the requests of a model numbers of another magnitude, and moves those of the answers back.
+ * Shifts the numbers in a model's requests to another magnitude, and shifts those in the answers back. So a
+ * model with small numbers also finds types that are too narrow (`magnitudes.ts`).
  *
  * Shape   each request stands alone, so each gets the amounts that put the boundary between two of its own
  *         numbers.
@@ -42,7 +43,7 @@ const dependsOnIds = ({ state }: { state?: { partition?: Partition } }): boolean
 export class Renumbering {
   /** `place` chooses the number of each kind that becomes the boundary, counted from the highest. */
   target: { readonly near: Magnitude; readonly place: number } | undefined;
-  /** Those of the last request. */
+  /** The amounts by which the last request was shifted. */
   #amounts: Amounts = new Map();
   readonly #context: ModelContext;
 

@@ -77,7 +77,7 @@ export interface ClientOfRequest {
 }
 
 interface CountedCommand {
-  /** Of the client; absent if the broker asks for itself. */
+  /** The client's quota. It is absent if the broker asks for itself. */
   readonly quota?: MutationQuota;
 }
 
@@ -98,7 +98,7 @@ export interface CreatePartitionsTopic {
   readonly name: string;
   /** How many partitions there shall be, those that exist included. */
   readonly count: number;
-  /** Of the new partitions only; null lets the controller choose. */
+  /** The replicas of the new partitions only; null lets the controller choose. */
   readonly assignments: readonly { readonly brokerIds: readonly number[] }[] | null;
 }
 

@@ -17,7 +17,9 @@ export interface PartitionImage {
   readonly partition: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** Those of a reassignment that are not in sync yet, and those that go at its end. */
+  /**
+   * The replicas that a reassignment adds and that are not in sync yet, and those that it removes at its end.
+   */
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
   /** Out of sync, but known to hold everything below the high watermark (KIP-966). */

@@ -43,14 +43,16 @@ export const hasControllerRegistrations = ({ features }: MetadataImage): boolean
 export const hasDirectoryAssignment = (image: MetadataImage): boolean =>
   levelOf(image) >= DIRECTORY_ASSIGNMENT;
 
-/** Of PartitionRecord and PartitionChangeRecord. @requirement FEA-006 */
+/**
+ * Returns the version in which PartitionRecord and PartitionChangeRecord are written. @requirement FEA-006
+ */
 export function partitionRecordVersion(image: MetadataImage): number {
   const level = levelOf(image);
   if (level >= ELIGIBLE_LEADERS) return 2;
   return level >= DIRECTORY_ASSIGNMENT ? 1 : 0;
 }
 
-/** Of RegisterBrokerRecord. */
+/** Returns the version in which RegisterBrokerRecord is written. */
 export function registerBrokerVersion(image: MetadataImage): number {
   const level = levelOf(image);
   if (level >= CORDONED_LOG_DIRS) return 4;

@@ -21,7 +21,7 @@ import { ClusterState, type LiveBroker, type Partition } from '../state-machines
 
 export interface BrokerRequestsOptions {
   readonly controllerId: number;
-  /** That of the claim in ZooKeeper. */
+  /** The epoch with which this controller has claimed the cluster in ZooKeeper. */
   readonly controllerEpoch: number;
   readonly channels: ControlChannels;
   readonly config: () => BrokerConfig;

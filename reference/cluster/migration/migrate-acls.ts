@@ -34,7 +34,7 @@ export function* readAclRecords(random: Random): Steps<MetadataRecord[]> {
   return [...acls.values()].map((acl) => aclRecord(acl, random));
 }
 
-/** Those of the image and those of ZooKeeper. */
+/** Lists the resource patterns that have ACLs in the image or in ZooKeeper. */
 export function* allAclPatterns(image: MetadataImage): Steps<ResourcePattern[]> {
   const stored = yield* storedPatterns();
   return [...stored, ...keptOfType(image.kept, 'AccessControlEntryRecord')];

@@ -73,7 +73,7 @@ export function* readCredentialRecords(): Steps<MetadataRecord[]> {
   return [...ofUsers, ...[...znodes.values()].map(({ token }) => tokenRecord(token))];
 }
 
-/** Those of ZooKeeper and those of the image. */
+/** Lists the users that ZooKeeper or the image knows. */
 export function* allUsers({ kept }: MetadataImage): Steps<Set<string>> {
   const stored = (yield* listUsers()).flatMap((name) => desanitize(name) ?? []);
   return new Set([...stored, ...[...keptOfType(kept, 'UserScramCredentialRecord')].map(({ name }) => name)]);

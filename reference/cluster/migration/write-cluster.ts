@@ -41,7 +41,7 @@ import { namesIn, type ReadState, readStates, readTopicsNamed } from './read-clu
 export interface Target {
   readonly guard: Guard;
   readonly image: MetadataImage;
-  /** Those of the image. */
+  /** The ACLs of the image. */
   readonly acls: AclIndex;
 }
 

@@ -1,4 +1,4 @@
-/** Tests which responses to a Vote count. The test plays the other voter and the election. */
+/** Tests which responses to a Vote count. The test acts as the other voter and the election. */
 import { expect, test } from 'vitest';
 import { askForVote } from './role-requests.ts';
 

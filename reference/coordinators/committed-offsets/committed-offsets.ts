@@ -92,7 +92,10 @@ export class CommittedOffsets extends ByPartition<CommittedOffset> {
     }
   }
 
-  /** Of two commits the later one counts, whatever compaction has left between them. */
+  /**
+   * Applies or drops the offsets of a transaction. The later of two commits counts, whatever compaction has
+   * left between them.
+   */
   endTransaction(producerId: Int64, committed: boolean): void {
     const offsets = this.#open.get(producerId);
     this.#open.delete(producerId);

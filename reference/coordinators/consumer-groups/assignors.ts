@@ -54,7 +54,7 @@ const byName = (one: Reader, other: Reader): number => {
 };
 
 /**
- * Of each topic every member gets a run of partitions. Members with the same topics get the same
+ * Gives every member a range of the partitions of each topic. Members with the same topics get the same
  * numbers. @requirement CGP-015
  */
 const range: Assignor = (readers, topics) => {

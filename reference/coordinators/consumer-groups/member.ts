@@ -71,7 +71,7 @@ export const newMember = (id: string): ConsumerMember => ({
   ...NO_PARTITIONS,
 });
 
-/** Of a member that has just come. */
+/** The assignment of a member that has just joined. */
 export const NO_PARTITIONS: CurrentAssignment = {
   epoch: 0,
   previousEpoch: 0,

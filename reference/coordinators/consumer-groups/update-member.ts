@@ -35,7 +35,7 @@ export interface Report {
   readonly subscription: Subscription;
   /** What the client still has, if it says so. */
   readonly owned: readonly TopicPartitions[] | undefined;
-  /** Of the member's client. Classic members have no regular expression, and need none. */
+  /** The permissions of the member's client. Classic members have no regular expression, and need none. */
   readonly access?: Access | undefined;
 }
 

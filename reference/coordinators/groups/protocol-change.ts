@@ -65,7 +65,7 @@ export function toConsumerGroup(from: Group, { image, hashes }: ConsumerGroupToo
   return changes;
 }
 
-/** Of a group whose members all use the classic protocol. */
+/** Converts a consumer group whose members all use the classic protocol into a classic group. */
 export function toClassicGroup(
   from: ConsumerGroup,
   generation: number,
@@ -104,7 +104,7 @@ export function toClassicGroup(
   return group;
 }
 
-/** Those of these protocols that all members with the classic protocol support. */
+/** Returns the given protocols that all members with the classic protocol support. */
 export function sharedProtocols(
   { members }: ConsumerGroup,
   protocols: readonly Protocol[],

@@ -20,7 +20,7 @@ export interface SyncCommand {
   /** `undefined` in versions that do not have them. */
   readonly protocolType: string | null | undefined;
   readonly protocolName: string | null | undefined;
-  /** Of the leader: by member id. */
+  /** The assignments by member id. Only the group's leader sends them. */
   readonly assignments: ReadonlyMap<string, Uint8Array>;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Goal    a broker asks again for a while if the transaction before is still being completed, and refuses a
  *         batch that its marker has overtaken.
- * Method  the test plays the coordinator, and lets the time pass.
+ * Method  the test acts as the coordinator, and lets the time pass.
  */
 import { expect, test } from 'vitest';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';

@@ -1,6 +1,6 @@
 /**
  * Goal    a transaction is decided once, and its markers reach every partition that still exists.
- * Method  a coordinator on a simulated disk; the test plays the brokers that write the markers.
+ * Method  a coordinator on a simulated disk; the test acts as the brokers that write the markers.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';

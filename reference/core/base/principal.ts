@@ -16,7 +16,7 @@ export const USER = 'User';
 
 export const userPrincipal = (name: string): Principal => ({ type: USER, name, tokenAuthenticated: false });
 
-/** Of a client that has not authenticated: on PLAINTEXT, or on SSL without a certificate. */
+/** The principal of a client that has not authenticated: on PLAINTEXT, or on SSL without a certificate. */
 export const ANONYMOUS = userPrincipal('ANONYMOUS');
 
 /**

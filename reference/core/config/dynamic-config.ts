@@ -21,7 +21,9 @@ import { checkTopicDefaults } from './topic-config.ts';
 /** Whose settings: one broker's own, or the default of all brokers. */
 export type DynamicLayer = 'own' | 'cluster';
 
-/** Of the settings for one listener only these limits can be a default of all brokers. */
+/**
+ * Matches the settings of one listener that cannot be a default of all brokers, which are all but its limits.
+ */
 const OF_ONE_BROKERS_LISTENER =
   /^listener\.name\.[^.]*\.(?!(max\.connections|max\.connection\.creation\.rate|num\.network\.threads)$)/;
 

@@ -83,7 +83,7 @@ export function checkListenerValue(config: BrokerConfig): string | undefined {
 export class ListenerSettings {
   readonly config: BrokerConfig;
   readonly listener: string;
-  /** That of the mechanism, if there is one, else that of the listener. */
+  /** The prefix of the mechanism's settings, if there is a mechanism, or else that of the listener's. */
   readonly prefix: string;
   readonly #prefixes: readonly string[];
 

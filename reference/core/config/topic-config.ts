@@ -49,7 +49,7 @@ export interface LogConfig {
   readonly retentionBytes: number;
   /** Closed segments are in the remote tier: remote.storage.enable, on a broker that has tiered storage. */
   readonly tiered: boolean;
-  /** Of a tiered log. Negative: no limit. */
+  /** How long a tiered log keeps its local segments. A negative value means no limit. */
   readonly localRetentionMs: number;
   readonly localRetentionBytes: number;
   /** Remote segments are still read and expire, and no further ones are made (KIP-950). */

@@ -1,6 +1,6 @@
 /**
- * A walk over the bytes of one message. It never copies (bytes and records are views into the input) and
- * never allocates more than the input could hold.
+ * Reads the bytes of one message, from front to back. It never copies (bytes and records are views into the
+ * input) and never allocates more than the input could hold.
  *
  * Shape   `Reader`: a position and an end over one `Uint8Array`; each call reads one value and steps over it.
  * Units   positions, lengths and counts are bytes, or elements where it says so.

@@ -1,5 +1,5 @@
 /**
- * A walk from batch to batch over bytes as they come in a request or lie in a segment.
+ * Steps from batch to batch, through the bytes of a request or of a segment.
  *
  *     for (let at = 0; ; ) {
  *       const size = batchSizeAt(bytes, at);
@@ -53,7 +53,7 @@ export function batchSizeAt(bytes: Uint8Array, at: number, end = bytes.length): 
   return sizeField + LOG_OVERHEAD_BYTES;
 }
 
-/** Where batches are, and how the walk ended. */
+/** Where batches are, and how the scan ended. */
 export interface BatchList {
   readonly positions: readonly number[];
   /** The first byte that belongs to no whole batch. */

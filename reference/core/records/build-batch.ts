@@ -69,7 +69,7 @@ export interface BatchDraft {
   readonly producerId?: Int64;
   readonly producerEpoch?: number;
   readonly baseSequence?: number;
-  /** That of the last record, unless compaction took it away. */
+  /** The offset delta of the last record, unless compaction has removed that record. */
   readonly lastOffsetDelta?: number;
   /** Base of the records' deltas: the first record's timestamp, unless said otherwise. */
   readonly baseTimestamp?: Int64;

@@ -105,11 +105,11 @@ export function readRecords(
  * @requirement VAL-013
  */
 export function readHeaders(cursor: RecordCursor): StoredHeader[] {
-  const walk = new SizedBytes(cursor.bytes, cursor.headersStart);
+  const fields = new SizedBytes(cursor.bytes, cursor.headersStart);
   const headers: StoredHeader[] = [];
   for (let i = 0; i < cursor.headerCount; i++) {
-    const key = walk.sized();
-    headers.push({ key: key ?? new Uint8Array(0), value: walk.sized() });
+    const key = fields.sized();
+    headers.push({ key: key ?? new Uint8Array(0), value: fields.sized() });
   }
   return headers;
 }

@@ -1,13 +1,13 @@
 /**
- * A walk over the records of one batch that allocates nothing: the fields of the current record are fields of
- * the cursor. Every byte is looked at, so a batch that was walked to its end without `damage` is structurally
- * whole.
+ * Scans the records of one batch, and allocates nothing: the fields of the current record are fields of
+ * the cursor. Every byte is looked at, so a batch that was scanned to its end without `damage` is
+ * structurally whole.
  *
  *     recordCursor.open(bytes, batch + RECORDS_AT, batch + size, recordsCount(bytes, batch));
  *     while (recordCursor.next()) { … recordCursor.offsetDelta, recordCursor.keyLength … }
  *     if (recordCursor.damage !== undefined) … // 87 INVALID_RECORD
  *
- * Shape   `recordCursor` is the one everybody uses, one walk at a time; a caller that walks two batches at
+ * Shape   `recordCursor` is the one everybody uses, one scan at a time; a caller that scans two batches at
  *         once makes its own. Compressed batches are opened by `openRecords` of read-batch.ts.
  * Units   positions and lengths are bytes in `bytes`; a length of −1 is null; a timestamp delta beyond 2^53
  *         comes as the nearest safe integer, and `exactTimestampDelta` gives it whole.
@@ -47,7 +47,7 @@ export class RecordCursor {
   private timestampDeltaAt = 0;
   private broken = false;
 
-  /** Begins a walk over `count` records that fill `bytes` from `start` to `end`. */
+  /** Begins a scan over `count` records that fill `bytes` from `start` to `end`. */
   open(bytes: Uint8Array, start: number, end: number, count: number): void {
     this.bytes = bytes;
     this.at = start;
@@ -203,5 +203,5 @@ function readVarlong(bytes: Uint8Array, start: number): Int64 {
   return int64(BigInt.asIntN(64, (low >> 1n) ^ -(low & 1n)));
 }
 
-/** The cursor that everybody uses: turns are synchronous, so one walk ends before the next begins. */
+/** The cursor that everybody uses: turns are synchronous, so one scan ends before the next begins. */
 export const recordCursor = new RecordCursor();

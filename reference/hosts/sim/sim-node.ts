@@ -22,7 +22,7 @@ export type { NodePorts } from '../../node/broker/node.ts';
 export interface RunningNode extends Partial<Lifecycle> {
   readonly actors: readonly Actor[];
   readonly listener: PeerListener & { readonly connectionCount: number };
-  /** Of a broker that is a controller, too. */
+  /** The controller's listener, in a broker that is a controller too. */
   readonly controllerListener?: PeerListener | undefined;
   /** Stops cleanly: flushes, writes checkpoints and the marker. */
   close(now: Now): void;

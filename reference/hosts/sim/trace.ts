@@ -5,7 +5,7 @@
  * Shape   two 32-bit lanes over whatever numbers the simulator feeds it.
  */
 
-/** Of long messages so many bytes are hashed; their length always is. */
+/** Only this many bytes of a long message are hashed, together with its length. */
 const HASHED_BYTES = 4096;
 
 export class Trace {

@@ -27,7 +27,7 @@ interface Sent {
 
 const correlationId = 7;
 
-/** A controller that the test plays: what was sent to it, and over how many connections. */
+/** A fake controller: what was sent to it, and over how many connections. */
 function remote() {
   const sent: Sent[] = [];
   let connections = 1;

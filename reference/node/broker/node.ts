@@ -79,13 +79,16 @@ export interface KRaftNodeOptions extends NodeOptions {
   readonly controllers?: readonly ControllerAddress[] | undefined;
   /** An empty directory begins a quorum with this controller as its only voter; others can be added. */
   readonly isNewQuorum?: boolean | undefined;
-  /** Of a controller that takes the cluster over from ZooKeeper (`zookeeper.metadata.migration.enable`). */
+  /**
+   * The ZooKeeper connection of a controller that takes the cluster over from ZooKeeper
+   * (`zookeeper.metadata.migration.enable`).
+   */
   readonly zookeeper?: ZkConnection | undefined;
   /** Receives the states of its migration. */
   readonly migrationEntered?: ((state: DriverState) => void) | undefined;
   /**
-   * Of a broker that is a controller, too: the network of its other listener, which has the port of its
-   * address.
+   * The network of the controller's listener, in a broker that is a controller too. It has the port of the
+   * controller's address.
    */
   readonly controllerNetwork?: PeerNetwork | undefined;
 }

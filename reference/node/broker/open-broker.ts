@@ -54,7 +54,7 @@ export interface BrokerParts {
 /** The metadata log in KRaft mode; the UpdateMetadata requests of the controller in ZooKeeper mode. */
 export interface MetadataSource
   extends Pick<NodeContext, 'image' | 'authorizer' | 'kraftVersion' | 'zookeeperMode'> {
-  /** Of the metadata log: the node ends if it fails. */
+  /** The directory of the metadata log. The node ends if it fails. */
   readonly directory?: string;
 }
 

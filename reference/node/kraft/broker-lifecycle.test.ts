@@ -1,4 +1,4 @@
-/** Tests what a broker does around its registration. The tests play the controller. */
+/** Tests what a broker does around its registration. The tests act as the controller. */
 import { expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';

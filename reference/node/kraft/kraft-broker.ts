@@ -119,7 +119,7 @@ export class KRaftBroker implements Lifecycle {
     return this.#broker.server;
   }
 
-  /** That of the controller in this process, if other nodes can reach one. */
+  /** The listener of the controller in this process, if other nodes can reach one. */
   get controllerListener(): SocketServer | undefined {
     return this.#controller?.server;
   }

@@ -46,18 +46,18 @@ export interface OpenController {
   readonly apis: ApiRegistry;
   /** Brokers and other controllers connect to it. */
   readonly server: SocketServer | undefined;
-  /** Of a controller that takes its cluster over from ZooKeeper. */
+  /** The migration, if this controller takes its cluster over from ZooKeeper. */
   readonly migration: MigrationDriver | undefined;
   readonly actors: readonly Actor[];
 }
 
 interface QuorumMember {
   readonly clusterId: string;
-  /** That of the metadata log. */
+  /** The directory of the metadata log. */
   readonly directory: string;
   readonly raft: OpenRaft;
   readonly channels: Channels;
-  /** Of the controller's listener. A node that is the whole cluster has none. */
+  /** The network of the controller's listener. A node that is the whole cluster has none. */
   readonly network: Network | undefined;
 }
 

@@ -25,7 +25,7 @@ import { joinQuorum } from '../kraft/open-raft.ts';
 
 export interface KRaftLink {
   readonly epoch: () => number;
-  /** That of the active controller, as far as it is known. */
+  /** The address of the active controller, as far as it is known. */
   readonly address: () => NodeAddress | undefined;
   readonly actors: readonly Actor[];
   /** Moves leadership to other brokers, then calls `done`. */

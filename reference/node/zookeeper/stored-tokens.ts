@@ -27,7 +27,7 @@ export class StoredTokens extends NotifiedStore implements TokenChanges {
   readonly name = 'stored-tokens';
   readonly #image: MutableImage;
   readonly #index = new TokenIndex();
-  /** Of the znodes, by the id of the token. */
+  /** The versions of the znodes, by the id of the token. */
   readonly #versions = new Map<string, number>();
 
   constructor(zookeeper: ZkConnection, image: MutableImage) {

@@ -21,7 +21,7 @@ import { encodePartitionState } from '../../zookeeper/znodes/topic.ts';
 export interface ZnodeIsrOptions {
   readonly zookeeper: ZooKeeper;
   readonly brokerId: number;
-  /** Of this broker's current controller. */
+  /** The epoch of this broker's current controller. */
   readonly controllerEpoch: () => number;
   readonly answered: (proposal: IsrProposal, answer: IsrAnswer, now: Now) => void;
 }

@@ -60,7 +60,7 @@ class Client {
     this.#createTopic('a');
   }
 
-  play(one: typeof command extends fc.Arbitrary<infer Command> ? Command : never): void {
+  run(one: typeof command extends fc.Arbitrary<infer Command> ? Command : never): void {
     if (one.kind === 'append') this.#append(one.partition);
     else if (one.kind === 'seek') this.#seek(one.partition, one.offset);
     else if (one.kind === 'deleteTopic') {
@@ -126,7 +126,7 @@ class Client {
 test.each([7, 12, 13, 17])('Fetch version %i reads the same with a session as without', async (version) => {
   const property = fc.property(fc.array(command, { maxLength: 25 }), (commands) => {
     const client = new Client(version);
-    for (const one of commands) client.play(one);
+    for (const one of commands) client.run(one);
   });
   await fc.assert(property, { numRuns: 60 });
 });

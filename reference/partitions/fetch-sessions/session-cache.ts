@@ -100,7 +100,7 @@ export class SessionCache {
   }
 
   /**
-   * Of the sessions that can be replaced while in use, the one with the lowest rank.
+   * Returns the session with the lowest rank among those that can be replaced while in use.
    * @requirement FSN-017 FSN-018
    */
   #leastValuable(byReplica: boolean): FetchSession | undefined {

@@ -1,5 +1,5 @@
 /**
- * Tests what a follower asks its leader and does with the answers, with a leader that the test plays.
+ * Tests what a follower asks its leader and does with the answers, with a fake leader.
  */
 import { beforeEach, expect, test, vi } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';

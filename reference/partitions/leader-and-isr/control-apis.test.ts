@@ -1,5 +1,5 @@
 /**
- * Tests what a broker does with the requests of a controller in ZooKeeper mode. The test plays the
+ * Tests what a broker does with the requests of a controller in ZooKeeper mode. The test acts as the
  * controller; this broker is 1, and its broker epoch is 40.
  */
 import { beforeEach, expect, test } from 'vitest';

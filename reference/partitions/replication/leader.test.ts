@@ -1,5 +1,5 @@
 /**
- * Tests what a leader does for its followers, with requests through the real handlers. The test plays the
+ * Tests what a leader does for its followers, with requests through the real handlers. The test acts as the
  * followers and the controller; the courses follow what three brokers of Apache Kafka 4.3.1 did.
  */
 import { beforeEach, expect, test } from 'vitest';

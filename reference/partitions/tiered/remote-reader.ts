@@ -29,7 +29,7 @@ import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
 import { findRemoteByTimestamp } from '../../storage/tiered/remote-timestamp-lookup.ts';
 import { RemoteError, type RemoteWork } from '../../storage/tiered/remote-work.ts';
 import { remoteSnapshotAt } from '../../storage/tiered/restore-producers.ts';
-import { LARGEST_RANGE_BYTES } from '../../storage/tiered/segment-walk.ts';
+import { LARGEST_RANGE_BYTES } from '../../storage/tiered/segment-scan.ts';
 import { type StateAfterSegment, stateAfter } from '../../storage/tiered/state-after-segment.ts';
 import type { TieredLog } from '../../storage/tiered/tiered-log.ts';
 import type { Partition } from '../replication/partition.ts';

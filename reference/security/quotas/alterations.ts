@@ -47,7 +47,7 @@ const TOLERATED_FRACTION = 1e-6;
 export function alterationsOf(entries: readonly Entry[]): Alteration[] {
   const byEntity = new Map<string, Alteration>();
   for (const { entity: parts, ops } of entries) {
-    // Of two parts of one type the last counts.
+    // If two parts have the same type, the last one counts.
     const names = new Map(parts.map(({ entityType, entityName }) => [entityType, entityName]));
     const entity = [...names].map(([entityType, entityName]) => ({ entityType, entityName }));
     const error = byEntity.has(entityKey(entity))

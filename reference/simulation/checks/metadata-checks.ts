@@ -15,7 +15,7 @@ export class MetadataChecks {
   /** Each partition as it was at the last check. */
   readonly #seen = new Map<string, PartitionImage>();
   elections = 0;
-  /** Of the topic that allows them. */
+  /** The number of unclean elections in the topic that allows them. */
   uncleanElections = 0;
   isrShrinks = 0;
   isrExpands = 0;

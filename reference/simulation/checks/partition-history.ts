@@ -51,7 +51,7 @@ interface Transactional {
 
 export interface Aborted {
   readonly producerId: Int64;
-  /** Of its last batch with records. */
+  /** The offset of its last batch with records. */
   readonly recordOffset: number;
   readonly markerOffset: number;
 }

@@ -41,7 +41,7 @@ interface ClientKind {
   readonly needsRemoteTier?: boolean;
   /** It can leave a committed record on one broker alone, which then must not lose what it has written. */
   readonly leavesOneCopy?: boolean;
-  /** Of all nodes, in a run with this client. */
+  /** The settings of all nodes in a run with this client. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 

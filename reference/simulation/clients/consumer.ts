@@ -18,7 +18,7 @@ import { type Script, ScriptedClient } from './scripted-client.ts';
 
 const EXPRESSIONS = ['', '', 'ord.*', '(orders|invoices)', '.*(ents|urns)'];
 const HEARTBEAT_MS = 250;
-/** Of the heartbeats, so few are followed by each of these. */
+/** Each of these actions follows one in so many heartbeats. */
 const ONE_IN = { names: 12, expression: 6, protocol: 30, metadata: 4, describe: 4 };
 
 export class Consumer extends ScriptedClient {

@@ -25,7 +25,7 @@ const PASSWORD = 'password';
 const MOST_PAUSE_MS = 100;
 const RETRY_MS = 100;
 
-/** Of all nodes in a run with this client. */
+/** The settings of all nodes in a run with this client. */
 export const SETTINGS_WITH_INTRUDER = {
   listeners: `PLAINTEXT://:0,${LISTENER}://:0`,
   'sasl.enabled.mechanisms': 'PLAIN',

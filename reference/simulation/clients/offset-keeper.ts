@@ -24,7 +24,7 @@ const STEPS = [
 ] as const;
 const NO_OFFSET = -1;
 const MOST_STEPS = 6;
-/** Of the transactions that end. */
+/** One in so many transactions ends by its timeout. */
 const TIMES_OUT_ONE_IN = 25;
 const MOST_PAUSE_MS = 200;
 const RETRY_MS = 100;

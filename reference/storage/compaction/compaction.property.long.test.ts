@@ -57,7 +57,7 @@ interface Appended {
   readonly key: string;
   readonly value: string | null;
   readonly timestamp: number;
-  /** Of a transaction: undecided, then committed or aborted. */
+  /** A batch of a transaction is first open, and then committed or aborted. */
   fate: 'plain' | 'open' | 'committed' | 'aborted' | 'marker';
   readonly producerId: number;
 }

@@ -3,7 +3,7 @@
  *
  * Shape   `rewrittenBatch` encodes the retained records again; `emptiedBatch` returns only the header.
  * Units   times are wall milliseconds; sizes are bytes.
- * Errors  none: the batch was walked before.
+ * Errors  none: the batch was scanned before.
  * Source  kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/MemoryRecords.java#buildRetainedRecordsInto,
  *         DefaultRecordBatch.java#writeEmptyHeader
  */

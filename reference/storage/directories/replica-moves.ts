@@ -57,7 +57,7 @@ export class ReplicaMoves {
   /** Copies that got no further, and what the replica in force was like then. */
   readonly #stalled = new WeakMap<PartitionLog, Stall>();
 
-  /** Of all moves together. @requirement DIR-021 */
+  /** The quota that all moves share. @requirement DIR-021 */
   readonly #quota: ByteQuota;
 
   constructor(host: MovesHost) {

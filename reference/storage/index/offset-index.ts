@@ -44,7 +44,7 @@ export function lastAtOrBelow(keys: Int32Array | Float64Array, count: number, ta
 }
 
 /**
- * The sparse index of a segment from offsets to file positions. Both columns strictly increase.
+ * The sparse index of a segment from offsets to file positions. Both strictly increase.
  * @requirement IDX-001 IDX-002 IDX-006 LOG-007
  */
 export class OffsetIndex {

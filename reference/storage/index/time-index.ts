@@ -23,7 +23,7 @@ export interface TimestampOffset {
 }
 
 /**
- * The sparse index of a segment from timestamps to offsets. Neither column decreases.
+ * The sparse index of a segment from timestamps to offsets. Neither of them decreases.
  * @requirement IDX-003 IDX-006 LOG-007
  */
 export class TimeIndex {
@@ -98,8 +98,8 @@ export class TimeIndex {
   }
 
   /**
-   * True if neither column decreases and all offsets lie from the base offset up to `end`, exclusive. The
-   * base offset itself always passes, even in an empty segment. OURS: see OffsetIndex.isSane.
+   * True if neither timestamps nor offsets decrease and all offsets lie from the base offset up to `end`,
+   * exclusive. The base offset itself always passes, even in an empty segment. OURS: see OffsetIndex.isSane.
    */
   isSane(end: Offset): boolean {
     this.#load();

@@ -29,7 +29,7 @@ export interface SetError {
 
 /** A sound set. */
 export interface MessageSet {
-  /** That of the wrapper; `none` for messages that stand alone. */
+  /** The codec of the wrapper; `none` for messages that stand alone. */
   readonly codec: BatchCodec;
   /** One entry for each message that stands alone, or one for the wrapper. */
   readonly entries: readonly LegacyBatch[];

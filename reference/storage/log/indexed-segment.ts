@@ -201,13 +201,13 @@ export class IndexedSegment {
   }
 
   /**
-   * After loading: walks the batches after the last index entry, so that appends can resume. Returns where
+   * After loading: scans the batches after the last index entry, so that appends can resume. Returns where
    * the records end and where the last whole batch ends. It rebuilds indexes that do not match the batches.
    */
   resume(): { readonly endOffset: Offset; readonly endPosition: number } {
     this.checkIndexes();
-    const walked = this.#scanTail();
-    if (walked !== undefined && this.#indexesEndBefore(walked.endOffset)) return walked;
+    const scanned = this.#scanTail();
+    if (scanned !== undefined && this.#indexesEndBefore(scanned.endOffset)) return scanned;
     this.rebuildIndexes(); // The last entry pointed at no batch, or not at the one it names.
     return this.#scanTail() ?? { endOffset: this.baseOffset, endPosition: 0 };
   }

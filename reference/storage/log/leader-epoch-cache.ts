@@ -2,8 +2,8 @@
  * The start offset of each leader epoch of a partition, with which replicas find the point where their logs
  * diverge.
  *
- * Shape   entries strictly increasing in both columns; each mutator returns whether it changed anything.
- *         `LeaderEpochStore` writes the file.
+ * Shape   entries strictly increasing in epoch and in offset; each mutator returns whether it changed
+ *         anything. `LeaderEpochStore` writes the file.
  * Units   start offsets are inclusive, end offsets exclusive.
  * Errors  none: an unknown epoch is answered with (−1, −1).
  * Source

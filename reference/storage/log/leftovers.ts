@@ -17,7 +17,7 @@ interface NamedFile extends SegmentFileName {
 
 /**
  * Removes `.deleted` and `.cleaned` files, and swaps in the `.swap` files of a replacement that was complete.
- * Those of an incomplete replacement are removed.
+ * The files of an incomplete replacement are removed.
  */
 export function completeReplacements(disk: Disk, directory: string): void {
   for (const name of fileNamesIn(disk, directory)) {

@@ -31,7 +31,7 @@ import { removeSnapshots, retire } from './segment-replacement.ts';
 
 /**
  * Deletes the segments that exceed retention, and returns their number.
- * @requirement RET-001 LOG-010
+ * @requirement LOG-010
  */
 export function applyRetention(state: LogState, now: Now): number {
   const { config, segments } = state;

@@ -108,7 +108,7 @@ describe('one partition', () => {
   /**
    * `A` and `a` are data and the abort of producer 1 and so on, `C` … the commit by a capital after a dot.
    */
-  function play(story: string, highWatermark = story.length) {
+  function run(story: string, highWatermark = story.length) {
     const transactions = new PartitionTransactions(new ProducerStateManager());
     const aborted: (AbortedTransaction | undefined)[] = [];
     [...story].forEach((what, at) => {
@@ -127,17 +127,17 @@ describe('one partition', () => {
   }
 
   test('MARK-003, MARK-006: each marker ends the transaction of its producer', () => {
-    expect(play('AABC').stable).toBe(0);
-    expect(play('AABCb')).toMatchObject({ stable: 0, ranges: ['2-4/0'] });
-    expect(play('AABCb1')).toMatchObject({ stable: 3, ranges: ['2-4/0'] });
-    expect(play('AABCb1B')).toMatchObject({ stable: 3 });
-    expect(play('AABCb1B3')).toMatchObject({ stable: 6 });
-    expect(play('AABCb1B3b')).toMatchObject({ stable: 9, ranges: ['2-4/0', '6-8/9'] });
-    expect(play('a1')).toMatchObject({ stable: 2, ranges: [] });
+    expect(run('AABC').stable).toBe(0);
+    expect(run('AABCb')).toMatchObject({ stable: 0, ranges: ['2-4/0'] });
+    expect(run('AABCb1')).toMatchObject({ stable: 3, ranges: ['2-4/0'] });
+    expect(run('AABCb1B')).toMatchObject({ stable: 3 });
+    expect(run('AABCb1B3')).toMatchObject({ stable: 6 });
+    expect(run('AABCb1B3b')).toMatchObject({ stable: 9, ranges: ['2-4/0', '6-8/9'] });
+    expect(run('a1')).toMatchObject({ stable: 2, ranges: [] });
   });
 
   test('MARK-003: a transaction is decided when its marker is below the high watermark', () => {
-    const { transactions } = play('AB1', 2);
+    const { transactions } = run('AB1', 2);
     expect(transactions.lastStableOffset(offset(2), offset(0))).toBe(0);
     expect(transactions.lastStableOffset(offset(3), offset(0))).toBe(1);
     expect(transactions.lastStableOffset(offset(1), offset(0))).toBe(1);

@@ -14,7 +14,7 @@ import type { AbortedTransaction } from '../markers/aborted-transaction.ts';
 import { lastOffsetAt } from './checked-batches.ts';
 import { abortedAcrossTiers } from './remote-aborted.ts';
 import type { RemoteWork } from './remote-work.ts';
-import { SegmentWalk } from './segment-walk.ts';
+import { SegmentScan } from './segment-scan.ts';
 import { spanAt, type TieredLog } from './tiered-log.ts';
 
 export interface RemoteQuery {
@@ -38,8 +38,8 @@ export function* readRemote(tiered: TieredLog, query: RemoteQuery): RemoteWork<R
   let at = from;
   while (at < tiered.log.localLogStartOffset && at < upperBoundOffset) {
     const { segment, endOffset } = spanAt(tiered, at);
-    const walk = yield* SegmentWalk.from(tiered, segment, at);
-    const found = yield* walk.next(maxBytes);
+    const scan = yield* SegmentScan.from(tiered, segment, at);
+    const found = yield* scan.next(maxBytes);
     const bound = offset(Math.min(endOffset, upperBoundOffset));
     const { batches, nextOffset } = withinLimit(found, {
       maxBytes,
@@ -47,7 +47,7 @@ export function* readRemote(tiered: TieredLog, query: RemoteQuery): RemoteWork<R
       upperBoundOffset: bound,
     });
     if (nextOffset !== undefined) {
-      tiered.memory.readEnded(segment, nextOffset, walk.position - found.length + batches.length);
+      tiered.memory.readEnded(segment, nextOffset, scan.position - found.length + batches.length);
       const aborted = listsAborted ? yield* abortedAcrossTiers(tiered, at, nextOffset) : [];
       return { batches, nextOffset, aborted };
     }

@@ -29,7 +29,7 @@ import { checksumOf } from './index-checksums.ts';
 import { abortedFrom, loadIndex } from './remote-indexes.ts';
 import type { RemoteSegment } from './remote-segment.ts';
 import { findObject, objectError, RemoteError, type RemoteWork } from './remote-work.ts';
-import { LARGEST_RANGE_BYTES, SegmentWalk } from './segment-walk.ts';
+import { LARGEST_RANGE_BYTES, SegmentScan } from './segment-scan.ts';
 import { type Span, spanAt, type TieredLog } from './tiered-log.ts';
 
 /** Those that overlap `[from, upTo)`, in the order of their markers. @requirement TIR-026 */
@@ -114,9 +114,9 @@ function* hasAbortMarker(tiered: TieredLog, segment: RemoteSegment): RemoteWork<
   const before = startOffset > logStartOffset ? spanAt(tiered, offset(startOffset - 1)) : undefined;
   const isNoneOpen = before === undefined || (yield* isDecidedAtEnd(tiered, before, startOffset));
   const open = new Set<Int64>();
-  const walk = yield* SegmentWalk.from(tiered, segment, Math.max(startOffset, logStartOffset));
+  const scan = yield* SegmentScan.from(tiered, segment, Math.max(startOffset, logStartOffset));
   for (;;) {
-    const batches = yield* walk.next(LARGEST_RANGE_BYTES);
+    const batches = yield* scan.next(LARGEST_RANGE_BYTES);
     if (batches.length === 0) return false;
     for (const at of batchesIn(batches).positions) {
       if (magic(batches, at) < 2 || !isTransactional(batches, at)) continue;

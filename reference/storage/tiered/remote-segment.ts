@@ -43,7 +43,7 @@ export interface RemoteSegment extends RemoteSegmentId {
   readonly startOffset: Offset;
   readonly endOffset: Offset;
   readonly maxTimestampMs: number;
-  /** Of the object `log`. */
+  /** The size of the object `log`. */
   readonly sizeBytes: number;
   /**
    * The epochs of its records in ascending order; the first one begins at `startOffset`, or at the log start

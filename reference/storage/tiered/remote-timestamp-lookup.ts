@@ -20,7 +20,7 @@ import type { TimestampedOffset } from '../log/log-results.ts';
 import { timeHint } from './remote-indexes.ts';
 import type { RemoteSegment } from './remote-segment.ts';
 import { RemoteError, type RemoteWork } from './remote-work.ts';
-import { SegmentWalk } from './segment-walk.ts';
+import { SegmentScan } from './segment-scan.ts';
 import { type Span, spanAt, spanOf, type TieredLog } from './tiered-log.ts';
 
 /** With the default `index.interval.bytes` the record is in the first range. */
@@ -71,8 +71,8 @@ function* findInSpan(
   target: Int64,
 ): RemoteWork<TimestampedOffset | undefined> {
   const targetMs = millisecondsOf(target);
-  const { walk, first } = yield* beginWalk(tiered, segment, from, targetMs);
-  for (let batches = first; batches.length > 0; batches = yield* walk.next(RANGE_BYTES)) {
+  const { scan, first } = yield* beginScan(tiered, segment, from, targetMs);
+  for (let batches = first; batches.length > 0; batches = yield* scan.next(RANGE_BYTES)) {
     for (const at of batchesIn(batches).positions) {
       if (largestTimestampAt(batches, at) < targetMs) continue;
       const found = recordsAt(batches, at, tiered.compression).find(
@@ -87,21 +87,21 @@ function* findInSpan(
   return undefined;
 }
 
-/** The walk begins at the entry of the time index only if the batch there has the timestamp of the entry. */
-function* beginWalk(
+/** The scan begins at the entry of the time index only if the batch there has the timestamp of the entry. */
+function* beginScan(
   tiered: TieredLog,
   segment: RemoteSegment,
   from: Offset,
   targetMs: number,
-): RemoteWork<{ readonly walk: SegmentWalk; readonly first: Uint8Array }> {
+): RemoteWork<{ readonly scan: SegmentScan; readonly first: Uint8Array }> {
   const hint = yield* timeHint(tiered, segment, targetMs);
   if (hint !== undefined && hint.offset > from) {
-    const walk = yield* SegmentWalk.from(tiered, segment, hint.offset);
-    const first = yield* walk.next(RANGE_BYTES);
-    if (first.length > 0 && largestTimestampAt(first, 0) === hint.timestampMs) return { walk, first };
+    const scan = yield* SegmentScan.from(tiered, segment, hint.offset);
+    const first = yield* scan.next(RANGE_BYTES);
+    if (first.length > 0 && largestTimestampAt(first, 0) === hint.timestampMs) return { scan, first };
   }
-  const walk = yield* SegmentWalk.from(tiered, segment, from);
-  return { walk, first: yield* walk.next(RANGE_BYTES) };
+  const scan = yield* SegmentScan.from(tiered, segment, from);
+  return { scan, first: yield* scan.next(RANGE_BYTES) };
 }
 
 const largestTimestampAt = (batches: Uint8Array, at: number): number =>

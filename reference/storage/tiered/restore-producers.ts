@@ -15,7 +15,7 @@ import { decodeSnapshot, encodeSnapshot } from '../idempotence/producer-snapshot
 import { ProducerStateManager } from '../idempotence/producer-state.ts';
 import { PartitionTransactions } from '../markers/partition-transactions.ts';
 import { findObject, type RemoteWork } from './remote-work.ts';
-import { LARGEST_RANGE_BYTES, SegmentWalk } from './segment-walk.ts';
+import { LARGEST_RANGE_BYTES, SegmentScan } from './segment-scan.ts';
 import { spanAt, type TieredLog } from './tiered-log.ts';
 
 /** The bytes of the snapshot file at this offset. @requirement TIR-060 */
@@ -25,9 +25,9 @@ export function* remoteSnapshotAt(tiered: TieredLog, at: Offset): RemoteWork<Uin
   const transactions = new PartitionTransactions(producers);
   while (from < at) {
     const { segment, endOffset } = spanAt(tiered, from);
-    const walk = yield* SegmentWalk.from(tiered, segment, from);
+    const scan = yield* SegmentScan.from(tiered, segment, from);
     from = offset(Math.min(endOffset, at));
-    yield* replay(walk, from, transactions);
+    yield* replay(scan, from, transactions);
   }
   return encodeSnapshot(producers.entries(), tiered.digest);
 }
@@ -56,12 +56,12 @@ function* loadLatestSnapshot(
 }
 
 function* replay(
-  walk: SegmentWalk,
+  scan: SegmentScan,
   endOffset: Offset,
   transactions: PartitionTransactions,
 ): RemoteWork<void> {
   for (;;) {
-    const batches = yield* walk.next(LARGEST_RANGE_BYTES);
+    const batches = yield* scan.next(LARGEST_RANGE_BYTES);
     if (batches.length === 0) return;
     for (const at of batchesIn(batches).positions) {
       const base = offset(baseOffset(batches, at));

@@ -37,8 +37,8 @@ export class SegmentList {
     while (this.#segments[position]!.id !== id) position += 1;
     if (maxTimestampMs > (this.#segments[position + 1]?.maxTimestampMs ?? -Infinity))
       this.#hasStaleTimestamps = true;
-    for (const column of [this.#segments, this.#largestEndOffsets, this.#largestTimestampsMs])
-      column.copyWithin(this.#first + 1, this.#first, position);
+    for (const list of [this.#segments, this.#largestEndOffsets, this.#largestTimestampsMs])
+      list.copyWithin(this.#first + 1, this.#first, position);
     this.#first += 1;
     if (this.#first * 2 < this.#segments.length) return;
     this.#segments = this.#segments.slice(this.#first);
@@ -68,10 +68,10 @@ export class SegmentList {
     this.#hasStaleTimestamps = false;
   }
 
-  #insertLargest(column: number[], position: number, value: number): void {
-    const largest = position > this.#first ? Math.max(value, column[position - 1]!) : value;
-    column.splice(position, 0, largest);
-    for (let at = position + 1; at < column.length && column[at]! < largest; at += 1) column[at] = largest;
+  #insertLargest(list: number[], position: number, value: number): void {
+    const largest = position > this.#first ? Math.max(value, list[position - 1]!) : value;
+    list.splice(position, 0, largest);
+    for (let at = position + 1; at < list.length && list[at]! < largest; at += 1) list[at] = largest;
   }
 
   /** The first position that passes a test which all later positions pass, too. */

@@ -18,6 +18,7 @@ import type { StoredRecord } from '../../core/records/read-batch.ts';
 import { readMessageSet } from '../legacy/read-set.ts';
 import { levelOf, targetCodec } from './rebuild-batch.ts';
 import { type Rejection, rejection } from './rejection.ts';
+import { BadRecords, type RecordRules, timestampViolation } from './scan-records.ts';
 import {
   described,
   recordLimits,
@@ -25,7 +26,6 @@ import {
   type ValidationContext,
   type ValidBatch,
 } from './validate-batch.ts';
-import { BadRecords, type RecordRules, timestampViolation } from './walk-records.ts';
 
 /**
  * The stored form of a set that begins with a whole message of an old format.

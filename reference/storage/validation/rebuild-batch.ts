@@ -6,7 +6,7 @@
  *         offsets.
  * Units   timestamps are wall milliseconds; sizes are bytes.
  * Errors  `Rejection` with UNKNOWN_SERVER_ERROR for values that Kafka's batch builder rejects;
- *         `DecompressionFailed` from the port. Corrupt records were rejected earlier, by `walkRecords`.
+ *         `DecompressionFailed` from the port. Corrupt records were rejected earlier, by `scanRecords`.
  * Source
  *         kafka@4.3.1:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#buildRecordsAndAssignOffsets,
  *         kafka@4.3.1:clients/src/main/java/org/apache/kafka/common/record/internal/MemoryRecordsBuilder.java#validateProducerState
@@ -40,7 +40,7 @@ export function rebuildBatch(
   },
 ): Uint8Array | Rejection {
   const { records, damage } = readRecords(batch, 0, batch.length, ports.compression);
-  assert(damage === undefined, 'a batch is rebuilt after it was walked without damage');
+  assert(damage === undefined, 'a batch is rebuilt after it was scanned without damage');
   const reason = unwritableValue(batch, records);
   if (reason !== undefined) return rejection(errorCodes.UNKNOWN_SERVER_ERROR, reason); // VAL-020
   const logAppendTime = ports.config.timestampType === 'LogAppendTime';

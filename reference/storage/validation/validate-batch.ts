@@ -22,7 +22,7 @@ import { openRecords } from '../../core/records/read-batch.ts';
 import { recordCursor } from '../../core/records/record-cursor.ts';
 import { rebuildBatch, targetCodec } from './rebuild-batch.ts';
 import { type Rejection, rejection } from './rejection.ts';
-import { type RecordRules, walkRecords } from './walk-records.ts';
+import { type RecordRules, scanRecords } from './scan-records.ts';
 
 /** The state of the leader that validation needs. */
 export interface ValidationContext {
@@ -123,13 +123,13 @@ function storedForm(batch: Uint8Array, context: ValidationContext): ValidBatch |
     return rejection(errorCodes.UNKNOWN_SERVER_ERROR, 'the batch has an unknown compression codec');
   }
   openRecords(recordCursor, batch, 0, batch.length, context.compression);
-  const walked = walkRecords(recordCursor, recordRules(batch, context));
-  if ('error' in walked) return walked;
+  const scanned = scanRecords(recordCursor, recordRules(batch, context));
+  if ('error' in scanned) return scanned;
   const target = targetCodec(context.config, source);
   // VAL-019: uncompressed offset deltas are kept. Compressed ones with gaps (from an old librdkafka) are
   // rewritten.
-  if (target === source && (source === 'none' || walked.consecutive)) {
-    return patchInPlace(batch, walked.greatestTimestamp, context);
+  if (target === source && (source === 'none' || scanned.consecutive)) {
+    return patchInPlace(batch, scanned.greatestTimestamp, context);
   }
   const bytes = rebuildBatch(batch, target, context);
   if ('error' in bytes) return bytes;

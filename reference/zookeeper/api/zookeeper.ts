@@ -59,7 +59,10 @@ export type ZkErrorName =
 
 export interface ZkFailure {
   readonly failed: ZkErrorName;
-  /** Of a multi: one for each operation. `failed` is that of the operation that could not be done. */
+  /**
+   * The results of a multi, one for each operation. `failed` is the error of the operation that could not be
+   * done.
+   */
   readonly results?: readonly ZkFailure[];
 }
 

@@ -83,7 +83,7 @@ function plain(value, owners) {
 }
 
 /** For each step what each client hears. */
-function play({ clients, work }, steps) {
+function run({ clients, work }, steps) {
   const owners = new Map([[0n, 'nobody']]);
   let heard = [[], []];
   for (const [at, client] of clients.entries())
@@ -105,7 +105,7 @@ function play({ clients, work }, steps) {
 
 test('clients in memory hear the same as clients of a server', async () => {
   const property = fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
-    expect(play(inMemory(), steps)).toEqual(play(overTheNetwork(), steps));
+    expect(run(inMemory(), steps)).toEqual(run(overTheNetwork(), steps));
   });
   await fc.assert(property, { numRuns: 60 });
 });

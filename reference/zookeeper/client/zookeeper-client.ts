@@ -35,7 +35,7 @@ import { ClientWatches } from './client-watches.ts';
 import type { ZkServers } from './connect-string.ts';
 
 export interface ZooKeeperClientOptions extends ZkServers {
-  /** Of the actor. */
+  /** The name of the actor. */
   readonly name: string;
   readonly network: PeerNetwork;
   readonly random: Random;

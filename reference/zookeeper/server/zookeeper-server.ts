@@ -36,7 +36,7 @@ export interface ZooKeeperServerOptions {
     readonly random: Random;
     readonly digest: Digest;
   };
-  /** Of this server alone; it exists. */
+  /** An existing directory that only this server uses. */
   readonly directory: string;
   /** ZooKeeper's `tickTime`: a session lasts from 2 to 20 of them without a sign of life. */
   readonly tickMs?: number;

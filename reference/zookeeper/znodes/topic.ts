@@ -67,7 +67,7 @@ export interface StoredPartitionState {
   readonly isr: readonly number[];
   /** The leader was elected outside the ISR, and the ISR has not grown since (KIP-704). */
   readonly isRecovering: boolean;
-  /** Of the controller that wrote the state. */
+  /** The epoch of the controller that wrote the state. */
   readonly controllerEpoch: number;
 }
 

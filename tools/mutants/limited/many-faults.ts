@@ -12,7 +12,7 @@ import { isAboutData } from '../../../conformance/driver/checks/consequences.ts'
 import { emptyBaseline } from '../../../conformance/judging/baseline.ts';
 import type { CaseResult } from '../../../conformance/judging/result.ts';
 import { withProblems } from '../../../conformance/judging/verdict/problems/problems.ts';
-import { smallFaults } from '../../../conformance/mutants/messages/faults.ts';
+import { smallBugs } from '../../../conformance/mutants/messages/bugs.ts';
 import type { Mutant } from '../../../conformance/mutants/source/format.ts';
 import { changed } from '../../../conformance/reports/baseline/changed-baseline.ts';
 import { entriesOf } from '../../../conformance/reports/entries.ts';
@@ -61,7 +61,7 @@ export function drawOf(
   // A cleaner or a retention that never runs has no bug to find.
   const faults = some(
     faultCount,
-    Object.entries(smallFaults).filter(([, { config }]) => !(config && own.waitsFor)),
+    Object.entries(smallBugs).filter(([, { config }]) => !(config && own.waitsFor)),
   );
   const names = faults.map(([name]) => `fault:${name}`).sort();
   const costOf = (each: CaseDefinition): number => plannedMs(each, recordedDurations);

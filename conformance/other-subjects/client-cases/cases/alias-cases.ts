@@ -1,5 +1,5 @@
 /**
- * Ids that each stand for one fault of the sweeps.
+ * Short cases that each inject one fault, which the long cases of `each-fault-cases.ts` also cover.
  *
  * Shape   an alias gives that fault to one client with the usual settings, and checks its own requirement. So
  *         selections and baselines can name it, and a short run has it.

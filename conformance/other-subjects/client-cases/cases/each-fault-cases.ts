@@ -1,4 +1,7 @@
-/** Cases in which one request meets each of its faults in the table, briefly and for long. */
+/**
+ * Cases in which one API of a client meets each of its faults in `fault-table.ts`, first briefly and then for
+ * longer than its timeouts.
+ */
 import type { ClientCase } from '../client-case.ts';
 import { distinctFaults } from '../fuzz/fault-table.ts';
 import { FaultSeries } from '../recovery/fault-series.ts';

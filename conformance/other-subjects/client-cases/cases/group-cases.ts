@@ -1,3 +1,6 @@
+/**
+ * Cases on a consumer in its group: errors of the coordinator, rebalances and commits.
+ */
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import { TxnWriter } from '../../../testkit/producers/writers.ts';
 import { type ClientCase, consumerCase } from '../client-case.ts';

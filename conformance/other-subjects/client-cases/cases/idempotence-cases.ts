@@ -1,3 +1,6 @@
+/**
+ * Cases on the sequences and retries of an idempotent producer.
+ */
 import { type ClientCase, producerCase } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { faultTable } from '../fuzz/fault-table.ts';

@@ -1,3 +1,6 @@
+/**
+ * Cases on how a client finds the brokers and leaders, and follows their changes.
+ */
 import { asList } from '../../../driver/client/destinations.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import { type ClientCase, consumerCase, producerCase } from '../client-case.ts';

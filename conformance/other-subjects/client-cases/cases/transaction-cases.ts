@@ -23,7 +23,7 @@ async function inTransaction(context: ClientContext, topic: Topic): Promise<Prod
 }
 
 /**
- * Reads the committed values. The committed values. A new producer with the same id first ends what is open,
+ * Reads the committed values. A new producer with the same id first ends what is open,
  * and gets its epoch only after the markers are written.
  */
 async function committed(context: ClientContext, topic: Topic): Promise<(string | null)[]> {

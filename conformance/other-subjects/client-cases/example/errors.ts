@@ -1,4 +1,6 @@
-/** What the example client makes of an error code. */
+/**
+ * How the example client treats an error code: it retries some, and reports the others to the application.
+ */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 
 /** The step may succeed when it is repeated, with new metadata and a new coordinator. */

@@ -11,7 +11,7 @@ import type { TopicRecord } from '../topic.ts';
 import { Fatal } from './errors.ts';
 
 export interface Position {
-  /** Of the next record. */
+  /** The offset of the next record. */
   offset: bigint;
   /** The leader epoch of the last batch; −1 before the first. */
   epoch: number;

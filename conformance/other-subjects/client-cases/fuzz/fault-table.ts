@@ -1,5 +1,6 @@
 /**
- * All that a real cluster may do to a request of a producer or a consumer, and that passes by itself.
+ * The transient faults that a real cluster may show to a request of a producer or a consumer: retriable
+ * errors, lost connections, delays and unusual responses. A correct client recovers from each.
  *
  * Shape   by API and name. A fault returns `undefined` for a request that a broker would not answer so.
  */
@@ -76,7 +77,7 @@ const fetched = (change: (partition: Tree) => Tree): Fault['react'] =>
 const lostLeader = { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER };
 const noRecords = new Uint8Array(0);
 
-/** It needs a proxy that grants fetch sessions. */
+/** The name of the fault that drops a fetch session. It needs a proxy that grants them. */
 export const lostSession = 'session lost';
 
 const ofFetch: Faults = {

@@ -1,5 +1,6 @@
 /**
- * The case with drawn steps, and cases from saved scenarios.
+ * The case that runs clients through a random scenario of calls and faults, and the cases that repeat saved
+ * scenarios.
  *
  * Shape   a drawn scenario that violates a MUST is kept as a file for `--cases`. `ktck fuzz` first shrinks
  *         it, on new topics and processes.
@@ -9,7 +10,7 @@ import { requireAllPerformed } from '../../../properties/scenarios/skipped-steps
 import { type ClientCase, type ClientContext, withNewClient } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { expectInvariants } from '../invariants/invariants.ts';
-import { type Played, play } from './play.ts';
+import { runScenario, type ScenarioResult } from './run-scenario.ts';
 import { shortestFailures, violationIn } from './shortest-failure.ts';
 import { drawSteps, type Step, scenarioModel, stepText } from './steps.ts';
 
@@ -29,31 +30,31 @@ const mixedFaults: ClientCase = {
   id: 'clients/mixed-faults',
   why: 'Producers and a group with drawn settings work under a seeded mix of calls, errors, unusual responses, moves, rebalances and lost connections.',
   async run(context) {
-    const first = await play(context, await drawSteps(context));
+    const first = await runScenario(context, await drawSteps(context));
     const kept = violationIn(first) && context.shrinks ? await shrunk(context, first) : [first];
-    for (const played of kept) {
-      if (violationIn(played)) context.keepScenario({ model: scenarioModel, steps: played.effective });
-      judge(context, played);
+    for (const result of kept) {
+      if (violationIn(result)) context.keepScenario({ model: scenarioModel, steps: result.effective });
+      judge(context, result);
     }
   },
 };
 
 export const mixedCases: readonly ClientCase[] = [mixedFaults];
 
-/** Defines the case that plays a saved scenario for a client. */
+/** Defines the case that runs a saved scenario for a client. */
 export const savedClientCase = (id: string, steps: readonly Step[]): ClientCase => ({
   ...facts,
   id,
   why: `A saved scenario: ${steps.map(stepText).join('; ')}.`,
   async run(context) {
-    const played = await play(context, steps);
-    judge(context, played);
-    if (violationIn(played) === undefined) requireAllPerformed(played.skipped ?? []);
+    const result = await runScenario(context, steps);
+    judge(context, result);
+    if (violationIn(result) === undefined) requireAllPerformed(result.skipped ?? []);
   },
 });
 
 /** Searches for shorter scenarios that still fail, until the time for that is up. */
-async function shrunk(context: ClientContext, first: Played): Promise<Played[]> {
+async function shrunk(context: ClientContext, first: ScenarioResult): Promise<ScenarioResult[]> {
   const endMs = performance.now() + shrinkingMs;
   let attempt = 0;
   return await shortestFailures(first, async (steps) => {
@@ -61,15 +62,15 @@ async function shrunk(context: ClientContext, first: Played): Promise<Played[]> 
     await context.testBed.clear();
     const earlier = context.testBed.clients.length;
     // The first failure stands, whatever else ends a later attempt.
-    return await play(await withNewClient(context, ++attempt), steps).catch(
-      (error: Error): Played | undefined => {
+    return await runScenario(await withNewClient(context, ++attempt), steps).catch(
+      (error: Error): ScenarioResult | undefined => {
         const client = context.testBed.clients
           .slice(earlier)
           .find(({ adapterFailure }) => adapterFailure === 'crashed');
         return (
           client && {
             effective: steps,
-            findings: [{ requirement: 'CLT-092', consequence: 'crash', client, message: error.message }],
+            violations: [{ requirement: 'CLT-092', consequence: 'crash', client, message: error.message }],
           }
         );
       },
@@ -77,17 +78,17 @@ async function shrunk(context: ClientContext, first: Played): Promise<Played[]> 
   });
 }
 
-/** Reports the findings of a played scenario as checks of the case. */
-function judge({ expect, testBed }: ClientContext, played: Played): void {
-  const { findings, effective } = played;
-  testBed.blamed ??= (violationIn(played) ?? findings[0])?.client;
+/** Reports the violations of a scenario as checks of the case. */
+function judge({ expect, testBed }: ClientContext, result: ScenarioResult): void {
+  const { violations, effective } = result;
+  testBed.blamed ??= (violationIn(result) ?? violations[0])?.client;
   const steps =
     effective.length > shownSteps ? `${effective.length} steps` : effective.map(stepText).join('; ');
-  const explained = findings.map((each) => ({ ...each, message: `${each.message} (after ${steps})` }));
+  const explained = violations.map((each) => ({ ...each, message: `${each.message} (after ${steps})` }));
   for (const requirement of facts.checks) {
-    const found = explained.filter((finding) => finding.requirement === requirement);
+    const found = explained.filter((each) => each.requirement === requirement);
     // A scenario that has failed says nothing about the other requirements.
-    if (found.length > 0 || violationIn(played) === undefined) expectNone(expect, requirement, found);
+    if (found.length > 0 || violationIn(result) === undefined) expectNone(expect, requirement, found);
   }
   expectInvariants(expect, explained);
 }

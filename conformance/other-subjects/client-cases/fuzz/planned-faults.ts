@@ -1,4 +1,7 @@
-/** The faults of a scenario that wait for a request of their API, in the order of their steps. */
+/**
+ * Injects the faults of a scenario. A step only plans its fault, which then waits for the next request of its
+ * API.
+ */
 import type { Call, Reaction } from '../proxy/fault.ts';
 import type { BrokerProxy } from '../proxy/proxy.ts';
 import type { Situation } from '../proxy/situation.ts';

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { shortestFailures } from './shortest-failure.ts';
 
 const steps = Array.from({ length: 8 }, (_, partition) => ({ do: 'write', partition }));
-const played = (effective, consequence) => ({
+const result = (effective, consequence) => ({
   effective,
-  findings: [{ requirement: consequence === 'stall' ? 'CLT-092' : 'CLT-091', consequence }],
+  violations: [{ requirement: consequence === 'stall' ? 'CLT-092' : 'CLT-091', consequence }],
 });
 
 test.each([
@@ -16,10 +16,10 @@ test.each([
   ['lost', 'crash', 'lost', ['lost after 1', 'crash after 4']],
 ])('shrinking %s, then %s once, then %s keeps %j', async (first, second, later, wanted) => {
   let replays = 0;
-  const kept = await shortestFailures(played(steps, first), async (shorter) =>
-    played(shorter, replays++ === 0 ? second : later),
+  const kept = await shortestFailures(result(steps, first), async (shorter) =>
+    result(shorter, replays++ === 0 ? second : later),
   );
   expect(
-    kept.map(({ findings, effective }) => `${findings[0].consequence} after ${effective.length}`),
+    kept.map(({ violations, effective }) => `${violations[0].consequence} after ${effective.length}`),
   ).toEqual(wanted);
 });

@@ -1,4 +1,7 @@
-/** The producers and the group of one scenario, each client in a process of its own. */
+/**
+ * Drives the producers and the consumer group of one scenario, as their application would. Each client has a
+ * process of its own.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CreatedTopic } from '../../../driver/client/client.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
@@ -58,9 +61,9 @@ export class Workload {
   readonly #faults: PlannedFaults;
   #variation: Variation = { consumer: {}, producer: {}, metadataMaxAgeMs: 2_000 };
   #mostMembers = 2;
-  /** Of the open transaction. */
+  /** The values that were sent in the open transaction. */
   #values: string[] | undefined;
-  /** Each gives the error that has ended it. */
+  /** The running streams of records. Each resolves to the error that has ended it, if any. */
   readonly #streams: Promise<unknown>[] = [];
   #secondTopic: CreatedTopic | undefined;
 

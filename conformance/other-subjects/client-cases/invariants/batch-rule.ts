@@ -1,6 +1,6 @@
 /**
- * What makes the batches of a Produce request right. The rule remembers the batches that may have been
- * stored.
+ * Checks the batches in a client's Produce requests: their form, their producer id and their sequences. It
+ * remembers the batches that may have been stored, because a retry must keep their sequences.
  */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { ParsedBatch } from '../../../wire/batch.ts';
@@ -30,7 +30,7 @@ const ofOtherSequences = ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID',
 const addsPartitionsSince = 12;
 
 /** Says what is malformed in a batch, or false. */
-function faultOfForm({
+function checkForm({
   error,
   crcValid,
   records,
@@ -49,7 +49,7 @@ function faultOfForm({
 }
 
 /** Yields the violations in a batch's producer id, epoch and transaction. */
-function* faultsOfIdentity(
+function* checkIdentity(
   { exchange, told, calls }: Seen,
   batch: ParsedBatch,
   known: ToldPartition,
@@ -81,7 +81,7 @@ function* faultsOfIdentity(
 /**
  * Yields the violations in the sequences of records, given the earlier attempts that may have been stored.
  */
-function* faultsOfSequences(attempts: readonly Attempt[], earlier: readonly Attempt[]): Iterable<Broken> {
+function* checkSequences(attempts: readonly Attempt[], earlier: readonly Attempt[]): Iterable<Broken> {
   for (const { producer, sequence, value } of attempts) {
     const own = earlier.filter((each) => each.producer === producer);
     const other = own.find((each) => each.sequence === sequence && each.value !== value);
@@ -125,11 +125,11 @@ export function batchRule(all: readonly Exchange[]): Rule {
             exchange,
           }),
         );
-        const what = faultOfForm(batch);
+        const what = checkForm(batch);
         if (what) yield { requirement: 'CLT-105', what, partition };
         const isVisible = !batch.transactional || isCommitted(batch, all.slice(all.indexOf(exchange)));
-        const ofSequences = isVisible ? faultsOfSequences(attempts, earlier) : [];
-        for (const broken of [...faultsOfIdentity(seen, batch, known), ...ofSequences])
+        const ofSequences = isVisible ? checkSequences(attempts, earlier) : [];
+        for (const broken of [...checkIdentity(seen, batch, known), ...ofSequences])
           yield { ...broken, partition };
         if (afterAppend.includes(result)) mayBeStored.set(known, [...earlier, ...attempts]);
         if (ofOtherSequences.includes(result)) mayBeStored.delete(known);

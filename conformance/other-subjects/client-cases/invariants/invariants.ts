@@ -1,6 +1,6 @@
 /**
- * The requirements that every case checks, whatever it is about: the fields of all requests, heartbeats, and
- * errors without a cause.
+ * Checks the requirements that hold in every client case, whatever it is about: the fields of all requests
+ * are right, heartbeats go on, and no error is reported without a cause.
  *
  * Shape   clients that share a proxy are checked together. A case that declares one of these requirements
  *         also gives it a pass.
@@ -18,7 +18,7 @@ import { batchRule } from './batch-rule.ts';
 import { requestRules, type Seen } from './request-rules.ts';
 import { Told } from './told.ts';
 
-export interface Finding extends Violation {
+export interface ClientViolation extends Violation {
   readonly requirement: RequirementId;
   readonly client: RunningClient;
 }
@@ -35,13 +35,13 @@ const invariants = {
 
 type Invariant = keyof typeof invariants;
 
-/** Makes the finding for a broken invariant. */
-function finding(requirement: Invariant, message: string, focus: Focus): Finding {
+/** Builds the violation of a broken invariant. */
+function violationOf(requirement: Invariant, message: string, focus: Focus): ClientViolation {
   return { requirement, consequence: invariants[requirement], client: focus.client, message, focus };
 }
 
 /** The first violation of each requirement by the clients of one proxy. */
-export function brokenInvariants(clients: readonly RunningClient[]): Finding[] {
+export function brokenInvariants(clients: readonly RunningClient[]): ClientViolation[] {
   const allCalls = clients.flatMap(({ calls }) => calls);
   const messages = clients[0]!.proxy.exchanges.flatMap((exchange) => {
     const { arrivedMs, answeredMs, outcome: response } = exchange;
@@ -49,7 +49,7 @@ export function brokenInvariants(clients: readonly RunningClient[]): Finding[] {
     return typeof response === 'object' ? [request, { exchange, atMs: answeredMs!, response }] : [request];
   });
   const [told, rules] = [new Told(), [...requestRules, batchRule(clients[0]!.proxy.exchanges)]];
-  const found = new Map<RequirementId, Finding>();
+  const found = new Map<RequirementId, ClientViolation>();
   for (const { exchange, atMs, response } of messages.sort((one, other) => one.atMs - other.atMs)) {
     if (response) told.learn(exchange, response);
     const calls = (name: string): object[] =>
@@ -59,19 +59,19 @@ export function brokenInvariants(clients: readonly RunningClient[]): Finding[] {
       if (found.has(requirement)) continue;
       const client = clients.find((each) => each.maySend(exchange)) ?? clients[0]!;
       const focus = { client, partition, exchanges: earlier ? [earlier, exchange] : [exchange] };
-      found.set(requirement, finding(requirement as Invariant, `its ${exchange.api} ${what}`, focus));
+      found.set(requirement, violationOf(requirement as Invariant, `its ${exchange.api} ${what}`, focus));
     }
   }
   return [...found.values(), ...clients.flatMap((client) => errorWithoutCause(client, told) ?? [])];
 }
 
 /** Whether an exchange gives the client a cause for an error: it was changed, held, unanswered or refused. */
-const isFault = ({ isChanged, held, outcome }: Exchange): boolean =>
+const mayCauseError = ({ isChanged, held, outcome }: Exchange): boolean =>
   Boolean(isChanged || held || typeof outcome === 'string') ||
   errorsIn(outcome ?? null).some((name) => name !== 'MEMBER_ID_REQUIRED');
 
 /** Finds an error that the client has reported although all its requests had succeeded (CLT-108). */
-function errorWithoutCause(client: RunningClient, told: Told): Finding | undefined {
+function errorWithoutCause(client: RunningClient, told: Told): ClientViolation | undefined {
   const { events, seenMs, calls, proxy } = client;
   const errors = events.flatMap((each, at) =>
     each.event === 'error' || each.event === 'ended' ? { ...each, atMs: seenMs[at]! } : [],
@@ -86,7 +86,7 @@ function errorWithoutCause(client: RunningClient, told: Told): Finding | undefin
     exchanges: earlier.filter(({ api }) => api === 'OffsetForLeaderEpoch').slice(-1),
   };
   if (falseLoss)
-    return finding('CLT-108', `no record that it had read was gone, and it reported "${message}"`, focus);
+    return violationOf('CLT-108', `no record that it had read was gone, and it reported "${message}"`, focus);
   const isExplained =
     // The errors of a client that never works say nothing about this requirement.
     !events.some(({ event }) => event === 'record' || event === 'sent') ||
@@ -95,16 +95,16 @@ function errorWithoutCause(client: RunningClient, told: Told): Finding | undefin
     client.named('failed').length > 0 ||
     proxy.notes.some((note) => note.atMs <= atMs) ||
     proxy.situations.some(({ facts, receivedMs }) => !facts.isIn && receivedMs <= atMs) ||
-    earlier.some(isFault);
+    earlier.some(mayCauseError);
   if (isExplained) return undefined;
-  return finding('CLT-108', `all its requests had succeeded, and it reported "${message}"`, focus);
+  return violationOf('CLT-108', `all its requests had succeeded, and it reported "${message}"`, focus);
 }
 
 /**
- * Returns a finding of CLT-107 unless each of these members, which share a proxy, soon sends its coordinator
- * another request or reports an error.
+ * Returns a violation of CLT-107 unless each of these members, which share a proxy, soon sends its
+ * coordinator another request or reports an error.
  */
-export async function silentMember(consumers: readonly RunningClient[]): Promise<Finding[]> {
+export async function silentMember(consumers: readonly RunningClient[]): Promise<ClientViolation[]> {
   const sinceMs = performance.now();
   const members = (): RunningClient[] => consumers.filter((each) => each.isRunning && !each.errors.length);
   const [client] = members();
@@ -118,20 +118,20 @@ export async function silentMember(consumers: readonly RunningClient[]): Promise
   });
   if (instead === undefined || client.errors.length > 0) return [];
   const focus = { client, exchanges: client.proxy.sent('Heartbeat').slice(-1) };
-  return [finding('CLT-107', `it had to send another heartbeat, but ${instead}`, focus)];
+  return [violationOf('CLT-107', `it had to send another heartbeat, but ${instead}`, focus)];
 }
 
 /**
- * Checks each invariant against the findings. One that the case does not declare is checked only if it is
+ * Checks each invariant against the violations. One that the case does not declare is checked only if it is
  * broken.
  */
 export function expectInvariants(
   expect: CaseExpect<CheckedId>,
-  findings: readonly Finding[],
+  violations: readonly ClientViolation[],
   declared: readonly string[] = [],
 ): void {
   for (const requirement of Object.keys(invariants) as Invariant[]) {
-    const own = findings.filter((each) => each.requirement === requirement);
+    const own = violations.filter((each) => each.requirement === requirement);
     if (declared.includes(requirement)) expectNone(expect, requirement, own);
     else if (own.length > 0) expectNone(expect.undeclared as Expect<CheckedId>, requirement, own);
   }
@@ -143,7 +143,7 @@ export function expectInvariants(
  */
 export async function runWithInvariants(definition: ClientCase, context: ClientContext): Promise<void> {
   const { expect, proxy, subject, testBed } = context;
-  const broken = (): Finding[] =>
+  const broken = (): ClientViolation[] =>
     [...Map.groupBy(testBed.clients, (each) => each.proxy).values()].flatMap(brokenInvariants);
   await definition.run(context).catch((error: unknown) => {
     if (error instanceof CaseEnded && error.ending.kind === 'inconclusive')

@@ -1,5 +1,6 @@
 /**
- * What makes the fields of a request right, given the earlier responses and the calls of the application.
+ * Checks the fields of a client's request against the earlier responses and the calls of its application. For
+ * example, a Fetch must go to a broker that a response has named as the leader.
  *
  * Shape   pure. Each rule yields what is wrong with one request. The chapter on clients has the same table.
  */

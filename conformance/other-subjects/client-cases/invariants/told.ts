@@ -1,5 +1,6 @@
 /**
- * What the responses have told the clients of one proxy.
+ * Collects what the responses have told the clients of one proxy, such as leaders, epochs and offsets. A
+ * request is judged by that, and not by the real state of the cluster, which its client may not know yet.
  *
  * Shape   pure. It only grows, so a request that was already on its way is never judged by a later response.
  */

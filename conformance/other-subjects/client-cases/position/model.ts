@@ -1,5 +1,6 @@
 /**
- * The position of a consumer in one partition, as the chapter on clients defines it.
+ * Models the position of a consumer in one partition, to find a record that it has skipped or repeated. The
+ * chapter on clients defines when the position may move.
  *
  * Shape   pure. The steps are in the order of the adapter's events. An event is seen later than it happens,
  *         so a committed offset stays possible until the consumer has gone to it or to a later one, or has
@@ -21,9 +22,9 @@ export interface Committed {
 
 export interface PartitionHistory {
   readonly partition: number;
-  /** Of the records to deliver, ascending. A reset leads to the first. */
+  /** The offsets of the records to deliver, ascending. A reset leads to the first. */
   readonly offsets: readonly number[];
-  /** Those at which a former leader had other records. */
+  /** The offsets at which a former leader had other records. */
   readonly truncated: readonly number[];
   readonly committed: readonly Committed[];
   readonly steps: readonly PositionStep[];

@@ -1,4 +1,7 @@
-/** Gives the model of the position what the adapter and the proxy have seen of a consumer. */
+/**
+ * Translates what the adapter and the proxy have seen of a consumer into the steps of `model.ts`, which finds
+ * skipped and repeated records.
+ */
 
 import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';

@@ -1,4 +1,7 @@
-/** Answers that a broker gives in an error, built from the request, and changes of real answers. */
+/**
+ * Builds the responses with which the proxy refuses a request, and changes real responses. Each API has its
+ * error code in another place.
+ */
 
 import { errorCodes, errorName } from '../../../../spec/protocol/errors.ts';
 import { asList } from '../../../driver/client/destinations.ts';

@@ -1,4 +1,7 @@
-/** What a case does to the requests of one API, and how often the client has got the result. */
+/**
+ * A fault that the proxy injects: a function that replaces the responses to one API, with a count of how
+ * often the client has met it.
+ */
 import type { Tree } from '../../../wire/tree.ts';
 import { Situation } from './situation.ts';
 

@@ -1,5 +1,6 @@
 /**
- * One connection of the client to the proxy of one broker.
+ * One connection of the client under test to the proxy. Each request is recorded, and then gets the response
+ * of a fault, or else that of the broker.
  *
  * Units   times are those of `performance.now()`.
  */

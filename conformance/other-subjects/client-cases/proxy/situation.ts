@@ -1,6 +1,7 @@
 /**
- * Something that the client has to receive before its case has a verdict: a changed answer, a real one, or a
- * closed connection.
+ * A case says nothing about a client that never got the response that it is about. So the case names its
+ * *situations*, such as a changed response, a real one or a closed connection, and has a verdict only if the
+ * client has received them all.
  *
  * Units   times are those of `performance.now()`.
  */

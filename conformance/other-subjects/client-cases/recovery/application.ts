@@ -1,11 +1,12 @@
 /**
- * A consumer or a producer with short timeouts that works through one fault after another.
+ * The application around a consumer or producer that meets one fault after another, and the check that it has
+ * recovered from each. Its timeouts are short, so that a fault can outlast them.
  *
  * Units   real milliseconds.
  */
 import type { CheckedId, ClientContext } from '../client-case.ts';
 import { expectNone, type Violation, violation } from '../expect-none.ts';
-import { expectInvariants, type Finding } from '../invariants/invariants.ts';
+import { type ClientViolation, expectInvariants } from '../invariants/invariants.ts';
 import type { Topic } from '../topic.ts';
 
 export const timeouts = { sessionTimeoutMs: 3_000, requestTimeoutMs: 3_500, deliveryTimeoutMs: 4_000 };
@@ -26,7 +27,7 @@ export interface Outcome {
   /** It has left the fault to the application. */
   readonly gaveUp?: string | undefined;
   /** It has done its work, and then broken an invariant. */
-  readonly broken?: readonly Finding[];
+  readonly broken?: readonly ClientViolation[];
 }
 
 export interface Application {
@@ -40,7 +41,7 @@ export interface Application {
 }
 
 /** A client with its own proxy, topic and group. */
-export interface Scene {
+export interface ClientSetup {
   readonly context: ClientContext;
   readonly topic: Topic;
   readonly application: Application;

@@ -7,7 +7,7 @@
 import type { ClientArgs, ClientOperation } from '../../../driver/subject/client-adapter.ts';
 import { moveCoordinator } from '../coordinator-at.ts';
 import { OtherMembers } from '../other-members.ts';
-import type { Scene } from './application.ts';
+import type { ClientSetup } from './application.ts';
 import type { Role } from './roles.ts';
 import { readUnreplicated } from './unreplicated-records.ts';
 
@@ -21,7 +21,7 @@ export interface Event {
   readonly name: string;
   readonly needs?: readonly ClientOperation[];
   /** Runs before the message is held. */
-  prepare(scene: Scene): Steps | Promise<Steps>;
+  prepare(setup: ClientSetup): Steps | Promise<Steps>;
 }
 
 /** A call that takes longer waits for the held message. */
@@ -30,7 +30,7 @@ const rebalanceMs = 5_000;
 
 /** Lets the application make a call, and waits a short time for its result. */
 async function call<Name extends ClientOperation>(
-  { context: { subject } }: Scene,
+  { context: { subject } }: ClientSetup,
   operation: Name,
   args: ClientArgs<Name>,
 ): Promise<void> {
@@ -40,18 +40,18 @@ async function call<Name extends ClientOperation>(
 
 /** Defines an event that happens entirely while the message is held. */
 const inOneStep =
-  (whileHeld: (scene: Scene) => Promise<unknown>) =>
-  (scene: Scene): Steps => ({ whileHeld: () => whileHeld(scene) });
+  (whileHeld: (setup: ClientSetup) => Promise<unknown>) =>
+  (setup: ClientSetup): Steps => ({ whileHeld: () => whileHeld(setup) });
 
-/** Forwards for a new consumer, and backwards for one that has read everything. */
+/** Seeks forwards in a new consumer, and backwards in one that has read everything. */
 export const seek: Event = {
   name: 'the application seeks',
   needs: ['consumer.seek'],
-  prepare: inOneStep((scene) => {
-    const targets = scene.topic.indexes.flatMap(
-      (partition) => scene.topic.recordsIn(partition).slice(-2)[0] ?? [],
+  prepare: inOneStep((setup) => {
+    const targets = setup.topic.indexes.flatMap(
+      (partition) => setup.topic.recordsIn(partition).slice(-2)[0] ?? [],
     );
-    return call(scene, 'consumer.seek', {
+    return call(setup, 'consumer.seek', {
       offsets: targets.map(({ partition, offset }) => ({ partition, offset })),
     });
   }),
@@ -60,34 +60,34 @@ export const seek: Event = {
 const pause: Event = {
   name: 'the application pauses, and resumes later',
   needs: ['consumer.pause', 'consumer.resume'],
-  prepare: (scene) => ({
-    whileHeld: () => call(scene, 'consumer.pause', {}),
-    afterwards: () => call(scene, 'consumer.resume', {}),
+  prepare: (setup) => ({
+    whileHeld: () => call(setup, 'consumer.pause', {}),
+    afterwards: () => call(setup, 'consumer.resume', {}),
   }),
 };
 
 const resume: Event = {
   name: 'the application pauses and resumes',
   needs: ['consumer.pause', 'consumer.resume'],
-  prepare: inOneStep(async (scene) => {
-    await call(scene, 'consumer.pause', {});
-    await call(scene, 'consumer.resume', {});
+  prepare: inOneStep(async (setup) => {
+    await call(setup, 'consumer.pause', {});
+    await call(setup, 'consumer.resume', {});
   }),
 };
 
 const commit: Event = {
   name: 'the application commits',
   needs: ['consumer.commit'],
-  prepare: inOneStep((scene) => call(scene, 'consumer.commit', {})),
+  prepare: inOneStep((setup) => call(setup, 'consumer.commit', {})),
 };
 
 const subscribe: Event = {
   name: 'the application subscribes to a second topic',
   needs: ['consumer.subscribe'],
-  async prepare(scene) {
-    const second = scene.context.topicName('second');
-    await scene.context.client.createTopic(second);
-    return { whileHeld: () => call(scene, 'consumer.subscribe', { topics: [scene.topic.name, second] }) };
+  async prepare(setup) {
+    const second = setup.context.topicName('second');
+    await setup.context.client.createTopic(second);
+    return { whileHeld: () => call(setup, 'consumer.subscribe', { topics: [setup.topic.name, second] }) };
   },
 };
 
@@ -105,13 +105,13 @@ const reassignment: Event = {
   }),
 };
 
-/** Of partition 1, because the prompts write to partition 0. */
+/** Truncates partition 1, because the prompts write to partition 0. */
 const truncation: Event = {
   name: 'an unclean election truncates the log',
-  async prepare(scene) {
-    const { context, topic } = scene;
+  async prepare(setup) {
+    const { context, topic } = setup;
     if (context.subject.events.length === 0) return { whileHeld: async () => false };
-    const unreplicated = await readUnreplicated(scene, 1);
+    const unreplicated = await readUnreplicated(setup, 1);
     return {
       async whileHeld() {
         await topic.moveLeader(1);

@@ -1,17 +1,18 @@
 /**
- * Gives some trials of a sweep to a client, one after another.
+ * Runs trials one after another on the same client, and checks after each that the client has recovered. A
+ * trial is one fault or one late message (`trial.ts`).
  *
  * Shape   starting a process costs more than a fault does, so a client is replaced only when it has failed,
  *         or does not send the request again.
  */
-import { expectRecovery, hasRecovered, type Scene } from './application.ts';
+import { type ClientSetup, expectRecovery, hasRecovered } from './application.ts';
 import type { Prompt } from './roles.ts';
 import type { Sweep } from './sweep.ts';
 import type { Reached, Trial } from './trial.ts';
 
 export class FaultSeries {
   readonly #sweep: Sweep;
-  #working: Scene | undefined;
+  #working: ClientSetup | undefined;
   #hasPromptWorked = false;
 
   constructor(sweep: Sweep) {
@@ -20,7 +21,7 @@ export class FaultSeries {
 
   /** Starts the first client, if it can be started before its fault. */
   async prepare(): Promise<void> {
-    if (this.#sweep.prompt) this.#working ??= await this.#sweep.workingScene();
+    if (this.#sweep.prompt) this.#working ??= await this.#sweep.workingSetup();
   }
 
   /** Gives the client one trial after the other while there is time, and then stops it. */
@@ -52,7 +53,7 @@ export class FaultSeries {
       return prompted;
     }
     await this.#stop();
-    this.#working = await this.#sweep.newScene();
+    this.#working = await this.#sweep.newSetup();
     const started = await this.#apply(trial, null);
     if (started.isAsked && !this.#hasPromptWorked) this.#sweep.prompt = null;
     return started;
@@ -61,10 +62,10 @@ export class FaultSeries {
   /** Runs a trial on the working client, and checks that the client recovers. */
   async #apply(trial: Trial, prompt: Prompt | null): Promise<Reached> {
     const { setting, situation } = this.#sweep;
-    const scene = this.#working!;
-    const { context, topic, application } = scene;
+    const setup = this.#working!;
+    const { context, topic, application } = setup;
     context.subject.beginEvidence();
-    const reached = await trial.run(scene, () => (prompt ? prompt.run(context, topic) : application.open()));
+    const reached = await trial.run(setup, () => (prompt ? prompt.run(context, topic) : application.open()));
     const outcome = await application.recover(trial.mayExpire);
     for (const each of context.proxy.faults) each.end();
     const hasFailed = !hasRecovered(outcome);

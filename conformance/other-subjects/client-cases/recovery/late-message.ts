@@ -1,5 +1,6 @@
 /**
- * A trial in which the proxy holds a request or a response while an event happens.
+ * A trial in which the proxy holds a request or a response while something else happens, such as a seek or an
+ * election. The client must not act on the outdated message.
  *
  * Units   real milliseconds.
  */
@@ -16,12 +17,12 @@ const eventAlone = (event: Event): Trial => ({
   part: event.name,
   label: event.name,
   mayExpire: false,
-  async run(scene) {
-    const { whileHeld, afterwards } = await event.prepare(scene);
+  async run(setup) {
+    const { whileHeld, afterwards } = await event.prepare(setup);
     await whileHeld();
-    await scene.context.client.sleep(reactionMs);
+    await setup.context.client.sleep(reactionMs);
     await afterwards?.();
-    await scene.application.work();
+    await setup.application.work();
     return { isAsked: true, isMet: true };
   },
 });
@@ -32,9 +33,9 @@ export const lateTrial = (role: Role, message: Message, event: Event): Trial => 
   label: `late ${message.replace('-', ' ')} while ${event.name}`,
   mayExpire: true,
   simpler: eventAlone(event),
-  async run(scene, prompt) {
-    const { client, proxy, subject } = scene.context;
-    const { whileHeld, afterwards } = await event.prepare(scene);
+  async run(setup, prompt) {
+    const { client, proxy, subject } = setup.context;
+    const { whileHeld, afterwards } = await event.prepare(setup);
     const hold = proxy.hold(message);
     await prompt();
     const happen = async (): Promise<boolean> => {
@@ -46,8 +47,8 @@ export const lateTrial = (role: Role, message: Message, event: Event): Trial => 
       return isHeld && hasHappened;
     };
     // The work of a producer ends only after the release.
-    if (role.name === 'consumer') await scene.topic.write(3);
-    const [isMet] = await Promise.all([happen(), role.name !== 'consumer' && scene.application.work()]);
+    if (role.name === 'consumer') await setup.topic.write(3);
+    const [isMet] = await Promise.all([happen(), role.name !== 'consumer' && setup.application.work()]);
     await client.sleep(reactionMs);
     await afterwards?.();
     return { isAsked: hold.isReached, isMet };

@@ -5,7 +5,7 @@
 import { CaseEnded } from '../../../driver/endings.ts';
 import type { ClientContext } from '../client-case.ts';
 import type { Violation } from '../expect-none.ts';
-import { faultsOfTransaction, faultsOfWriter } from '../fuzz/findings.ts';
+import { checkTransaction, checkWriter } from '../fuzz/violations.ts';
 import type { Transaction, Writer } from '../fuzz/workload.ts';
 import { Producer } from '../producer.ts';
 import { allBrokers } from '../settings.ts';
@@ -146,15 +146,15 @@ export class Producing implements Application {
   async #wrong(): Promise<Violation[]> {
     const { client, subject } = this.#context;
     const writer = { kind: this.#kind, client: subject, producer: this.#producer };
-    const wrong = faultsOfWriter(writer, await this.#topic.stored('read_uncommitted'));
+    const wrong = checkWriter(writer, await this.#topic.stored('read_uncommitted'));
     if (wrong.length > 0 || this.#transactions.length === 0) return wrong;
     // The coordinator writes the markers after its response.
     return await client.eventually(
       async () => {
         const committed = await this.#topic.stored('read_committed');
-        return this.#transactions.flatMap((each) => faultsOfTransaction(each, committed));
+        return this.#transactions.flatMap((each) => checkTransaction(each, committed));
       },
-      (faults) => faults.length === 0,
+      (found) => found.length === 0,
     );
   }
 }

@@ -1,4 +1,7 @@
-/** The kinds of clients, the requests of each, and how a working client is made to send a request again. */
+/**
+ * The kinds of clients, with the APIs that each uses. A running client sends some requests only rarely, so
+ * each API has a *prompt*: an action that makes the client send it again, such as closing its connections.
+ */
 import { type ClientContext, consumerCase, producerCase, transactionCase } from '../client-case.ts';
 import { committed } from '../fuzz/fault-table.ts';
 import { type ErrorName, refusal } from '../proxy/answers.ts';
@@ -70,7 +73,7 @@ const expireOffset: Prompt = {
   },
 };
 
-/** LeaveGroup is missing, because no operation closes a consumer. */
+/** The kinds of clients. LeaveGroup is missing, because no operation closes a consumer. */
 export const roles: readonly Role[] = [
   {
     name: 'consumer',

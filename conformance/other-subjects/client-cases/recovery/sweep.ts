@@ -1,12 +1,15 @@
 /**
- * What the clients of one case share while each gets some of its trials: new scenes, and the results of
- * control trials.
+ * A *sweep* gives one API of a client every fault that it can meet, each as one trial, on several clients at
+ * once.
+ *
+ * After a failure it repeats the simpler steps of that trial alone on a new client, as a control. The report
+ * then names the simplest cause, and not the fault that happened to come with it.
  */
 import { CaseEnded } from '../../../driver/endings.ts';
 import { type ClientContext, withNewClient } from '../client-case.ts';
 import type { Situation } from '../proxy/situation.ts';
 import type { Topic } from '../topic.ts';
-import { type Checks, expectRecovery, noFault, type Scene } from './application.ts';
+import { type Checks, type ClientSetup, expectRecovery, noFault } from './application.ts';
 import type { Prompt, Role } from './roles.ts';
 import { type Trial, untilMet } from './trial.ts';
 
@@ -58,7 +61,7 @@ export class Sweep {
   }
 
   /** Prepares a new client with its own topic and application, without opening it. */
-  async newScene(): Promise<Scene> {
+  async newSetup(): Promise<ClientSetup> {
     const context = await withNewClient(this.context, ++this.#clients);
     const hasTransactions = this.setting.role.name === 'consumer' && context.variation?.transactions;
     const topic = await this.setting.newTopic(context, hasTransactions ? 3 : 2);
@@ -66,26 +69,26 @@ export class Sweep {
   }
 
   /** Prepares a new client, opens it, and lets it work once without a fault. */
-  async workingScene(): Promise<Scene> {
-    const scene = await this.newScene();
-    await scene.application.open();
-    await scene.application.warmUp();
-    return scene;
+  async workingSetup(): Promise<ClientSetup> {
+    const setup = await this.newSetup();
+    await setup.application.open();
+    await setup.application.warmUp();
+    return setup;
   }
 
   /** The name of a step of the trial that another client fails alone. That failure is recorded. */
   async simplerCause({ simpler }: Trial, prompt: Prompt | null): Promise<string | undefined> {
     const ofPrompt =
-      prompt && (await this.#control(prompt.name, (scene) => this.#promptAlone(scene, prompt)));
+      prompt && (await this.#control(prompt.name, (setup) => this.#promptAlone(setup, prompt)));
     if (ofPrompt) {
       this.prompt = null;
       return ofPrompt;
     }
-    return simpler && (await this.#control(simpler.label, (scene) => simpler.run(scene, () => undefined)));
+    return simpler && (await this.#control(simpler.label, (setup) => simpler.run(setup, () => undefined)));
   }
 
   /** Applies only the prompt, and waits for the request that it should cause. */
-  async #promptAlone({ context, topic, application }: Scene, prompt: Prompt): Promise<void> {
+  async #promptAlone({ context, topic, application }: ClientSetup, prompt: Prompt): Promise<void> {
     const sent = (): number => context.proxy.sent(this.setting.api).length;
     const before = sent();
     await prompt.run(context, topic);
@@ -97,14 +100,14 @@ export class Sweep {
    * Tries one step alone on a new client, once for each name. Returns the name if the client does not recover
    * from it.
    */
-  #control(name: string, step: (scene: Scene) => Promise<unknown>): Promise<string | undefined> {
+  #control(name: string, step: (setup: ClientSetup) => Promise<unknown>): Promise<string | undefined> {
     const control = async (): Promise<string | undefined> => {
-      const scene = await this.workingScene();
-      scene.context.subject.beginEvidence();
-      await step(scene);
-      const outcome = await scene.application.recover(false);
-      await scene.context.subject.kill();
-      if (expectRecovery(scene.context, this.setting.checks, name, outcome)) return undefined;
+      const setup = await this.workingSetup();
+      setup.context.subject.beginEvidence();
+      await step(setup);
+      const outcome = await setup.application.recover(false);
+      await setup.context.subject.kill();
+      if (expectRecovery(setup.context, this.setting.checks, name, outcome)) return undefined;
       return outcome.isFromWarmUp ? noFault : name;
     };
     // A control that cannot run must not hide the failure that it was to explain.

@@ -1,5 +1,6 @@
 /**
- * A fault of the table that lasts for two requests, or for longer than the timeouts of the client.
+ * A trial that injects one fault of `fault-table.ts`: briefly, for two requests, or for longer than the
+ * timeouts of the client.
  *
  * Units   real milliseconds.
  */

@@ -1,11 +1,11 @@
 /**
- * One part of a sweep: something that happens to a request of a client, after which the client has to
- * recover.
+ * A *trial* is one fault or one late message for one API of a client, after which the client has to recover.
+ * A case runs many of them (`sweep.ts`).
  *
  * Units   real milliseconds.
  */
 import type { RunningClient } from '../running-client.ts';
-import type { Scene } from './application.ts';
+import type { ClientSetup } from './application.ts';
 
 export interface Reached {
   /** The client has sent the request. The fault need not apply to it. */
@@ -24,7 +24,7 @@ export interface Trial {
   /** It follows if the client has met this one. */
   readonly next?: Trial | undefined;
   /** `prompt` makes the client send the request, or starts the client. */
-  run(scene: Scene, prompt: () => unknown): Promise<Reached>;
+  run(setup: ClientSetup, prompt: () => unknown): Promise<Reached>;
 }
 
 /** A working client that has not sent the request this long after its prompt is not going to. */

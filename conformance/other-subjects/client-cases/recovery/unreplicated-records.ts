@@ -6,14 +6,14 @@ import type { Tree } from '../../../wire/tree.ts';
 import { isSame } from '../histories.ts';
 import { withPartitions, withRows } from '../proxy/answers.ts';
 import type { Call, Fault, Reaction } from '../proxy/fault.ts';
-import type { Scene } from './application.ts';
+import type { ClientSetup } from './application.ts';
 
 /**
  * Lets the consumer read two records that the log does not have, as from a leader that later loses them. The
  * records are gone when the returned fault ends. Until then the case must not write to the partition.
  */
 export async function readUnreplicated(
-  { context, topic }: Omit<Scene, 'application'>,
+  { context, topic }: Omit<ClientSetup, 'application'>,
   partition: number,
 ): Promise<Fault> {
   const { proxy, subject } = context;

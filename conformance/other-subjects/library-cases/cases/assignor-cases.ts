@@ -1,4 +1,6 @@
-/** Assignors, compared with those of Apache Kafka's consumer and brokers. */
+/**
+ * Cases that compare the assignors of a library with those of Apache Kafka's consumer and brokers.
+ */
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { Expect } from '../../../driver/checks/expect.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';

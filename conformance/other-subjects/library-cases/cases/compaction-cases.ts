@@ -1,4 +1,7 @@
-/** The log cleaner on logs that Apache Kafka has written, and its offset map. */
+/**
+ * Cases that run a library's log cleaner on logs that Apache Kafka has written, and test its offset map.
+ */
+
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import {
   cleaningRequirements,
@@ -7,6 +10,7 @@ import {
   situationsIn,
 } from '../../../properties/library/cleaning-rules.ts';
 import { buildBatch, parseBatches } from '../../../wire/batch.ts';
+import { hexToBase64 } from '../../../wire/bytes.ts';
 import { specJson } from '../../../wire/fixtures.ts';
 import { fixedChecks } from '../fixed-checks.ts';
 import { defineLibraryCase, type LibraryCase, type LibraryContext } from '../library-case.ts';
@@ -30,12 +34,11 @@ interface Round {
 
 const slotBytes = 24;
 const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
-const base64 = (hex: string): string => Buffer.from(hex, 'hex').toString('base64');
 const rounds = (): Round[] => specJson<{ rows: Round[] }>('vectors/storage/compaction.json').rows;
 const codecOf = ({ id }: Round): string | undefined => codecs.find((codec) => id.includes(` of ${codec}/`));
 
 export const argsOf = (round: Round): LibraryArgs<'log.compact'> => ({
-  segments: round.before.map(({ baseOffset, log }) => ({ baseOffset, log: base64(log) })),
+  segments: round.before.map(({ baseOffset, log }) => ({ baseOffset, log: hexToBase64(log) })),
   firstDirtyOffset: round.firstDirtyOffset,
   now: round.now,
   deleteRetentionMs: round.config['delete.retention.ms'],
@@ -169,8 +172,8 @@ const offsetMap = defineLibraryCase({
       requirement: 'CMP-013',
       args: {
         memoryBytes: row.memoryBytes,
-        entries: row.puts.map(([key, offset]) => ({ key: base64(key), offset })),
-        lookups: row.gets.map(([key]) => base64(key)),
+        entries: row.puts.map(([key, offset]) => ({ key: hexToBase64(key), offset })),
+        lookups: row.gets.map(([key]) => hexToBase64(key)),
       },
       ok: { offsets: row.gets.map(([, offset]) => offset) },
     }));

@@ -1,5 +1,6 @@
 /**
- * Decisions of controllers, voters and replicas. A case has the vectors of one file and one operation.
+ * Cases that compare a library's decisions as a controller, voter or replica with those of Apache Kafka. Each
+ * has the recorded examples, or vectors, of one file and one operation.
  *
  * Shape   vectors with eligible leader replicas or pre-votes have cases of their own, so that a subject
  *         without these still passes the others.

@@ -1,8 +1,9 @@
-/** The partition of a key, and the text of UUIDs. */
+/**
+ * Cases on how a library finds the partition of a key, and writes a UUID as text.
+ */
+import { hexToBase64 } from '../../../wire/bytes.ts';
 import { specJson } from '../../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
-
-const base64 = (hex: string): string => Buffer.from(hex, 'hex').toString('base64');
 
 interface KeyRow {
   readonly hex: string;
@@ -20,7 +21,7 @@ const keyPartition = defineLibraryCase({
         await answers(
           'PRD-032',
           'key.partition',
-          { key: base64(hex), partitions: Number(count) },
+          { key: hexToBase64(hex), partitions: Number(count) },
           { partition: expected },
         );
   },
@@ -36,7 +37,7 @@ const formattedUuids = defineLibraryCase({
   operations: ['uuid.format'],
   async run({ answers }) {
     for (const { hex, text } of uuidRows())
-      await answers('WIRE-020', 'uuid.format', { bytes: base64(hex) }, { text });
+      await answers('WIRE-020', 'uuid.format', { bytes: hexToBase64(hex) }, { text });
   },
 });
 
@@ -47,7 +48,7 @@ const parsedUuids = defineLibraryCase({
   operations: ['uuid.parse'],
   async run({ answers }) {
     for (const { hex, text } of uuidRows())
-      await answers('WIRE-020', 'uuid.parse', { text }, { bytes: base64(hex) });
+      await answers('WIRE-020', 'uuid.parse', { text }, { bytes: hexToBase64(hex) });
   },
 });
 

@@ -1,5 +1,9 @@
-/** Lookups in an offset index and a time index. */
+/**
+ * Cases on how a library builds an offset index and a time index, and looks up entries in them.
+ */
+
 import { inspectIndexes } from '../../../properties/library/indexes.ts';
+import { hexToBase64 } from '../../../wire/bytes.ts';
 import { specJson } from '../../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 import { answersAtAllMagnitudes, forAllMagnitudes } from '../magnitudes.ts';
@@ -28,7 +32,7 @@ const closedSegments = (): { baseOffset: string; log: string; indexIntervalBytes
       .filter(({ log }) => log !== '')
       .map(({ baseOffset, log }) => ({
         baseOffset,
-        log: Buffer.from(log, 'hex').toString('base64'),
+        log: hexToBase64(log),
         indexIntervalBytes: Number(config['index.interval.bytes']),
       })),
   );

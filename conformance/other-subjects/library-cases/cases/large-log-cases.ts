@@ -1,6 +1,6 @@
 /**
- * A log that is far larger than a usual index interval. Every offset is read in each state that the log can
- * be in.
+ * Cases on a log that is far larger than a usual index interval, because a small log hides the bugs of an
+ * index. Every offset is read in each state that the log can be in.
  *
  * Units   the first segments have 20,000 bytes. The last one has about 50,000, or twelve intervals of 4,096
  *         bytes.
@@ -41,11 +41,11 @@ import type { LibraryCase, ModelContext } from '../library-case.ts';
 const segmentBytes = 20_000;
 const valueBytes = [40, 700, 0, 150, 90, 1_300, 20];
 
-/** Opening a new log does not meet the rule about restarts. */
+/** Returns the checks for a log. Opening a new log does not meet the rule about restarts. */
 const checksOf = ({ expect }: ModelContext, when: string): Comparisons =>
   fixedChecks(expect, when, { 'LOG-012': when === 'after reopening' });
 
-/** The sizes differ, so that an index entry of a removed batch points into another one. */
+/** Appends batches. Their sizes differ, so that an index entry of a removed batch points into another one. */
 async function fill(log: State, batches: number): Promise<void> {
   for (let left = batches; left > 0; left--)
     await append(log, 1 + (log.written % 3), valueBytes[log.written % valueBytes.length]);
@@ -58,7 +58,10 @@ async function fillLastSegment(log: State): Promise<void> {
   await fill(log, 60);
 }
 
-/** A wrong position or index entry may show only when later batches follow it. */
+/**
+ * Reads the log, and continues to append. A wrong position or index entry may show only when later batches
+ * follow it.
+ */
 async function readAndContinue(log: State, requirement: RequirementId = 'PRD-009'): Promise<void> {
   await readEveryOffset(log, requirement);
   await fill(log, 30);
@@ -144,7 +147,7 @@ const afterKill = (why: string, ...checks: readonly RequirementId[]): Parameters
   kills: true,
 });
 
-/** The log must end with its remaining batches, also at the next start. */
+/** Opens the log again. It must end with its remaining batches, also at the next start. */
 async function recover(log: State, requirement: RequirementId): Promise<void> {
   log.flushed = log.batches.length;
   await open(log, requirement);
@@ -243,7 +246,7 @@ const damaged = largeLog(
   },
 );
 
-/** In ascending order, because a log restarts only beyond its end. */
+/** The boundaries between magnitudes of numbers. They ascend, because a log restarts only beyond its end. */
 const boundaries = Object.values(magnitudes);
 
 /** The first segment crosses the boundary, and the second begins above it. */
@@ -307,7 +310,7 @@ const killedAtLargeOffsets = largeLog(
 
 type Boundary = Readonly<Record<'int64' | 'int16', bigint>>;
 
-/** Around it, timestamps, producer ids and epochs begin at 0. */
+/** A boundary so low that the timestamps, producer ids and epochs around it begin at 0. */
 const nearZero: Boundary = { int64: 3n, int16: 1n };
 
 /** Timestamps rise and fall across the boundary, inside batches and between them. */
@@ -331,8 +334,8 @@ const producedBatches = ({ int64, int16 }: Boundary): BatchSpec[] =>
   );
 
 /**
- * A log may refuse a timestamp by its clock, or have no producers. Its adapter need not expect that, and may
- * throw or exit.
+ * Whether the log accepts this batch. It may refuse a timestamp by its clock, or have no producers. Its
+ * adapter need not expect that, and may throw or exit.
  */
 async function accepts(context: ModelContext, batch: BatchSpec): Promise<boolean> {
   const log = await newLog(logContextOf(context, checksOf(context, 'of a new log')), segmentBytes);

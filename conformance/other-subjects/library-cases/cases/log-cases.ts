@@ -1,5 +1,5 @@
 /**
- * A log in a directory: offsets, reads, and what is left after a kill.
+ * Cases on a library that stores a log in a directory: its offsets, its reads, and what is left after a kill.
  *
  * Shape   `log/torn-tail` and `log/flipped-bit` apply to libraries that store complete batches in a file of
  *         any name, as Kafka does.
@@ -20,7 +20,7 @@ const segmentBytes = 1_000_000;
 
 /** A batch with one record for each value. */
 const batchOf = (...values: readonly string[]): string =>
-  Buffer.from(buildBatch({ records: values.map((value) => ({ key: null, value })) })).toString('base64');
+  buildBatch({ records: values.map((value) => ({ key: null, value })) }).toBase64();
 
 /** The records of the batches, as offset and value. */
 const recordsIn = (batches: string): [string, string][] =>

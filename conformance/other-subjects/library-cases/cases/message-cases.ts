@@ -1,4 +1,7 @@
-/** Messages of every version, with the bytes that Apache Kafka wrote. */
+/**
+ * Cases that let a library decode and encode every version of Kafka's messages, and compare with the bytes
+ * that Apache Kafka wrote.
+ */
 import { apis } from '../../../../spec/protocol/api-keys.ts';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import { type WireRow, wireRows } from '../../../wire/fixtures.ts';

@@ -200,7 +200,7 @@ export const drawnLibraryCase = (
   run: async (context: ModelContext) => await drawAndRun(context, model, withFaults, coverage),
 });
 
-/** Defines the case that plays a user's steps, and passes only if it has performed all of them. */
+/** Defines the case that runs a user's steps, and passes only if it has performed all of them. */
 export const savedLibraryCase = (id: string, model: LibraryModel, steps: readonly Step[]): LibraryCase => ({
   ...factsOf(model, hasFaults(model, steps)),
   id,

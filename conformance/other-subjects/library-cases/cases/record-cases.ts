@@ -1,7 +1,11 @@
-/** Checksums, varints and record batches, with the bytes that Apache Kafka wrote. */
+/**
+ * Cases on a library's checksums, varints and record batches, with the bytes that Apache Kafka wrote.
+ */
+
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { LibraryOk } from '../../../driver/library/operations.ts';
 import { buildBatch } from '../../../wire/build-batch.ts';
+import { hexToBase64 } from '../../../wire/bytes.ts';
 import { fixtureRows, specJson } from '../../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 import { type Answered, answersAtAllMagnitudes } from '../magnitudes.ts';
@@ -37,15 +41,14 @@ interface BatchRow {
 }
 
 /**
- * The fixture has only the length and digest of values above 64 bytes, which the library would have to
- * repeat.
+ * Whether a row has its values whole. The fixture has only the length and digest of values above 64 bytes,
+ * which the library would have to repeat.
  */
 const hasWholeValues = ({ batches }: BatchRow | OldRow): boolean =>
   !JSON.stringify(batches).includes('"sha256"');
 const rows = (): BatchRow[] => fixtureRows<BatchRow>('batches/batches-v2.ndjson.gz').filter(hasWholeValues);
 
-const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString('base64');
-const orNull = (hex: string | null): string | null => (hex === null ? null : fromHex(hex));
+const orNull = (hex: string | null): string | null => (hex === null ? null : hexToBase64(hex));
 
 const decoded = (batch: FixtureBatch): DecodedBatch => ({
   baseOffset: batch.baseOffset,
@@ -84,7 +87,7 @@ function rowWithNulls(): BatchRow {
     control: false,
     records: [{ ...nulls, offset: '0', timestamp: String(timestamp), headers: [['h', null]] }],
   };
-  return { id: 'nulls', hex: Buffer.from(bytes).toString('hex'), batches: [batch] };
+  return { id: 'nulls', hex: bytes.toHex(), batches: [batch] };
 }
 
 /** The requirement that a row tests, by what is special in it. */
@@ -108,7 +111,7 @@ const checksum = defineLibraryCase({
       await answers(
         'BAT-002',
         'checksum.crc32c',
-        { bytes: fromHex(hex) },
+        { bytes: hexToBase64(hex) },
         { checksum: Number.parseInt(crc32c, 16) },
       );
   },
@@ -124,7 +127,7 @@ const encodedVarints = defineLibraryCase({
   operations: ['varint.encode'],
   async run({ answers }) {
     for (const { value, zigzag } of varintRows())
-      await answers('BAT-001', 'varint.encode', { value }, { bytes: fromHex(zigzag) });
+      await answers('BAT-001', 'varint.encode', { value }, { bytes: hexToBase64(zigzag) });
   },
 });
 
@@ -135,7 +138,7 @@ const decodedVarints = defineLibraryCase({
   operations: ['varint.decode'],
   async run({ answers }) {
     for (const { value, zigzag } of varintRows())
-      await answers('BAT-001', 'varint.decode', { bytes: fromHex(zigzag) }, { value });
+      await answers('BAT-001', 'varint.decode', { bytes: hexToBase64(zigzag) }, { value });
   },
 });
 
@@ -148,7 +151,7 @@ const decodedBatches = defineLibraryCase({
     const plain = rows().filter((each) => codecOf(each) === 'none');
     await answersAtAllMagnitudes(context, 'batch.decode', [...plain, rowWithNulls()], (row) => ({
       requirement: requirementOf(row),
-      args: { bytes: fromHex(row.hex) },
+      args: { bytes: hexToBase64(row.hex) },
       ok: { batches: row.batches.map(decoded) },
     }));
   },
@@ -165,7 +168,7 @@ const compressedBatches = defineLibraryCase({
       await answers(
         'BAT-008',
         'batch.decode',
-        { bytes: fromHex(row.hex) },
+        { bytes: hexToBase64(row.hex) },
         { batches: row.batches.map(decoded) },
       );
   },
@@ -187,7 +190,7 @@ const encodedBatches = defineLibraryCase({
     await answersAtAllMagnitudes(context, 'batch.encode', [...plain, rowWithNulls()], ({ hex, batches }) => ({
       requirement: 'BAT-001',
       args: decoded(batches[0]!),
-      ok: { bytes: fromHex(hex) },
+      ok: { bytes: hexToBase64(hex) },
     }));
   },
 });
@@ -211,7 +214,7 @@ function oldExample({ hex, batches }: OldRow): Answered<'oldMessages.decode'> {
       key: orNull(key),
       value: orNull(value),
     }));
-  return { requirement: 'BAT-010', args: { bytes: fromHex(hex) }, ok: { messages } };
+  return { requirement: 'BAT-010', args: { bytes: hexToBase64(hex) }, ok: { messages } };
 }
 
 const oldMessages = defineLibraryCase({
@@ -261,7 +264,7 @@ const damagedBatches = defineLibraryCase({
     for (const { id, hex, seen, error } of fixtureRows<DamagedRow>('batches/damaged.ndjson.gz')) {
       const requirement = damages.find(([pattern]) => pattern.test(id))?.[1];
       if (requirement === undefined) continue;
-      const args = { bytes: fromHex(hex) };
+      const args = { bytes: hexToBase64(hex) };
       const isDamaged =
         error !== undefined || seen.some((batch) => !batch.crcValid || batch.error !== undefined);
       const at = `batch.decode of the example ${id}`;

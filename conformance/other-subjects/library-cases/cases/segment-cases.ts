@@ -1,6 +1,10 @@
-/** The decisions of a log about its segments and leader epochs, with the answers of Apache Kafka. */
+/**
+ * Cases that compare a library's decisions about segments and leader epochs with those of Apache Kafka.
+ */
+
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
+import { hexToBase64 } from '../../../wire/bytes.ts';
 import { specJson } from '../../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 import { answersAtAllMagnitudes, forAllMagnitudes } from '../magnitudes.ts';
@@ -37,7 +41,7 @@ const roll = defineLibraryCase({
   checks: ['LOG-004', 'LOG-005', 'LOG-006', 'LOG-013'],
   operations: ['segment.mustRoll'],
   async run(context) {
-    // Kafka also replaces an empty segment, which nobody can observe.
+    // Kafka also replaces an empty segment, which no client can observe.
     const filled = readVectors<RollRow>('storage/roll.json').filter(({ segment }) => segment.sizeBytes > 0);
     await answersAtAllMagnitudes(context, 'segment.mustRoll', filled, (row) => {
       const { firstBatchTimestamp: firstTimestamp, ...segment } = row.segment;
@@ -183,7 +187,7 @@ interface Range {
 function rangesOf({ id, segments, questions }: TransactionRow): Range[] {
   const files = segments.map(({ baseOffset, log }) => ({
     baseOffset,
-    log: Buffer.from(log, 'hex').toString('base64'),
+    log: hexToBase64(log),
   }));
   return questions.map(({ from, upTo, found }) => ({
     name: id,

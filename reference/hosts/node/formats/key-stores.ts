@@ -24,7 +24,7 @@ export interface Passwords {
 const JKS_MAGIC = 'feedfeed';
 const DER_SEQUENCE = 0x30;
 
-/** Of several keys the first counts. */
+/** Reads the first key of a key store, or returns an error message. */
 export async function readKeyStore(content: Buffer, passwords: Passwords): Promise<OwnKey | string> {
   const entries = await entriesOf(content, passwords.store);
   if (typeof entries === 'string') return entries;

@@ -23,11 +23,11 @@ import type { NodeNetwork } from '../ports/sockets.ts';
 import { reasonOf, StartRefused, sentence } from './start-refused.ts';
 
 export interface ListenerPlan {
-  /** Of a broker; the one that the ready line names is the first. */
+  /** The listeners of a broker. The ready line names the first one. */
   readonly bound: readonly Listener[];
   /** Port 0 stands for the port that the listener of this name gets. */
   readonly advertised: readonly Listener[];
-  /** Of the controller in this node, if `listeners` has one. */
+  /** The listener of the controller in this node, if `listeners` has one. */
   readonly controller: Listener | undefined;
   /** Where other nodes reach that controller, if `advertised.listeners` says so. */
   readonly advertisedController: Listener | undefined;

@@ -22,7 +22,7 @@ import type { HostedNodeOptions } from './start-node.ts';
 export interface ClusterPlace {
   readonly directory: string;
   readonly host: string;
-  /** Of broker 1; 0 takes free ones. */
+  /** The port of broker 1. With 0 the nodes get free ports. */
   readonly port: number;
   readonly clusterId?: string | undefined;
   /** The settings of every node. */

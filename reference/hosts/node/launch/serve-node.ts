@@ -19,7 +19,7 @@ import type { HostedRemoteStore } from '../remote/hosted-remote-store.ts';
 export interface ServedNode extends Partial<Lifecycle> {
   readonly actors: readonly Actor[];
   readonly listener: Parameters<NodeNetwork['attach']>[0];
-  /** Of a broker that is a controller, too. */
+  /** The controller's listener, in a broker that is a controller too. */
   readonly controllerListener?: Parameters<NodeNetwork['attach']>[0] | undefined;
   close(now: Now): void;
 }
@@ -34,7 +34,7 @@ export interface Serving {
 }
 
 export interface ServeOptions {
-  /** Of the controller's listener, if the node has one beside that for clients. */
+  /** The network of the controller's listener, if the node has one beside that for clients. */
   readonly controllerNetwork?: NodeNetwork | undefined;
   readonly remoteStore?: HostedRemoteStore | undefined;
   readonly keySets?: LoadedKeySets | undefined;

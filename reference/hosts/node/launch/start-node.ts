@@ -79,7 +79,9 @@ export interface HostedNode extends Serving {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly isBroker: boolean;
-  /** Of the first listener for clients; of a node that is only a controller, its one listener. */
+  /**
+   * The port of the first listener for clients, or of the only listener of a node that is only a controller.
+   */
   readonly port: number;
   /** What the node advertises for this listener, and for all of them. */
   readonly address: NodeAddress;

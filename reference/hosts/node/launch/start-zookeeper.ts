@@ -23,7 +23,7 @@ import { serveNode } from './serve-node.ts';
 import { refusalOf, StartRefused, sentence } from './start-refused.ts';
 
 export interface ZooKeeperOptions {
-  /** Of this server alone. It is created if it is missing. */
+  /** A directory that only this server uses. It is created if it is missing. */
   readonly dataDirectory: string;
   /** 0 takes a free one. */
   readonly port?: number;

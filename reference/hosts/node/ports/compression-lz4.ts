@@ -98,7 +98,7 @@ function withoutContentFields(bytes: Uint8Array, frame: Frame): Buffer {
   return Buffer.concat([MAGIC, descriptor, Uint8Array.of(headerChecksum(descriptor)), frame.body, END_MARK]);
 }
 
-/** Walks over the frame without unpacking anything. */
+/** Scans the frame without unpacking anything. */
 function inspect(bytes: Uint8Array): Frame {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const { largest, flags, end: start } = readHeader(bytes);

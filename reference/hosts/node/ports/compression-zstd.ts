@@ -33,7 +33,10 @@ interface Frame {
   readonly sizeBytes: number;
 }
 
-/** Of the frames after the first, the last may be cut, as in Kafka: it ends the stream. */
+/**
+ * Decompresses the frame at the start of these bytes. As in Kafka, a frame after the first of a stream may be
+ * cut, which ends the stream.
+ */
 function firstFrame(bytes: Uint8Array, mustBeWhole: boolean, limitBytes: number): Frame {
   const sizeBytes = frameSizeBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   const content = zlib.zstdDecompressSync(bytes.subarray(0, sizeBytes), {

@@ -23,7 +23,7 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: HttpBody;
-  /** Of the answer, if it can be longer than a message. */
+  /** The size limit of the response, if it can be longer than a message. */
   readonly limitBytes?: number;
   readonly signal: AbortSignal;
 }

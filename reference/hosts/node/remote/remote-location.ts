@@ -36,7 +36,7 @@ export type RemoteLocation =
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const FORMS = 'a directory, s3://bucket/prefix or webhdfs://host:port/path';
-/** That of the name node's HTTP server since Hadoop 3. */
+/** The default port of the name node's HTTP server since Hadoop 3. */
 const WEBHDFS_PORT = '9870';
 
 /** The settings that each kind of tier reads. */

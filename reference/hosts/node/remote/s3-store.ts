@@ -172,7 +172,7 @@ function checked(answer: HttpAnswer): HttpAnswer {
   throw new StoreRefusal(wordsOf(answer));
 }
 
-/** Of an answer that reports an error, which can have the status 200. */
+/** Whether a retry may clear the error in a response. Such a response can have the status 200. */
 const isTransient = (answer: HttpAnswer): boolean =>
   isSuccess(answer) ||
   isTransientStatus(answer.status) ||

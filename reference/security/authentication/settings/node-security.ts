@@ -39,9 +39,9 @@ export interface ListenerSecurity {
 }
 
 export interface NodeSecurity {
-  /** Of a broker, in the order in which they were given. */
+  /** The listeners of a broker, in the order in which they were given. */
   readonly listeners: readonly ListenerSecurity[];
-  /** Of a controller that other nodes reach. */
+  /** The listener of a controller that other nodes reach. */
   readonly controller: ListenerSecurity | undefined;
   /** The listener whose settings count between brokers. */
   readonly peerListener: string;

@@ -39,7 +39,7 @@ export interface ClientSettings {
 
 /** What a client needs to be admitted. */
 export interface Admission {
-  /** Of all users and the administrator; `undefined` without SASL. */
+  /** The passwords of all users and the administrator; `undefined` without SASL. */
   readonly passwords?: ReadonlyMap<string, string> | undefined;
   /** PEM; `undefined` without TLS. */
   readonly certificate?: string | undefined;

@@ -1,44 +1,47 @@
-/** Plays the steps of a scenario on a new topic, ends the faults, and checks progress and history. */
+/**
+ * Runs one scenario for a client library: performs its steps on a new topic, ends the faults, and then checks
+ * that the clients go on, and that their results agree with the log.
+ */
 import type { SkippedStep } from '../../../properties/scenarios/skipped-steps.ts';
 import { openProducer } from '../../../testkit/producers/transactions.ts';
 import { codecs } from '../../../testkit/records/batches.ts';
 import type { ClientContext } from '../client-case.ts';
 import { isSame } from '../histories.ts';
-import { brokenInvariants, type Finding, silentMember } from '../invariants/invariants.ts';
+import { brokenInvariants, type ClientViolation, silentMember } from '../invariants/invariants.ts';
 import { OtherMembers } from '../other-members.ts';
 import type { Message } from '../proxy/hold.ts';
 import type { RunningClient } from '../running-client.ts';
 import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
-import { historyFindings, writerFindings } from './findings.ts';
 import { PlannedFaults } from './planned-faults.ts';
 import { isPreparation, partitionCount, type Step } from './steps.ts';
+import { historyViolations, writerViolations } from './violations.ts';
 import { Stalled, Workload } from './workload.ts';
 
 const pauseMs = 100;
 /** The next step may wait for the held message, so a timer releases it. */
 const holdMs = 700;
-/** Members that the runner plays leave after this time, or once they have a partition. */
+/** Emulated members leave after this time, or once they have a partition. */
 const rebalanceMs = 3_000;
 const allPartitions = Array.from({ length: partitionCount }, (_, partition) => partition);
 
-export interface Played {
-  readonly findings: readonly Finding[];
+export interface ScenarioResult {
+  readonly violations: readonly ClientViolation[];
   /** The steps that have run, without the skipped ones and the faults that no request has met. */
   readonly effective: readonly Step[];
   /** The steps for which the adapter lacks an operation or a setting. */
   readonly skipped?: readonly SkippedStep[];
 }
 
-interface Scene {
+interface ScenarioState {
   readonly context: ClientContext;
   readonly topic: Topic;
   readonly faults: PlannedFaults;
   readonly workload: Workload;
 }
 
-/** Plays the steps of a scenario on a new topic. Returns the findings, and the steps that had an effect. */
-export async function play(context: ClientContext, steps: readonly Step[]): Promise<Played> {
+/** Runs the steps of a scenario on a new topic. Returns the violations, and the steps that had an effect. */
+export async function runScenario(context: ClientContext, steps: readonly Step[]): Promise<ScenarioResult> {
   const { proxy } = context;
   const topic = await Topic.used(context, partitionCount);
   const hasFaults = steps.some((step) => step.do === 'fault');
@@ -53,35 +56,38 @@ export async function play(context: ClientContext, steps: readonly Step[]): Prom
     context.noteGap(cause, text, requirements);
     skipped.push({ at: begun.length - 1, step: begun.at(-1)!, why: `it needs ${text}` });
   };
-  const scene = { context, topic, faults, workload: new Workload({ ...context, noteGap }, topic, faults) };
-  const playAll = async (): Promise<Finding[]> => {
+  const state = { context, topic, faults, workload: new Workload({ ...context, noteGap }, topic, faults) };
+  const runAll = async (): Promise<ClientViolation[]> => {
     for (const step of steps) {
-      if (!isPreparation(step) && scene.workload.members.length === 0) await scene.workload.startMember();
+      if (!isPreparation(step) && state.workload.members.length === 0) await state.workload.startMember();
       begun.push(step);
-      await perform(scene, step);
+      await perform(state, step);
       if (!isPreparation(step)) await context.client.sleep(pauseMs);
     }
-    return await finish(scene);
+    return await finish(state);
   };
-  const findings = await playAll().catch(async (error: unknown): Promise<Finding[]> => {
+  const violations = await runAll().catch(async (error: unknown): Promise<ClientViolation[]> => {
     if (!(error instanceof Stalled)) throw error;
     const { client, message } = error;
     return [
-      ...(await writerFindings(topic, scene.workload)),
+      ...(await writerViolations(topic, state.workload)),
       { requirement: 'CLT-092', consequence: 'stall', client, message },
     ];
   });
-  findings.push(...brokenInvariants(context.testBed.clients.filter((each) => each.proxy === proxy)));
+  violations.push(...brokenInvariants(context.testBed.clients.filter((each) => each.proxy === proxy)));
   const hasEffect = (step: Step): boolean =>
     step.do === 'fault' ? faults.met.has(step) : !skipped.some((each) => each.step === step);
-  return { findings, effective: begun.filter(hasEffect), skipped };
+  return { violations, effective: begun.filter(hasEffect), skipped };
 }
 
 /**
  * Holds the next such message for a short time. A record makes the clients send the messages of ordinary
  * work.
  */
-async function hold({ context: { client, proxy }, workload }: Scene, message: Message): Promise<void> {
+async function hold(
+  { context: { client, proxy }, workload }: ScenarioState,
+  message: Message,
+): Promise<void> {
   await workload.settle('idempotent');
   const held = proxy.hold(message);
   await workload.send('idempotent', [0]);
@@ -94,7 +100,7 @@ async function hold({ context: { client, proxy }, workload }: Scene, message: Me
 }
 
 /** Lets other members join the client's group and leave again, which causes two rebalances. */
-async function joinAndLeave({ context }: Scene, count: number): Promise<void> {
+async function joinAndLeave({ context }: ScenarioState, count: number): Promise<void> {
   if (context.proxy.sent('JoinGroup').length === 0) return;
   const others = new OtherMembers(context);
   await others.join(count);
@@ -103,9 +109,9 @@ async function joinAndLeave({ context }: Scene, count: number): Promise<void> {
 }
 
 /** Performs one step of a scenario. */
-async function perform(scene: Scene, step: Step): Promise<unknown> {
-  const { topic, faults, workload } = scene;
-  const { proxy } = scene.context;
+async function perform(state: ScenarioState, step: Step): Promise<unknown> {
+  const { topic, faults, workload } = state;
+  const { proxy } = state.context;
   switch (step.do) {
     case 'fault':
       return faults.add(step);
@@ -131,13 +137,13 @@ async function perform(scene: Scene, step: Step): Promise<unknown> {
     case 'move-leader':
       return await topic.moveLeader(step.partition);
     case 'hold':
-      return await hold(scene, step.message);
+      return await hold(state, step.message);
     case 'call':
       return await workload.call(step.call);
     case 'start-member':
       return await workload.startMember();
     case 'other-members':
-      return await joinAndLeave(scene, step.count);
+      return await joinAndLeave(state, step.count);
     case 'kill-member':
       return await workload.killMember();
     case 'remove-members':
@@ -150,28 +156,28 @@ async function perform(scene: Scene, step: Step): Promise<unknown> {
   }
 }
 
-/** Ends a scenario: lets the clients recover, and returns the findings about them and about the history. */
-async function finish(scene: Scene): Promise<Finding[]> {
-  const { context, topic, workload } = scene;
+/** Ends a scenario: lets the clients recover, and returns their violations and those in the history. */
+async function finish(state: ScenarioState): Promise<ClientViolation[]> {
+  const { context, topic, workload } = state;
   if (workload.members.length === 0) await workload.startMember();
   await workload.endOpenWork();
-  const recoveries = await recoveryOfProducers(scene);
+  const recoveries = await recoveryOfProducers(state);
   // A new producer with the same id ends what is open.
   if (workload.transactions.length > 0) await openProducer(context, { name: 'transaction' });
   for (const partition of allPartitions) await topic.write(1, partition);
   const last = topic.records.slice(-partitionCount);
-  const instead = await groupReads(scene, last);
+  const instead = await groupReads(state, last);
   const silent = instead.length === 0 ? await silentMember(workload.running) : [];
   topic.records = await topic.stored('read_committed');
-  return [...(await historyFindings(topic, workload)), ...instead, ...recoveries, ...silent];
+  return [...(await historyViolations(topic, workload)), ...instead, ...recoveries, ...silent];
 }
 
 /** Checks that each record gets a result, and that one which is sent after the faults is stored. */
-async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding[]> {
+async function recoveryOfProducers({ faults, workload }: ScenarioState): Promise<ClientViolation[]> {
   const writers = workload.writers.filter(({ kind }) => kind !== 'transactional');
   for (const writer of writers) await workload.results(writer);
   if (writers.length > 0) faults.end();
-  const findings: Finding[] = [];
+  const violations: ClientViolation[] = [];
   for (const writer of writers) {
     const [value] = await workload.send(writer.kind, [0]);
     await workload.results(writer);
@@ -179,20 +185,23 @@ async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding
       writer.producer.failureOf(value!) ??
       (writer.producer.isSettled ? undefined : writer.client.allErrors[0]);
     if (error !== undefined)
-      findings.push({
+      violations.push({
         requirement: 'CLT-002',
         consequence: 'error',
         client: writer.client,
         message: `after the faults, the ${writer.kind} producer gave up a record with "${error}"`,
       });
   }
-  return findings;
+  return violations;
 }
 
 /**
  * Checks that the group comes to deliver these records. The application replaces a member that has given up.
  */
-async function groupReads({ faults, workload }: Scene, last: Topic['records']): Promise<Finding[]> {
+async function groupReads(
+  { faults, workload }: ScenarioState,
+  last: Topic['records'],
+): Promise<ClientViolation[]> {
   const { members } = workload;
   const isRead = async (): Promise<boolean> => {
     for (const member of workload.running) await member.collect();

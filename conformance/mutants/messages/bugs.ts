@@ -1,4 +1,7 @@
-/** Faults that unfinished brokers have shown. */
+/**
+ * Bugs that unfinished brokers have shown. Each is imitated by changing the messages of a correct broker, and
+ * names the requirement that it violates. `fault:NAME` in the catalogue selects one.
+ */
 import {
   CORRUPT_MESSAGE,
   PRODUCER_FENCED,
@@ -10,7 +13,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { type Limitation, withNumbers, withRows } from './limitation.ts';
 import { ignoredSetting } from './settings.ts';
 
-export interface Fault extends Limitation {
+export interface MessageBug extends Limitation {
   /** The requirement that says most directly what is wrong. */
   readonly violates: RequirementId;
 }
@@ -18,7 +21,10 @@ export interface Fault extends Limitation {
 /** New values for some fields of a row. */
 type Change = Tree | ((row: Tree) => Tree);
 
-/** The empty path is the message itself. Fields that the version lacks stay absent. */
+/**
+ * Changes the rows at these paths. The empty path is the message itself. Fields that the version lacks stay
+ * absent.
+ */
 function withFields(body: Tree, paths: readonly string[], change: Change): Tree {
   const changed = (row: Tree): Tree => {
     const fields = Object.entries(typeof change === 'function' ? change(row) : change);
@@ -29,13 +35,13 @@ function withFields(body: Tree, paths: readonly string[], change: Change): Tree 
 
 type Rows = readonly [api: string, ...paths: string[]];
 
-const inResponses = (violates: RequirementId, [api, ...paths]: Rows, change: Change): Fault => ({
+const inResponses = (violates: RequirementId, [api, ...paths]: Rows, change: Change): MessageBug => ({
   violates,
   apis: [api],
   response: (body) => withFields(body, paths, change),
 });
 
-const inRequests = (violates: RequirementId, [api, ...paths]: Rows, change: Change): Fault => ({
+const inRequests = (violates: RequirementId, [api, ...paths]: Rows, change: Change): MessageBug => ({
   violates,
   apis: [api],
   request: (sent) => ({ ...sent, body: withFields(sent.body, paths, change) }),
@@ -46,13 +52,17 @@ const otherError = (
   apis: readonly string[],
   right: number,
   wrong: number,
-): Fault => ({
+): MessageBug => ({
   violates,
   apis,
   response: (body) => withNumbers(body, /rrorCode$/, (code) => (code === right ? wrong : code)),
 });
 
-const unserved = (how: NonNullable<Limitation['unserved']>['how'], api: string, from: number): Fault => ({
+const unserved = (
+  how: NonNullable<Limitation['unserved']>['how'],
+  api: string,
+  from: number,
+): MessageBug => ({
   violates: 'META-002',
   apis: [api],
   unserved: { how, from },
@@ -64,8 +74,8 @@ const fetched: Rows = ['Fetch', 'responses.partitions'];
 const listed: Rows = ['ListOffsets', 'topics.partitions'];
 const committed: Rows = ['OffsetFetch', 'topics.partitions', 'groups.topics.partitions'];
 
-/** None of them loses, repeats or hides a record or a commit. */
-export const smallFaults: Readonly<Record<string, Fault>> = {
+/** The bugs that do not lose, repeat or hide a record or a commit. */
+export const smallBugs: Readonly<Record<string, MessageBug>> = {
   'silent-create-topics': unserved('drops', 'CreateTopics', 5),
   'silent-producer-ids': unserved('drops', 'InitProducerId', 2),
   'silent-find-coordinator': unserved('drops', 'FindCoordinator', 3),
@@ -132,8 +142,8 @@ export const smallFaults: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** No seed draws these. */
-export const seriousFaults: Readonly<Record<string, Fault>> = {
+/** The more serious bugs, which no seed draws. */
+export const seriousBugs: Readonly<Record<string, MessageBug>> = {
   'acks-early': inRequests('GUA-016', ['Produce', ''], ({ acks }) => (acks === -1 ? { acks: 1 } : {})),
   'reversed-responses': { violates: 'WIRE-005', reversesResponses: true },
   'unreadable-commits': inResponses('GOF-004', committed, { committedOffset: -1n }),

@@ -1,15 +1,14 @@
 /**
- * Decides the severity of findings about a partition, by what the next start repairs (`ordinary-states.ts`).
+ * Reports damage that a crash can cause, such as a wrong index entry. It is only a note if the next start
+ * repairs it (`ordinary-states.ts`), and otherwise an error.
  *
  * Units   offsets are bigint, ends exclusive.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { Compared, Severity, Span } from './finding.ts';
-import { isMended } from './ordinary-states.ts';
+import type { Compared, Span } from './finding.ts';
+import { isRecovered } from './ordinary-states.ts';
 import type { Partition } from './partition.ts';
-
-export type { Partition, Stop } from './partition.ts';
 
 /** The place of a finding: the file and its segment. */
 export interface Place {
@@ -19,16 +18,9 @@ export interface Place {
 }
 
 /**
- * The severity of an error in a derived file or at the end of the log: a note if the next start repairs it.
- */
-function weigh(partition: Partition, segmentEnd: bigint | undefined): Severity {
-  return isMended(partition, segmentEnd) ? 'note' : 'error';
-}
-
-/**
  * Adds a finding that recovery may repair. If the log is damaged, the finding is marked as caused by that.
  */
-export function addWeighed(
+export function addRepairable(
   partition: Partition,
   requirement: RequirementId,
   place: Place,
@@ -36,7 +28,7 @@ export function addWeighed(
   span?: Span,
   compared?: Compared,
 ): void {
-  const severity = weigh(partition, place.segmentEnd);
+  const severity = isRecovered(partition, place.segmentEnd) ? 'note' : 'error';
   const text = severity === 'note' ? `${message}; the next start rebuilds it` : message;
   const follows = severity === 'error' ? partition.findings.causeIn(partition.path) : undefined;
   partition.findings.add(requirement, severity, place.file, text, span, {

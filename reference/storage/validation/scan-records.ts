@@ -1,7 +1,7 @@
 /**
  * Validates every record of a batch: its structure, its key on a compacted topic, and its timestamp.
  *
- * Shape   `walkRecords(cursor, rules)`; the cursor is open. A good batch allocates one small result, a bad
+ * Shape   `scanRecords(cursor, rules)`; the cursor is open. A good batch allocates one small result, a bad
  *         one its list of errors.
  * Units   timestamps are wall milliseconds; differences wrap around at 64 bits, as in Java.
  * Errors  `Rejection`. A corrupt record takes precedence over record errors, as in Kafka. Otherwise the batch
@@ -37,8 +37,8 @@ export interface RecordRules {
   readonly topicPartition: string;
 }
 
-/** The result of a walk without a rejection. */
-export interface Walked {
+/** The result of a scan without a rejection. */
+export interface Scanned {
   /** Never below −1, where Kafka begins to compare. */
   readonly greatestTimestamp: Int64;
   /** Offset deltas are 0, 1, 2 … */
@@ -46,7 +46,7 @@ export interface Walked {
 }
 
 /** @requirement VAL-017 */
-export function walkRecords(cursor: RecordCursor, rules: RecordRules): Walked | Rejection {
+export function scanRecords(cursor: RecordCursor, rules: RecordRules): Scanned | Rejection {
   const { baseTimestamp, sentByLogAppendTime } = rules;
   const isOrdinary = !sentByLogAppendTime && baseTimestamp > -ORDINARY_MS && baseTimestamp < ORDINARY_MS;
   const base = isOrdinary ? Number(baseTimestamp) : Number.NaN; // NaN leads every record to `exactTimestamp`.

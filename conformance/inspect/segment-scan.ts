@@ -6,7 +6,7 @@
  * Units   positions are bytes of the file.
  * Errors  none: damage is a step. If the file is truncated meanwhile, reading ends.
  * Source  kafka@1eb7644:clients/…/common/record/FileLogInputStream.java#nextBatch. OURS: Kafka's reader stops
- *         at the first damage. The inspector continues, to distinguish an incomplete end from damage in the
+ *         at the first damage. This scan continues, to distinguish an incomplete end from damage in the
  *         middle.
  */
 import { type LimitName, limits } from '../driver/limits.ts';
@@ -16,7 +16,7 @@ import { BatchSearch, hasRightChecksum, lengthEnd, magicAt, shortestMessageBytes
 import { isAllZeros, type Window } from './source.ts';
 
 /** A batch and its position in the file. */
-export interface WalkedBatch {
+export interface ScannedBatch {
   readonly kind: 'batch';
   readonly position: number;
   readonly end: number;
@@ -40,17 +40,17 @@ export interface Damage {
   readonly limit?: LimitName;
 }
 
-export type Step = WalkedBatch | Damage;
+export type Step = ScannedBatch | Damage;
 
 const magicEnd = magicAt + 1;
 const smallBytes = 1024 * 1024;
 const hugeMessage = 'a message of format 0 or 1 is too large to read';
 
 /**
- * Everything in the file from `from` on, up to the limit of a file's size. Without `withRecords` the batches
- * of format 2 have none.
+ * Yields the batches and the damaged ranges of the file from `from` on, up to the limit of a file's size.
+ * Without `withRecords` the batches of format 2 have none.
  */
-export function* walkBatches(window: Window, from = 0, withRecords = true): Generator<Step, void> {
+export function* scanBatches(window: Window, from = 0, withRecords = true): Generator<Step, void> {
   const end = Math.min(window.sizeBytes, limits.fileBytes.most);
   const search = new BatchSearch(window, end);
   for (let at = from; at < end;) {
@@ -80,7 +80,7 @@ export function* walkBatches(window: Window, from = 0, withRecords = true): Gene
 }
 
 /** The batch at this position, or the reason why there is none. */
-function batchAt(window: Window, at: number, end: number, withRecords: boolean): WalkedBatch | string {
+function batchAt(window: Window, at: number, end: number, withRecords: boolean): ScannedBatch | string {
   const head = window.bytes(at, Math.min(headerBytes, end - at));
   if (head.length < lengthEnd) return `${head.length} bytes are left, too few for a batch`;
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
@@ -118,7 +118,7 @@ function batchAt(window: Window, at: number, end: number, withRecords: boolean):
  * Reads only the header of a large batch of format 2, and verifies its checksum in pieces. Without a `limit`
  * the checksum is known to be wrong.
  */
-function hugeBatch(window: Window, at: number, end: number, limit: LimitName | undefined): WalkedBatch {
+function hugeBatch(window: Window, at: number, end: number, limit: LimitName | undefined): ScannedBatch {
   const shell = new Uint8Array(headerBytes); // A copy, because the window reuses its buffer.
   shell.set(window.bytes(at, headerBytes));
   const view = new DataView(shell.buffer);

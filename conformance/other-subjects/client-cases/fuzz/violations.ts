@@ -1,25 +1,25 @@
 /** Compares what the clients of a scenario have told their applications with the log. */
 
 import type { Violation } from '../expect-none.ts';
-import { faultsOfWrites, isSame, misplacedRecords } from '../histories.ts';
-import type { Finding } from '../invariants/invariants.ts';
+import { checkWrites, isSame, misplacedRecords } from '../histories.ts';
+import type { ClientViolation } from '../invariants/invariants.ts';
 import { focusOnRecord, foreignRecord, positionsOf } from '../position/observed.ts';
 import type { RunningClient } from '../running-client.ts';
 import type { Topic, TopicRecord } from '../topic.ts';
 import type { Transaction, Workload, Writer } from './workload.ts';
 
-/** Turns violations into findings under CLT-091, each of which names the client. */
-const of = (client: RunningClient, who: string, faults: readonly Violation[]): Finding[] =>
-  faults.map((fault) => ({ ...fault, requirement: 'CLT-091', client, message: `${who}: ${fault.message}` }));
+/** Assigns violations to CLT-091, and names their client. */
+const of = (client: RunningClient, who: string, found: readonly Violation[]): ClientViolation[] =>
+  found.map((each) => ({ ...each, requirement: 'CLT-091', client, message: `${who}: ${each.message}` }));
 
 /**
  * Finds what the producers have lost, repeated or reordered. This can also be checked in a scenario that has
  * stalled.
  */
-export async function writerFindings(topic: Topic, { writers }: Workload): Promise<Finding[]> {
+export async function writerViolations(topic: Topic, { writers }: Workload): Promise<ClientViolation[]> {
   const stored = await topic.stored('read_uncommitted');
   return writers.flatMap((writer) =>
-    of(writer.client, `the ${writer.kind} producer`, faultsOfWriter(writer, stored)),
+    of(writer.client, `the ${writer.kind} producer`, checkWriter(writer, stored)),
   );
 }
 
@@ -27,29 +27,26 @@ export async function writerFindings(topic: Topic, { writers }: Workload): Promi
  * Finds the violations of all producers, transactions and consumers of a scenario. The records of the topic
  * have to be the committed ones.
  */
-export async function historyFindings(topic: Topic, workload: Workload): Promise<Finding[]> {
+export async function historyViolations(topic: Topic, workload: Workload): Promise<ClientViolation[]> {
   const { transactions, members } = workload;
   const found = [
-    ...(await writerFindings(topic, workload)),
+    ...(await writerViolations(topic, workload)),
     ...transactions.flatMap((each) =>
-      of(each.client, 'the transactional producer', faultsOfTransaction(each, topic.records)),
+      of(each.client, 'the transactional producer', checkTransaction(each, topic.records)),
     ),
   ];
-  for (const member of members) found.push(...of(member, 'a consumer', await faultsOfMember(topic, member)));
-  return [...found, ...of(members[0]!, 'the group', faultsOfGroup(topic, members))];
+  for (const member of members) found.push(...of(member, 'a consumer', await checkMember(topic, member)));
+  return [...found, ...of(members[0]!, 'the group', checkGroup(topic, members))];
 }
 
 /** Finds the violations of one producer by comparing its results with the stored records. */
-export function faultsOfWriter(
-  { kind, client, producer }: Writer,
-  stored: readonly TopicRecord[],
-): Violation[] {
+export function checkWriter({ kind, client, producer }: Writer, stored: readonly TopicRecord[]): Violation[] {
   const own = stored.filter((record) => producer.sent.some(({ value }) => value === record.value));
-  return [...faultsOfWrites(client, producer.sent, own, kind !== 'plain'), ...misplacedRecords(client, own)];
+  return [...checkWrites(client, producer.sent, own, kind !== 'plain'), ...misplacedRecords(client, own)];
 }
 
 /** Checks that the records of a transaction are all committed or none, as its result says. */
-export function faultsOfTransaction(
+export function checkTransaction(
   { values, result }: Transaction,
   committed: readonly TopicRecord[],
 ): Violation[] {
@@ -63,14 +60,14 @@ export function faultsOfTransaction(
 }
 
 /** Finds the records that a consumer must not deliver, or has delivered at a wrong position. */
-async function faultsOfMember(topic: Topic, member: RunningClient): Promise<Violation[]> {
+async function checkMember(topic: Topic, member: RunningClient): Promise<Violation[]> {
   const foreign = member.named('record').find((record) => !topic.records.some((one) => isSame(one, record)));
   if (foreign) return [await foreignRecord(member, topic, foreign)];
   return positionsOf(member, topic, true).flatMap(({ violation }) => violation ?? []);
 }
 
 /** Finds the records that all members of a group together have skipped. */
-function faultsOfGroup(topic: Topic, members: readonly RunningClient[]): Violation[] {
+function checkGroup(topic: Topic, members: readonly RunningClient[]): Violation[] {
   const delivered = members.flatMap((member) => member.named('record'));
   const isRead = (record: TopicRecord): boolean => delivered.some((one) => isSame(one, record));
   return topic.indexes.flatMap((partition): Violation[] => {

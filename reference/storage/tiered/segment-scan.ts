@@ -1,8 +1,8 @@
 /**
  * Reads the batches of a remote segment from an offset on, by ranges of its object.
  *
- *     const walk = yield* SegmentWalk.from(tiered, segment, offset);
- *     const batches = yield* walk.next(maxBytes);
+ *     const scan = yield* SegmentScan.from(tiered, segment, offset);
+ *     const batches = yield* scan.next(maxBytes);
  *
  * Shape   every batch that it returns is whole and checked. The segment ends at the size in its metadata.
  * Units   positions and sizes are bytes.
@@ -25,7 +25,7 @@ export const LARGEST_RANGE_BYTES = 8 * 1024 * 1024;
  */
 const LARGEST_BATCH_BYTES = 128 * 1024 * 1024;
 
-export class SegmentWalk {
+export class SegmentScan {
   readonly #tiered: TieredLog;
   readonly #segment: RemoteSegment;
   readonly #from: number;
@@ -41,19 +41,19 @@ export class SegmentWalk {
     this.#at = { position: 0, nextOffset: segment.startOffset };
   }
 
-  /** A walk that begins with the first batch that ends at or after the offset. */
-  static *from(tiered: TieredLog, segment: RemoteSegment, from: number): RemoteWork<SegmentWalk> {
-    const walk = new SegmentWalk(tiered, segment, from);
+  /** A scan that begins with the first batch that ends at or after the offset. */
+  static *from(tiered: TieredLog, segment: RemoteSegment, from: number): RemoteWork<SegmentScan> {
+    const scan = new SegmentScan(tiered, segment, from);
     const known = tiered.memory.positionOf(segment, from);
     if (known !== undefined) {
-      walk.#at = { position: known, nextOffset: from };
-      return walk;
+      scan.#at = { position: known, nextOffset: from };
+      return scan;
     }
     const { position, skippedBytes } = yield* positionHint(tiered, segment, from);
-    walk.#at = { position, nextOffset: segment.startOffset };
-    walk.#skippedBytes = skippedBytes;
-    walk.#isHinted = position > 0;
-    return walk;
+    scan.#at = { position, nextOffset: segment.startOffset };
+    scan.#skippedBytes = skippedBytes;
+    scan.#isHinted = position > 0;
+    return scan;
   }
 
   /** Where the batches that `next` has returned end. */
