@@ -15,8 +15,8 @@ const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 export const cel = area('CEL', {
   'CEL-001': must({
     title: 'The controller owns the znode /controller',
-    text: `The active controller MUST own the ephemeral znode /controller, whose field brokerid is its broker id. Metadata
-      of every broker MUST name this broker as the controller.`,
+    text: `The active controller MUST own the ephemeral znode /controller, whose field brokerid is its broker id.
+      Metadata of every broker MUST eventually name this broker as the controller.`,
     why: 'Clients, brokers and tools find the controller by it.',
     profile: 'internal',
     harm: 'data',
@@ -41,7 +41,8 @@ export const cel = area('CEL', {
   }),
   'CEL-003': must({
     title: 'A missing controller is replaced',
-    text: `When /controller disappears, the live brokers MUST elect one of them as the controller.`,
+    text: `When /controller disappears, the live brokers MUST elect one of them as the controller, unless
+      /controller_epoch is malformed (CEL-009).`,
     why: 'Without a controller partitions of lost brokers stay without a leader.',
     profile: 'internal',
     harm: 'client',

@@ -72,7 +72,8 @@ export const dir = area('DIR', {
   'DIR-008': must({
     title: 'A partition in two log directories prevents startup',
     text: `When two log directories contain the same partition, the broker MUST refuse to start and name the
-      partition, unless it has recorded that one of the two replaces the other at the end of a move.`,
+      partition, unless it has recorded that one of the two replaces the other at the end of a move, or it
+      renames one of them to -stray (RCV-022).`,
     why: 'A restored or copied disk can bring an older copy, and serving the wrong one would lose records.',
     profile: 'disk',
     harm: 'data',
@@ -185,7 +186,8 @@ export const dir = area('DIR', {
   'DIR-017': must({
     title: 'An existing partition is not created again while its log directory is offline',
     text: `A broker that starts while a log directory is offline MUST NOT create an existing partition in another
-      directory. New partitions MUST be created in an online directory.`,
+      directory, unless the KRaft controller has not yet learned the directory of that replica (DIR-029).
+      Partitions that are created while the broker runs MUST be placed in an online directory.`,
     why: `The log may be on the failed disk. An empty log in its place would look as if all records were lost.`,
     profile: 'disk',
     harm: 'data',

@@ -93,7 +93,8 @@ export const ele = area('ELE', {
   }),
   'ELE-004': must({
     title: 'Without eligible leader replicas the last replica stays in the ISR',
-    text: `If the cluster keeps no eligible leader replicas, the controller MUST NOT remove the last replica from an ISR.`,
+    text: `If the cluster keeps no eligible leader replicas, the controller MUST NOT remove the last replica from
+      an ISR, except by an unclean election (ELE-032, RAS-017).`,
     why: 'With an empty ISR the controller would no longer know which replica has all acknowledged records.',
     designRule: 'Without eligible leader replicas, the last member of an ISR stays in it.',
     profile: 'internal',
@@ -379,12 +380,14 @@ export const ele = area('ELE', {
   }),
   'ELE-029': must({
     title: 'A replica that leaves an ISR below the minimum stays eligible',
-    text: `A replica that leaves the ISR and stays in the assignment MUST become an eligible leader replica if the ISR then
-      has fewer replicas than the effective minimum (ISR-005). While its broker keeps its registration it MUST stay
-      eligible until it rejoins the ISR, the ISR reaches that minimum again, or the minimum changes (ELE-030). While
-      the partition has no leader, its last leader MUST be its last known leader. DescribeTopicPartitions MUST show
-      both the eligible leader replicas and the last known leader. An unclean election MUST end the eligibility of all
-      replicas, and every election MUST clear the last known leader.`,
+    text: `A replica that leaves the ISR and stays in the assignment MUST become an eligible leader replica if the
+      ISR then has fewer replicas than the effective minimum (ISR-005), unless it leaves because its broker
+      has registered after a crash (ELE-015) or was unregistered (ELE-039). While its broker keeps its
+      registration it MUST stay eligible until it rejoins the ISR, the ISR reaches that minimum again, or the
+      minimum changes (ELE-030). While the partition has no leader, its last leader MUST be its last known
+      leader. DescribeTopicPartitions MUST show both the eligible leader replicas and the last known leader.
+      An unclean election MUST end the eligibility of all replicas, and every election MUST clear the last
+      known leader.`,
     why: 'No record is committed while the ISR is below the minimum, so a replica that left it at that point has all committed records.',
     designRule:
       'With eligible leader replicas, a replica that leaves an ISR below the minimum stays eligible until the ISR has the minimum again, or until an unclean election.',

@@ -14,9 +14,11 @@ const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 export const fai = area('FAI', {
   'FAI-001': must({
     title: 'Partitions of a lost broker get new leaders',
-    text: `When the znode of a broker disappears, the controller MUST elect the first live in-sync replica in assignment
-      order for each partition that this broker led, remove the broker from the ISR, and raise the leader epoch by
-      one.`,
+    text: `When the znode of a broker disappears, the controller MUST elect the first live in-sync replica in
+      assignment order for each partition that this broker led, remove the broker from the ISR, and raise the
+      leader epoch by one. A new controller that finds the broker missing, as after the loss of the former
+      controller, may raise the epoch by more (FOV-004). This does not apply to a partition without a live
+      in-sync replica (FAI-003), or to a topic that is being deleted.`,
     why: 'Every acknowledged record is on all in-sync replicas, so any of them can continue.',
     profile: 'internal',
     harm: 'client',
@@ -27,12 +29,14 @@ export const fai = area('FAI', {
       `${CONTROLLER}#onBrokerFailure`,
       'kafka@3.9.2:core/src/main/scala/kafka/controller/Election.scala#leaderForOffline',
     ],
-    observed: ['3.9.2: as stated; if the lost broker was the controller, the epoch rises by two'],
+    observed: ['3.9.2: as stated; a new controller raises the epoch by two'],
   }),
   'FAI-002': must({
     title: 'A lost follower leaves the ISR at once',
-    text: `When the znode of a broker disappears, the controller MUST remove it from the ISR of each partition that it
-      followed, and raise the leader epoch by one, without waiting for replica.lag.time.max.ms.`,
+    text: `When the znode of a broker disappears, the controller MUST remove it from the ISR of each partition in
+      which it was an in-sync follower, and raise the leader epoch by one, without waiting for
+      replica.lag.time.max.ms. If other replicas of the partition are lost too, the epoch may rise once for
+      all of them.`,
     why: 'Producers with acks=all would otherwise wait for a broker that is down.',
     profile: 'internal',
     harm: 'client',
@@ -44,8 +48,9 @@ export const fai = area('FAI', {
   }),
   'FAI-003': must({
     title: 'The last in-sync replica stays in the ISR',
-    text: `If the lost broker was the only in-sync replica, the controller MUST set the leader to −1, raise the leader epoch
-      and keep the broker in the ISR.`,
+    text: `If the lost broker was the only in-sync replica, the controller MUST set the leader to −1, raise the
+      leader epoch and keep the broker in the ISR, unless unclean.leader.election.enable lets it elect another
+      live replica (ELE-032), or the topic is being deleted.`,
     why: 'Only the last in-sync replica has all acknowledged records, and only it may lead the partition when it returns.',
     profile: 'internal',
     harm: 'data',
@@ -57,8 +62,9 @@ export const fai = area('FAI', {
   }),
   'FAI-004': must({
     title: 'Brokers agree on the leader within the session timeout',
-    text: `When the state znode of a partition has changed, Metadata of every live broker MUST show its leader, leader epoch
-      and ISR within zookeeper.session.timeout.ms.`,
+    text: `When the controller has changed the state znode of a partition that is not being deleted, Metadata of
+      every live broker that it can reach MUST show its leader, leader epoch and ISR within
+      zookeeper.session.timeout.ms.`,
     why: 'ZooKeeper, the controller and the brokers change one after the other. Until then clients ask the wrong broker.',
     profile: 'internal',
     harm: 'client',
@@ -83,9 +89,11 @@ export const fai = area('FAI', {
   }),
   'FAI-006': must({
     title: 'A leader that has lost its ZooKeeper session does not acknowledge writes with acks=all',
-    text: `If a leader loses its ZooKeeper session but still reaches the other brokers, the controller MUST elect another
-      leader, and the former one MUST NOT acknowledge records with acks=all. When it reaches ZooKeeper again, it MUST join the
-      ISR without these records.`,
+    text: `If a leader loses its ZooKeeper session but still reaches the other brokers, and one of them is in the
+      ISR, the controller MUST elect another leader, and the former one MUST NOT acknowledge records with
+      acks=all once the new one leads. When it reaches ZooKeeper again, it MUST join the ISR without these
+      records, or, if it was the only in-sync replica, lead again with all records that it has acknowledged
+      meanwhile.`,
     why: 'The former leader does not know that it was replaced, and clients with old metadata still write to it.',
     profile: 'internal',
     harm: 'data',
@@ -97,7 +105,7 @@ export const fai = area('FAI', {
   }),
   'FAI-007': must({
     title: 'A broker reports a failed log directory',
-    text: `When a log directory fails, the broker MUST create a sequential znode
+    text: `When a log directory fails and the broker does not exit (RCV-011), it MUST create a sequential znode
       /log_dir_event_notification/log_dir_event_<number> with version 1, its id in broker and the event 1.`,
     why: "The broker's ZooKeeper session stays alive, so the controller would not otherwise notice that replicas are lost.",
     profile: 'internal',
@@ -126,9 +134,11 @@ export const fai = area('FAI', {
   }),
   'FAI-009': must({
     title: 'A requested unclean election elects any live replica',
-    text: `An unclean election by ElectLeaders MUST elect a live replica of a partition without a live leader, make it the whole ISR, raise
-      the leader epoch by one, and tell it to recover. It MUST return ELECTION_NOT_NEEDED (84) while the leader is live, and
-      ELIGIBLE_LEADERS_NOT_AVAILABLE (83) if no replica is.`,
+    text: `An unclean election by ElectLeaders MUST elect a live replica of a partition without a live leader, make
+      it the whole ISR, raise the leader epoch by one, and tell it to recover (from
+      inter.broker.protocol.version 3.2 on). It MUST return ELECTION_NOT_NEEDED (84) while the leader is live,
+      and ELIGIBLE_LEADERS_NOT_AVAILABLE (83) if no replica is. This does not apply to a partition that has
+      never had a leader (STM-004), or to a topic that is being deleted (STM-020).`,
     why: 'The replica that had all records may never return.',
     profile: 'internal',
     harm: 'client',
@@ -136,5 +146,6 @@ export const fai = area('FAI', {
     applies: { modes: ['zk'], since: '3.9' },
     seenBy: ['wire'],
     source: [`${CONTROLLER}#processReplicaLeaderElection`, 'KIP-460', 'KIP-704'],
+    observed: ['3.9.2: a request for a partition that has never had a leader gets no response'],
   }),
 });

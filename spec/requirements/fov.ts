@@ -42,8 +42,10 @@ export const fov = area('FOV', {
   }),
   'FOV-003': must({
     title: 'A new controller completes operations that are in progress',
-    text: `After its election a controller MUST elect leaders for partitions of /brokers/topics that have no state yet,
-      delete the topics in /admin/delete_topics, and continue the reassignments that the topic znodes contain.`,
+    text: `After its election a controller MUST elect leaders for partitions of /brokers/topics that have no state
+      yet, delete the topics in /admin/delete_topics, and continue the reassignments that the topic znodes
+      contain. A partition without a live replica waits (STM-004). A deletion can be switched off (STM-021),
+      or wait for a lost broker (FOV-006) or a reassignment (STM-030).`,
     why: 'The former controller may have failed in the middle of each of them.',
     profile: 'internal',
     harm: 'client',
@@ -54,9 +56,11 @@ export const fov = area('FOV', {
   }),
   'FOV-004': must({
     title: 'A new controller notices the brokers that were lost before its election',
-    text: `A new controller MUST replace leaders whose brokers have no znode by live in-sync replicas, and remove such brokers from
-      each ISR that has another member. A partition without a live in-sync replica MUST have no leader until one returns. The
-      state of a partition whose replicas are all live MUST stay as it is.`,
+    text: `A new controller MUST replace leaders whose brokers have no znode by live in-sync replicas, and remove
+      such brokers from each ISR that has another member. A partition without a live in-sync replica MUST have
+      no leader until one returns, unless an unclean election gives it one (ELE-032). The state of a partition
+      whose replicas are all live MUST stay as it is, unless it has no leader, or an operation on it is
+      pending (FOV-003, FOV-005).`,
     why: 'The former controller is often one of the lost brokers.',
     profile: 'internal',
     harm: 'client',
@@ -79,8 +83,9 @@ export const fov = area('FOV', {
   }),
   'FOV-006': must({
     title: 'A new controller resumes a topic deletion and waits for lost brokers',
-    text: `If a topic in /admin/delete_topics has a replica on a broker without a znode, a new controller MUST keep the znode of
-      the topic, and MUST delete the topic when this broker has registered.`,
+    text: `If delete.topic.enable is true, and a topic in /admin/delete_topics has a replica on a broker without a
+      znode, a new controller MUST keep the znode of the topic, and MUST delete the topic when the brokers of
+      all its replicas have registered.`,
     why: 'The broker would otherwise keep records of a topic that no longer exists.',
     profile: 'internal',
     harm: 'data',

@@ -229,8 +229,9 @@ export const log = area('LOG', {
   'LOG-017': must({
     title: 'A node without free file handles continues to serve its existing partitions',
     text: `When a partition cannot be created because the process has no free file handle, the node MUST continue
-      to serve its other partitions. Requests for the new one MUST get KAFKA_STORAGE_ERROR (56) or
-      NOT_LEADER_OR_FOLLOWER (6), and a start with enough handles MUST create it.`,
+      to serve its other partitions, unless a write to one of them or a checkpoint fails too (DIR-018).
+      Requests for the new one MUST get KAFKA_STORAGE_ERROR (56) or NOT_LEADER_OR_FOLLOWER (6), and a start
+      with enough handles MUST create it.`,
     why: 'The limit on file handles applies to the process. Reaching it does not mean that the disk has failed.',
     profile: 'disk',
     harm: 'crash',

@@ -42,8 +42,10 @@ export const mem = area('MEM', {
   }),
   'MEM-003': must({
     title: 'A running broker has an ephemeral znode',
-    text: `While a broker runs, /brokers/ids/<id> MUST be an ephemeral znode that contains version 5, the listeners in
-      endpoints and listener_security_protocol_map, and host and port of the first PLAINTEXT listener.`,
+    text: `While a broker runs, /brokers/ids/<id> MUST be an ephemeral znode that contains version 5, the
+      advertised listeners in endpoints and listener_security_protocol_map, and host and port of the first
+      PLAINTEXT listener. With an inter.broker.protocol.version from 0.10.0 to 2.6 the version is 4, and
+      before that the znode has an older format.`,
     why: 'Controllers, brokers of other releases and tools read the registration znode to find the broker.',
     profile: 'internal',
     harm: 'client',
@@ -140,8 +142,9 @@ export const mem = area('MEM', {
   }),
   'MEM-011': must({
     title: 'A malformed registration does not crash the controller',
-    text: `If a znode in /brokers/ids is malformed, the controller MUST stay the controller, and MUST handle new brokers
-      again when this znode is gone.`,
+    text: `If a znode in /brokers/ids is malformed, the active controller MUST stay the controller, and the cluster
+      MUST have a controller that handles new brokers when this znode is gone. Until then the controller may
+      overlook brokers that join or leave, and a broker that wins an election may resign at once.`,
     why: 'Any tool with access to ZooKeeper can write to /brokers/ids. One mistake must not leave the cluster without a controller.',
     profile: 'internal',
     harm: 'crash',
@@ -149,6 +152,9 @@ export const mem = area('MEM', {
     applies: zk,
     seenBy: ['wire'],
     source: [`${DATA}#BrokerIdZNode.decode`, `${CONTROLLER}#process`],
+    observed: [
+      '3.9.2: after an election with the registration {}, the broker resigned and was elected again more than 80 times in two seconds',
+    ],
   }),
   'MEM-012': must({
     title: 'Brokers serve clients while ZooKeeper is unavailable',
@@ -179,7 +185,8 @@ export const mem = area('MEM', {
   'MEM-014': must({
     title: 'A broker applies configuration changes that it missed without a session',
     text: `A broker MUST apply the settings of each topic that is named by a notification of version 1 or 2 in
-      /config/changes, even if the notification was written while the broker had no session.`,
+      /config/changes, even if the notification was written while the broker had no session. Brokers delete a
+      notification after 15 minutes, so a broker that is away for longer can miss it.`,
     why: 'The watches of a broker end with its session.',
     profile: 'internal',
     harm: 'client',

@@ -223,21 +223,18 @@ export const meta = area('META', {
   'META-017': must({
     title: 'A Metadata response is consistent',
     text: `In a Metadata response each leader MUST be a listed broker or −1, unless it leaves the list while the
-      response is built. Each in-sync replica MUST be one of the replicas, except while the partition is being
+      response is built (META-039). Each in-sync replica MUST be one of the replicas, except while the partition is being
       reassigned. The partitions of a topic MUST be numbered from 0 without
       gaps or duplicates, and each requested topic MUST occur once.`,
-    why: `Clients index arrays by partition number and look up leaders in the list of brokers. A single response
-      with an unlisted leader makes applications of kafka-python and kafka-go fail.`,
+    why: `Clients index arrays by partition number and look up leaders in the list of brokers. Applications of
+      kafka-python and kafka-go fail on an unlisted leader.`,
     profile: 'protocol',
     harm: 'client',
     trigger: 'ordinary',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CACHE}#getTopicMetadata`, 'KAFKA-8442'],
-    observed: [
-      '4.3.1: a topic named twice in the request occurs once in the response',
-      '3.9.2 with ZooKeeper, on a busy machine: the first response without a stopped broker still named it as a leader',
-    ],
+    observed: ['4.3.1: a topic named twice in the request occurs once in the response'],
     ambiguity: 'AMB-META-3',
   }),
   'META-018': must({
@@ -514,5 +511,21 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: ['sarama: consumer.go', 'KIP-320'],
+  }),
+  'META-039': should({
+    title: 'The first Metadata response without a broker does not name it as a leader',
+    text: `Each leader in a Metadata response SHOULD be a listed broker or −1, even if it leaves the list while the
+      response is built.`,
+    why: `Even a single response with an unlisted leader makes applications of kafka-python and kafka-go fail. This is not
+      a MUST, because Apache Kafka reads the partitions and the brokers one after the other.`,
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'node-loss',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${KAFKA_APIS}#handleTopicMetadataRequest`],
+    observed: [
+      '3.9.2 with ZooKeeper, on a busy machine: the first response without a stopped broker still named it as a leader',
+    ],
   }),
 });

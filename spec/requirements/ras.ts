@@ -245,7 +245,8 @@ export const ras = area('RAS', {
   'RAS-018': must({
     title: 'A reassignment does not remove the whole ISR',
     text: `If a reassignment only removes replicas, the controller MUST keep it in progress while none of the
-      remaining replicas is in the ISR, and MUST accept its cancellation.`,
+      remaining replicas is in the ISR, and MUST accept its cancellation. If the ISR is empty, the
+      cancellation may get INVALID_REPLICA_ASSIGNMENT (39) instead.`,
     why: 'The replicas that stay may be missing acknowledged records.',
     profile: 'internal',
     harm: 'data',

@@ -157,7 +157,9 @@ export const rcv = area('RCV', {
   'RCV-011': must({
     title: 'A failed log directory does not affect the others',
     text: `When a log directory fails, its partitions MUST get KAFKA_STORAGE_ERROR (56) and all others MUST be
-      served as before. A broker without any remaining log directory MUST exit.`,
+      served as before. The broker may exit instead if the directory holds the metadata log (DIR-004), if it
+      cannot report the failure to the KRaft controller within log.dir.failure.timeout.ms, or during a
+      migration to KRaft. A broker without any remaining log directory MUST exit.`,
     why: 'A broker with many disks has to survive the failure of one.',
     profile: 'disk',
     harm: 'crash',

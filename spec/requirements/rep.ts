@@ -308,9 +308,9 @@ export const rep = area('REP', {
   }),
   'REP-021': must({
     title: 'A follower retries a Fetch after a transient error',
-    text: `If its partition gets NOT_LEADER_OR_FOLLOWER (6), KAFKA_STORAGE_ERROR (56) or UNKNOWN_LEADER_EPOCH
-      (75), a follower MUST ignore the records and offsets in the response, and MUST fetch from the
-      same offset again, but not before replica.fetch.backoff.ms has passed.`,
+    text: `If its partition gets NOT_LEADER_OR_FOLLOWER (6), KAFKA_STORAGE_ERROR (56) or UNKNOWN_LEADER_EPOCH (75),
+      a follower MUST ignore the records and offsets in the response, and MUST fetch from the same offset
+      again, but not before replica.fetch.backoff.ms has passed. A new leader or leader epoch ends this wait.`,
     why: 'A leader often learns of its election later than its followers.',
     profile: 'internal',
     harm: 'data',

@@ -108,9 +108,11 @@ export const stm = area('STM', {
     source: [`${CONTROLLER}#processTopicChange`, 'KIP-516'],
   }),
   'STM-011': must({
-    title: 'A malformed topic znode affects no other topic',
-    text: `If a znode in /brokers/topics is malformed, the controller MUST stay the controller, and MUST still create other
-      topics.`,
+    title: 'A malformed topic znode does not stop the active controller',
+    text: `If a znode in /brokers/topics is malformed, the active controller MUST stay the controller and MUST
+      still create later topics, and the cluster MUST have a controller that creates topics when this znode is
+      gone. The controller may overlook the topics that it reads together with the malformed one, and a broker
+      that wins an election while the znode exists may resign at once.`,
     why: 'Any tool with access to ZooKeeper can write there.',
     profile: 'internal',
     harm: 'crash',
@@ -118,12 +120,15 @@ export const stm = area('STM', {
     applies: zk,
     seenBy: ['wire'],
     source: [`${DATA}#TopicZNode`],
+    observed: [
+      '3.9.2: after an election with a string in place of a list of replicas, the broker resigns and is elected again until the znode is deleted',
+    ],
   }),
   'STM-012': must({
     title: 'A topic is deleted in ZooKeeper when all replicas are deleted',
-    text: `For each topic in /admin/delete_topics the controller MUST first send UpdateMetadata with the leader −2, then
-      StopReplica without and with delete_partition to the replicas. It MUST delete the znode of the topic only when each
-      of them has succeeded.`,
+    text: `When it deletes a topic of /admin/delete_topics (STM-021, FOV-006), the controller MUST first send
+      UpdateMetadata with the leader −2, then StopReplica without and with delete_partition to the live
+      replicas. It MUST delete the znode of the topic only when every replica has been deleted.`,
     why: 'A broker that still has the replica would otherwise bring the old records into a new topic of this name.',
     profile: 'internal',
     harm: 'data',
@@ -135,8 +140,9 @@ export const stm = area('STM', {
   }),
   'STM-013': must({
     title: 'A reassignment is stored before it begins',
-    text: `The controller MUST write adding_replicas and removing_replicas to the znode of the topic before it sends
-      LeaderAndIsr to the new replicas, and MUST remove them when the new replicas are in sync.`,
+    text: `The controller MUST write adding_replicas and removing_replicas to the znode of the topic before it
+      sends LeaderAndIsr to the new replicas, and MUST remove them when the whole target is in the ISR
+      (STM-027).`,
     why: 'The next controller finds there what it has to continue.',
     profile: 'internal',
     harm: 'data',
@@ -404,9 +410,10 @@ export const stm = area('STM', {
   }),
   'STM-032': must({
     title: 'A broker in controlled shutdown gets no new partitions',
-    text: `After ControlledShutdown the controller MUST send the broker StopReplica without delete_partition for the partitions
-      that it follows. Until the broker registers again, it MUST NOT be leader or in the ISR of a new partition,
-      AlterPartition that adds it MUST return INELIGIBLE_REPLICA (107), and a reassignment that adds it
+    text: `After ControlledShutdown the controller MUST send the broker StopReplica without delete_partition for
+      the partitions that it follows. Until the broker registers again or another controller is elected, it
+      MUST NOT be leader or in the ISR of a new partition, AlterPartition that adds it MUST return
+      INELIGIBLE_REPLICA (107) from version 2 on (STM-035), and a reassignment that adds it
       INVALID_REPLICA_ASSIGNMENT (39).`,
     why: 'Writes would wait for a broker that is about to stop.',
     profile: 'internal',
@@ -415,6 +422,7 @@ export const stm = area('STM', {
     applies: { ...zk, since: '3.9' },
     seenBy: ['wire'],
     source: [`${CONTROLLER}#doControlledShutdown`, 'KIP-841'],
+    observed: ['3.9.2: as stated; the next controller accepts an ISR with the stopping broker'],
   }),
   'STM-035': must({
     title: 'Older versions of AlterPartition change the ISR too',

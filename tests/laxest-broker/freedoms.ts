@@ -138,6 +138,8 @@ const ofVersions = `The brokers offer old versions, and this permits only new on
 export const withoutSwitch: Readonly<Partial<Record<RequirementId, string>>> = {
   'META-028': ofVersions,
   'META-034': ofVersions,
+  'META-039':
+    'kafka-python and kafka-go fail on such a response. Apache Kafka sends one only in a rare race.',
   'TOP-024': 'The reference already returns COORDINATOR_LOAD_IN_PROGRESS while it has no ids.',
   'LOF-005': 'The reference already counts removed records.',
   'CFG-022': 'The reference already has min.insync.replicas there.',

@@ -12,8 +12,8 @@ const follower = 901;
 export default defineCase({
   id: 'broker-failure/reported-directory',
   why: 'A broker with one failed disk of several stays in the cluster, and its partitions would have no leader.',
-  checks: ['FAI-007', 'CTL-004'],
-  needs: ['zookeeper', 'listen', 'dataDir'],
+  checks: ['FAI-007', 'CTL-004', 'RCV-011'],
+  needs: ['zookeeper', 'listen', 'dataDir', 'restart'],
   config: {
     'log.dirs': 'data,data-2',
     // The follower, which does not fetch, stays in the ISR.
@@ -65,5 +65,18 @@ export default defineCase({
       'leader after the next election of a controller',
       'cluster-state',
     ).equals(follower);
+
+    // A broker does not report the failure of its last directory, but exits.
+    const last = topicName('last');
+    await createAssigned({ client, zookeeper }, last, [[node]]);
+    await client.store(last, 0, bytes);
+    await cluster.failDirectory(node, 1 - directory);
+    const isRunning = await client.eventually(
+      async () => await cluster.isAlive(node),
+      (isAlive) => !isAlive,
+      { timeoutMs: 60_000 },
+    );
+    expect('RCV-011', isRunning, 'whether the broker still runs without a log directory').equals(false);
+    await cluster.stop(node, isRunning ? 'kill' : 'clean');
   },
 });

@@ -3,15 +3,22 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation } from '../../driver/waits.ts';
-import { eventualIsr, readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import {
+  eventualIsr,
+  eventualPartition,
+  readUpTo,
+  sorted,
+  untilInSync,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
-/** Longer than the lag after which the leader wants its followers out of the ISR. */
-const produceTimeoutMs = 4_000;
+/** A leader proposes an ISR without its followers after up to 1.5 times the permitted lag. This is longer. */
+const produceTimeoutMs = 5_000;
 
 /** Before version 11 only a leader answers Fetch. */
 const leadersOnly = 10;
@@ -46,6 +53,9 @@ export default defineCase({
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'before');
     await untilInSync(client, topic, cluster.nodes);
+    const alone = topicName('alone');
+    await client.createTopic(alone, { replicas: [old] });
+    await client.store(alone, 0, batch(records(1, await wallClock(client), 'before')));
 
     const server = cluster.zookeeper!;
     await cluster.cut(old, server);
@@ -62,6 +72,8 @@ export default defineCase({
       });
       expect('FAI-006', errorCode, 'error code of Produce at the former leader', 'error').notEquals(NONE);
     }
+    // The only in-sync replica has no successor, so it may still acknowledge records.
+    const toAlone = await client.produce(alone, 0, bytes, { connection, timeoutMs: produceTimeoutMs });
 
     await cluster.mend(old, server);
     await cluster.mend(server, old);
@@ -72,5 +84,13 @@ export default defineCase({
     await producer.write(1, 'after');
     const read = valuesOf(await readUpTo(client, topic, 2n));
     expect('FAI-006', read, 'records', 'log').equals(producer.acknowledged);
+
+    const { leader } = await eventualPartition(client, alone, (state) => state.leader === old);
+    expect('FAI-006', leader, 'leader of the partition with one replica', 'cluster-state')
+      .equals(old)
+      .orStop();
+    const acknowledged = toAlone.errorCode === NONE ? 2 : 1;
+    const kept = valuesOf(await readUpTo(client, alone, BigInt(acknowledged)));
+    expect('FAI-006', kept.length, 'records of the partition with one replica', 'log').atLeast(acknowledged);
   },
 });

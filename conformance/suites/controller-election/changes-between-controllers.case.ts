@@ -15,7 +15,7 @@ const notifications = ['/isr_change_notification', '/log_dir_event_notification'
 export default defineCase({
   id: 'controller-election/changes-between-controllers',
   why: 'No watch reports changes made while the cluster had no controller.',
-  checks: ['FOV-004', 'FOV-005', 'FOV-006', 'FOV-007', 'CEL-010'],
+  checks: ['FOV-004', 'FOV-005', 'FOV-006', 'FOV-007', 'CEL-010', 'FAI-001'],
   needs: ['zookeeper', 'listen'],
   apis: { ListPartitionReassignments: 0 },
   destructive: true,
@@ -102,6 +102,12 @@ export default defineCase({
         'cluster-state',
       ).equals([leader, isr]);
     }
+    expect(
+      'FAI-001',
+      (await storedPartition(zookeeper, led, 0))?.leaderEpoch,
+      'leader epoch after the loss of the leader',
+      'cluster-state',
+    ).atLeast(1);
     expect(
       'FOV-004',
       await storedPartition(zookeeper, led, 3),

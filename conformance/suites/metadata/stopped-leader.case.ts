@@ -4,7 +4,7 @@ import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 export default defineCase({
   id: 'metadata/stopped-leader',
   why: 'Clients look up the leader and the controller in the list of brokers, even while a broker is down.',
-  checks: ['META-013', 'META-017'],
+  checks: ['META-013', 'META-017', 'META-039'],
   nodes: 3,
   needs: ['restart'],
   apis: { Metadata: 1 },
@@ -20,7 +20,13 @@ export default defineCase({
     // Another case fails a cluster that keeps the stopped broker in its list (GUA-007).
     const version = client.version('Metadata', 12);
     const describe = async () => await client.call('Metadata', version, byName(version, [name]));
-    await client.within(10_000, describe, ({ brokers }) => brokers.every(({ nodeId }) => nodeId !== stopped));
+    const first = await client.within(10_000, describe, ({ brokers }) =>
+      brokers.every(({ nodeId }) => nodeId !== stopped),
+    );
+    const listed = [...first.brokers.map(({ nodeId }) => nodeId), -1];
+    for (const { leaderId } of topicNamed(first, name)?.partitions ?? [])
+      expect('META-039', leaderId, `leader in the first response without broker ${stopped}`).oneOf(listed);
+
     // The list may have changed while that response was built.
     const answer = await describe();
     const permitted = [...answer.brokers.map(({ nodeId }) => nodeId), -1];

@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { INVALID_REPLICA_ASSIGNMENT, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
@@ -112,6 +112,23 @@ export default defineCase({
       `${outcome} without a former replica in the ISR`,
       'cluster-state',
     ).equals(restored([wanted], wanted));
+
+    // With eligible leader replicas, the ISR is empty when its last member is fenced.
+    await errorOfReassignment(client, shrunk, [absent]);
+    await first.heartbeat({ wantFence: true });
+    const { isr } = await eventualPartition(client, shrunk, ({ leader }) => leader === -1);
+    expect(
+      'RAS-018',
+      sorted(await inProgress(client, shrunk)),
+      'listed replicas while the partition has no leader',
+      'cluster-state',
+    ).equals(sorted([first.id, absent]));
+    expect(
+      'RAS-018',
+      await errorOfReassignment(client, shrunk, null),
+      'error code of the cancellation without a leader',
+      'error',
+    ).oneOf(isr.length === 0 ? [NONE, INVALID_REPLICA_ASSIGNMENT] : [NONE]);
   },
 
   fallback: {

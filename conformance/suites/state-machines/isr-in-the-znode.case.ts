@@ -37,7 +37,7 @@ function oldAnswer(request: NodeRequest): Tree {
 export default defineCase({
   id: 'state-machines/isr-in-the-znode',
   why: 'A cluster keeps its old protocol version until all brokers are upgraded, and its controller rejects AlterPartition.',
-  checks: ['STM-023', 'STM-012'],
+  checks: ['STM-023', 'STM-012', 'MEM-003'],
   needs: ['zookeeper', 'listen'],
   apis: { Fetch: fetchVersion },
 
@@ -51,6 +51,8 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, follower);
     fake.answerTo = oldAnswer;
     const { zookeeper } = fake;
+    const registration = jsonOf(await zookeeper.get(`/brokers/ids/${node}`));
+    expect('MEM-003', registration.version, 'version of the registration').equals(4);
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
     const write = async (timeoutMs: number): Promise<number> =>

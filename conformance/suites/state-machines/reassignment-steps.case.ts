@@ -78,6 +78,20 @@ export default defineCase({
       (during?.leaderEpoch ?? 0) + 1,
     );
 
+    const lagging = await created('lagging');
+    await errorOfReassignment(client, lagging, [a, b]);
+    await errorOfProposal(client, leader, lagging, [a, b]);
+    await inProgress(client, lagging);
+    await errorOfProposal(client, leader, lagging, [a]);
+    await errorOfReassignment(client, lagging, [b, c]);
+    await errorOfProposal(client, leader, lagging, [a, c]);
+    expect(
+      'STM-027',
+      await stored(lagging),
+      'partition whose new replica is in sync, while one that stays is not',
+      'cluster-state',
+    ).equals([[b, c, a], [c], [a], a, [a, c]]);
+
     const replaced = await created('replaced');
     await errorOfReassignment(client, replaced, [b]);
     await errorOfReassignment(client, replaced, [c]);

@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { forceElection, storedController } from '../../testkit/cluster/zk-controller.ts';
+import { storedPartition } from '../../testkit/cluster/zk-topics.ts';
+
+const malformedTopics = ['x', '{}', '{"version":1,"partitions":{"0":"1"}}'];
+/** In this time a controller usually reads a new topic. */
+const readMs = 1_000;
 
 export default defineCase({
   id: 'state-machines/topic-znodes',
@@ -29,18 +34,27 @@ export default defineCase({
     );
     expect('STM-010', stored.topic_id, 'topic id in the znode').equals(await client.topicId(first));
 
-    for (const [at, data] of ['x', '{}'].entries()) {
-      const malformed = `/brokers/topics/${topicName(`malformed-${at}`)}`;
-      await zookeeper.change({ create: malformed, data });
-      const later = topicName(`later-${at}`);
-      await create(later, good);
-      const { leader } = await eventualPartition(client, later, (found) => found.leader === node);
-      expect('STM-011', leader, `leader of a topic that was created after "${data}"`, 'cluster-state').equals(
-        node,
-      );
+    const expectCreated = async (name: string, when: string): Promise<void> => {
+      const topic = topicName(name);
+      await create(topic, good);
+      const { leader } = await eventualPartition(client, topic, (found) => found.leader === node);
+      expect('STM-011', leader, `leader of a topic that was created ${when}`, 'cluster-state').equals(node);
+    };
+    const malformed = malformedTopics.map((data, at) => ({ name: topicName(`malformed-${at}`), data }));
+    for (const [at, { name, data }] of malformed.entries()) {
+      await create(name, data);
+      // The controller may overlook this topic, if it reads it together with the malformed one.
+      const next = topicName(`next-${at}`);
+      await create(next, good);
+      await client.within(readMs, async () => await storedPartition(zookeeper, next), Boolean);
+      await expectCreated(`later-${at}`, `after "${data}"`);
     }
     const after = await storedController(zookeeper);
-    expect('STM-011', after?.epoch, 'controller epoch').equals(before?.epoch);
+    expect('STM-011', after?.epoch, 'controller epoch').equals(before?.epoch).orStop();
+
+    await forceElection({ client, zookeeper });
+    await zookeeper.change(...malformed.map(({ name }) => ({ delete: `/brokers/topics/${name}` })));
+    await expectCreated('last', 'after an election and the deletion of the malformed znodes');
     await client.expectAlive();
   },
 });

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { eventualBrokers, sorted } from '../../testkit/cluster/replicas.ts';
-import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { forceElection, storedController } from '../../testkit/cluster/zk-controller.ts';
 import { eventualStored, storeAssignment } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
-const joining = 901;
+const [joining, joiningLater] = [901, 902];
 
 export default defineCase({
   id: 'zookeeper-membership/malformed-registration',
@@ -41,7 +41,19 @@ export default defineCase({
       joining,
     ]);
     const after = await storedController(zookeeper);
-    expect('MEM-011', after?.epoch, 'controller epoch').equals(before?.epoch);
+    expect('MEM-011', after?.epoch, 'controller epoch').equals(before?.epoch).orStop();
+
+    const path = '/brokers/ids/920';
+    await zookeeper.change({ create: path, data: '{}', isEphemeral: true });
+    await forceElection({ client, zookeeper });
+    await zookeeper.change({ delete: path });
+    await FakeZkBroker.register(context, joiningLater);
+    const later = await eventualBrokers(client, (ids) => ids.includes(joiningLater));
+    expect(
+      'MEM-011',
+      later.includes(joiningLater),
+      'Metadata lists a new broker after an election and the deletion of the malformed registration',
+    ).equals(true);
     await client.expectAlive();
   },
 });

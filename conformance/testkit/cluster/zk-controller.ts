@@ -1,6 +1,7 @@
 /** The znodes of the controller election. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { jsonOf, type Znode, type ZooKeeper } from '../../driver/client/zookeeper.ts';
+import { promised } from '../../driver/waits.ts';
 import { errorOfCreation, type ZkClients } from './zk-topics.ts';
 
 /** The controller as ZooKeeper has it. */
@@ -27,6 +28,17 @@ export const eventualController = async (
     async () => await storedController(zookeeper),
     (now) => now !== undefined && now.znode.czxid > before.znode.czxid,
   );
+
+/**
+ * Deletes `/controller`, and waits until a broker has won the next election. That broker may have resigned
+ * again.
+ */
+export async function forceElection({ client, zookeeper }: ZkClients): Promise<void> {
+  const epoch = async (): Promise<number> => Number((await zookeeper.get('/controller_epoch'))?.data);
+  const before = await epoch();
+  await zookeeper.change({ delete: '/controller' });
+  await client.waitFor(promised('CEL-003', 'an election'), epoch, (now) => now > before);
+}
 
 /** Builds the data of the znode `/controller` for this broker. */
 export const controllerData = (brokerid: number): string =>

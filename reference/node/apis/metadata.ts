@@ -196,7 +196,7 @@ export function partitionAnswer(
   return {
     errorCode: hasLeader ? 0 : noLeader,
     partitionIndex: partition.partition,
-    leaderId: hasLeader ? partition.leader : -1, // GUA-003
+    leaderId: hasLeader ? partition.leader : -1, // GUA-003, META-039
     leaderEpoch: partition.leaderEpoch, // META-008, META-038
     replicaNodes: partition.replicas, // ELE-034
     isrNodes: partition.isr,
