@@ -176,7 +176,7 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
     if (write) await commitVerdicts(subject, { report, isBrief: brief }, (line) => screen.write(`${line}\n`));
     const verdict = `exit ${outcome.exitCode}, ${outcome.folder}/report.html`;
     if (!mayFail) return outcome.exitCode === 0 ? { passed: verdict } : { failed: verdict };
-    if (outcome.exitCode === exitCodes.kitBug) return { failed: `the kit is at fault (${verdict})` };
+    if (outcome.exitCode === exitCodes.kitBug) return { failed: `ktck has a bug (${verdict})` };
     if (write) return { passed: `committed anew (${verdict})` };
     return compared(committed, found, verdict);
   } catch (error) {

@@ -31,6 +31,6 @@ test('shows each node, messages, faults and events of the time', () => {
   expect(svg).toContain('<title>pause from 130 to 5000 ms</title>');
   expect(svg).toContain('130 ms  node 2 is paused');
   expect(svg).not.toContain('too early');
-  expect(svg).toContain('records &lt;up to> 3 &amp; more');
+  expect(svg).toContain('records &lt;up to&gt; 3 &amp; more');
   expect(svg).not.toMatch(/NaN|undefined|Infinity/);
 });

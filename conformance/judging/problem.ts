@@ -90,7 +90,7 @@ export interface Explanation {
   readonly onPurpose?: boolean;
 }
 
-/** Why a problem does not count. excuses.ts has the rules. */
+/** Why a problem does not count. `verdict/problems/problems.ts` has the rules. */
 export type Acceptance =
   | { readonly by: 'baseline'; readonly row: Explanation }
   | { readonly by: 'known-bug'; readonly bug: string }

@@ -102,7 +102,7 @@ function progress(total: number): (outcome: Outcome) => void {
       `${done}/${total} ${mutant.id} ${verdict} in ${seconds} s, ${result.disturbed} others notice\n`,
     );
     if (result.failedControl) process.stderr.write(`  without the mutant: ${result.failedControl}\n`);
-    for (const fault of result.kitBugs) process.stderr.write(`  kit fault: ${fault}\n`);
+    for (const bug of result.kitBugs) process.stderr.write(`  bug in ktck: ${bug}\n`);
   };
 }
 

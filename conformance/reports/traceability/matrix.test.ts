@@ -162,7 +162,7 @@ test('the chapters on ZooKeeper mode have no requirement that also applies witho
   expect(listed.filter((id) => requirements[id].applies.modes.includes('kraft'))).toEqual([]);
 });
 
-test('a product has its table of clients if its run played them', () => {
+test('a product has its table of clients if its run tested them', () => {
   expect(text.match(/<summary>.*?</g)).toEqual(['<summary>new 1<']);
   expect(text).toContain('| kcat | breaks (1) |\n\n1. no \\<broker>');
 });
