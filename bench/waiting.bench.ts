@@ -5,7 +5,7 @@
  *         both.
  * Units   real seconds.
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -19,7 +19,7 @@ import type { RunnerCost } from './lib/runner-cost.ts';
 
 const help = `Times everyday commands in fresh clones of HEAD and of another commit. Nothing else should run.
 
-  npm run bench -- waiting 9abf902b                          installation, list, explain, start and test
+  npm run bench -- waiting 9abf902b                          installation, list, explain, verify, start and test
   npm run bench -- waiting 9abf902b --only start --turns 5   one of them, or ci; the default is 3 turns
   npm run bench -- waiting 9abf902b --subject FILE           also ktck run --quick and a whole run on this subject, with
                                                              their CPU time, requests and connections (--only quick,
@@ -45,6 +45,10 @@ interface Work {
   readonly argv: readonly string[];
   /** The command takes `--out`, and the exit codes 1 and 2 are its verdict on the subject. */
   readonly isRun?: boolean;
+  /** Commands that run once in each clone, before the turns. The first turn fails if they have not worked. */
+  readonly preparation?: readonly (readonly string[])[];
+  /** Its CPU time gets a row too. */
+  readonly showsCpu?: boolean;
   /** Folders of the clone that are deleted before each turn. */
   readonly without?: readonly string[];
   /** Its first appearance in the output gets a row too. */
@@ -54,6 +58,15 @@ interface Work {
 const root = join(import.meta.dirname, '..');
 const costCounter = import.meta.resolve('./lib/runner-cost.ts');
 const ktck = [process.execPath, 'cli/ktck.ts'];
+const verify = [
+  process.execPath,
+  'dist/ktck.js',
+  'verify',
+  'PRD-002',
+  'builtin:reference',
+  '--report',
+  'out/bug',
+];
 
 const commands: Readonly<Record<string, Work>> = {
   installation: {
@@ -63,6 +76,16 @@ const commands: Readonly<Record<string, Work>> = {
   },
   list: { title: '`ktck list`', argv: [...ktck, 'list'] },
   explain: { title: '`ktck explain PRD-002`', argv: [...ktck, 'explain', 'PRD-002'] },
+  verify: {
+    title: '`ktck verify` of one entry, from the package',
+    argv: verify,
+    preparation: [
+      ['npm', 'run', 'prepack'],
+      [...ktck, 'run', 'builtin:mutant/PRD-002-a', '--select', 'produce/invalid-acks', '--out', 'out/bug'],
+      verify,
+    ],
+    showsCpu: true,
+  },
   start: {
     title: '`npm start`',
     argv: ['npm', 'start'],
@@ -108,7 +131,7 @@ function cloneOf(revision: string, cwd: string): string {
 
 /** Runs the work, and returns its figures by the titles of their rows. The output is kept beside `out`. */
 async function figuresOf(work: Work, cwd: string, out: string): Promise<Record<string, number>> {
-  const { title, argv, isRun, without = [], milestone } = work;
+  const { title, argv, isRun, without = [], milestone, showsCpu } = work;
   for (const folder of without) rmSync(join(cwd, folder), { recursive: true, force: true });
   const args = isRun ? ['--import', costCounter, ...argv.slice(1), '--out', out] : argv.slice(1);
   const env = { ...process.env, KTCK_COST_FILE: `${out}.cost.json` };
@@ -128,11 +151,13 @@ async function figuresOf(work: Work, cwd: string, out: string): Promise<Record<s
   if (!(isRun ? [0, 1, 2] : [0]).includes(status))
     throw new Error(`${title} failed. Its output is in ${log}.`);
 
+  const cpuSeconds = (ownUsage().cpuMs - cpuBeforeMs) / 1000;
+  if (showsCpu) return { [title]: elapsed(), '… its CPU time': cpuSeconds };
   if (!isRun) return { [title]: elapsed(), ...(milestone && { [milestone.title]: reached }) };
   const cost: RunnerCost = JSON.parse(readFileSync(env.KTCK_COST_FILE, 'utf8'));
   return {
     [title]: elapsed(),
-    '… its CPU time, with the nodes': (ownUsage().cpuMs - cpuBeforeMs) / 1000,
+    '… its CPU time, with the nodes': cpuSeconds,
     '… the CPU time of the runner': cost.cpuSeconds,
     '… its requests': cost.requests,
     '… its connections': cost.connections,
@@ -146,6 +171,9 @@ async function measureRows(name: string, clones: readonly string[]): Promise<str
   mkdirSync(outputs, { recursive: true });
   if (!work.without)
     for (const cwd of clones) execFileSync(process.execPath, ['scripts/launch.cjs', '--version'], { cwd });
+  for (const cwd of clones)
+    for (const [command, ...args] of work.preparation ?? [])
+      spawnSync(command!, args, { cwd, stdio: 'ignore' });
 
   const figures = clones.map((): Record<string, number>[] => []);
   for (let turn = 1; turn <= turns; turn++) {
