@@ -6,11 +6,11 @@ const timings = {
   ...Object.fromEntries(sampled.map((file) => [file, 60])),
   'cli/short.long.test.ts': 5,
   'tests/smoke/core.test.ts': 60,
-  'tests/guarantees/earned-pass.long.test.ts': 60,
-  'tests/subjects/seen-once.long.test.ts': 60,
+  'tests/guarantees/gate-laws.long.test.ts': 60,
+  'tests/stored-data/stored-results.long.test.ts': 60,
 };
 
-test('six seeds in a row run each slow file once, and leave out no guard or short file', () => {
+test('six seeds in a row run each slow file once, and leave out neither a short file nor one of every sample', () => {
   const leftOut = [7, 8, 9, 10, 11, 12].flatMap((seed) => leftOutFiles(timings, seed));
   expect(leftOut.sort()).toEqual(sampled.flatMap((file) => Array(5).fill(file)));
 });

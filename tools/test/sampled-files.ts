@@ -5,17 +5,26 @@
  */
 import { shardsOf, type Timings } from './timings.ts';
 
-const slowSeconds = 20;
+const slowSeconds = 10;
 const parts = 6;
 
-/** These guard the verdict, the cases, the package or stored data, and run for every commit. */
-const guards =
-  /^tests\/(guarantees|package|stored-data)\/|^tests\/subjects\/(reference|seen-once|clients|node-exits|features)\./;
+/** These run for every commit: the package, stored data, the cases, the laws of the exit code and the work of `--quick`. */
+const inEverySample = [
+  'tests/package/',
+  'tests/stored-data/',
+  'tests/subjects/reference.',
+  'tests/guarantees/gate-laws.',
+  'tests/guarantees/gate-on-processes.',
+  'tests/guarantees/quick-work.',
+];
 
 /** Returns five sixths of the other slow files. The seed says which sixth runs. */
 export function leftOutFiles(timings: Timings, seed: number): string[] {
   const slow = Object.keys(timings).filter(
-    (file) => file.endsWith('.long.test.ts') && timings[file]! >= slowSeconds && !guards.test(file),
+    (file) =>
+      file.endsWith('.long.test.ts') &&
+      timings[file]! >= slowSeconds &&
+      !inEverySample.some((start) => file.startsWith(start)),
   );
   return shardsOf(slow, timings, parts)
     .filter((_, at) => at !== Math.abs(seed) % parts)
