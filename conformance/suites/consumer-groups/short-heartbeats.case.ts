@@ -1,13 +1,14 @@
+/**
+ * Two consumers share four partitions, and then send heartbeats with null for everything that has not changed.
+ * They keep their subscriptions and partitions. When one leaves, the other gets all four.
+ */
 import { defineCase } from '../../case.ts';
 import {
   type Consumer,
   consumerApis,
-  consumersSince,
   openConsumers,
-  partitionsOf,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const beatMs = 250;
 const mostBeats = 160;
@@ -19,21 +20,22 @@ export default defineCase({
   why: 'Nearly all heartbeats of a real client have only the member id and the epoch.',
   checks: ['CGP-021'],
   apis: consumerApis,
-  since: consumersSince,
+  since: '4.0',
   axes: { subscription: ['names', 'expression'] },
 
   async run(context) {
     const { client, axis, expect, topicName, untestable } = context;
     const hasExpressions = client.version('ConsumerGroupHeartbeat') >= 1;
     if (axis.subscription === 'expression' && !hasExpressions) untestable('version 0 has no expressions');
+
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
     const subscription =
       axis.subscription === 'names' ? { topics: [topic] } : { expression: topic.replaceAll('.', '[.]') };
     const members = await openConsumers(context, 2, { named: [topic], ...subscription });
     await untilAssigned(context, members, 4);
-    const [a, b] = members as [Consumer, Consumer];
-    const short: Tree = {
+    const [staying, leaving] = members as [Consumer, Consumer];
+    const short = {
       rebalanceTimeoutMs: -1,
       subscribedTopicNames: null,
       topicPartitions: null,
@@ -48,19 +50,16 @@ export default defineCase({
           .orStop();
       await client.sleep(beatMs);
     }
-    expect(
-      'CGP-021.1',
-      members.map((member) => member.has()),
-      'partitions after short heartbeats',
-    )
-      .equals(before)
-      .orStop();
+    const after = members.map((member) => member.has());
+    expect('CGP-021.1', after, 'partitions after short heartbeats').equals(before).orStop();
 
-    await b.mustLeave();
-    for (let beat = 0; beat < mostBeats && a.has().length < 4; beat++) {
-      await a.beat(short);
+    // Only a member that is still subscribed gets the partitions of the other one.
+    await leaving.mustLeave();
+    for (let beat = 0; beat < mostBeats && staying.has().length < 4; beat++) {
+      await staying.beat(short);
       await client.sleep(beatMs);
     }
-    expect('CGP-021.2', a.has(), 'partitions after the other member has left').equals(partitionsOf(topic, 4));
+    const all = [0, 1, 2, 3].map((partition) => `${topic}-${partition}`);
+    expect('CGP-021.2', staying.has(), 'partitions after the other member has left').equals(all);
   },
 });

@@ -1,3 +1,7 @@
+/**
+ * A static member is replaced while its SyncGroup waits, and its replacement is removed while its JoinGroup
+ * waits. The coordinator must answer both waiting requests with an error.
+ */
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 
@@ -21,6 +25,7 @@ export default defineCase({
     const [leader, former, instanceId] =
       pair[0].joined.leader === pair[0].id ? [pair[0], pair[1], 'second'] : [pair[1], pair[0], 'first'];
 
+    // The SyncGroup of the other member waits for that of the leader. Then a new client takes its instance id.
     await former.sendSync();
     if ((await former.poll(arrivalMs)) !== undefined) untestable('SyncGroup does not wait for the leader');
     const next = await group.member({ instanceId });
@@ -32,6 +37,7 @@ export default defineCase({
       'REBALANCE_IN_PROGRESS',
     ]);
 
+    // The JoinGroup of the new client waits for that of the leader. Then an administrator removes the client.
     const reached = await client.eventually(
       async () => (await group.describe()).groupState,
       (state) => state === 'PreparingRebalance',

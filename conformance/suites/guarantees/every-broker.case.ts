@@ -103,7 +103,7 @@ export default defineCase({
       await traffic.write();
       // A cluster that keeps lost brokers in its list takes the whole wait to show it; once is enough.
       if (node === inTurn[0]) await expectGone(context, brokers, topic, node);
-      await changes.next();
+      await changes.replaceTopic();
 
       await brokers.start(node);
       await expectBack(context, brokers, topic, node);

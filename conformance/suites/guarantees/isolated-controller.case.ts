@@ -24,7 +24,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const changes = new TopicChanges(context, brokers);
-    await changes.next();
+    await changes.replaceTopic();
     // Where the controllers are no brokers, the isolated broker can only forward the requests.
     const named = await controllerOf(client);
     const isolated = cluster.nodes.includes(named) ? named : cluster.nodes.at(-1)!;
@@ -39,7 +39,7 @@ export default defineCase({
     };
     await brokers.isolate(isolated);
     await tryCreation(early!, topicName('before-successor'));
-    await changes.next();
+    await changes.replaceTopic();
     await tryCreation(late!, topicName('after-successor'));
     await brokers.rejoin(isolated);
 

@@ -27,8 +27,8 @@ export default defineCase({
     const paused = cluster.nodes.includes(named) ? named : traffic.leader;
 
     await brokers.pause(paused);
-    await changes.next();
-    await changes.next();
+    await changes.replaceTopic();
+    await changes.replaceTopic();
     await traffic.write();
     await brokers.resume(paused);
     await changes.expectAtEveryBroker('GUA-080');
@@ -39,7 +39,7 @@ export default defineCase({
     await brokers.kill(
       brokers.others(paused).find((node) => node === successor) ?? brokers.others(paused)[0]!,
     );
-    await changes.next();
+    await changes.replaceTopic();
     await changes.expectAtEveryBroker('GUA-080');
     await traffic.write();
     const log = await traffic.finalLog();

@@ -3,11 +3,8 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch } from '../../testkit/records/batches.ts';
 import { continuesAt } from '../../testkit/records/fetches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import type { RecordSpec } from '../../wire/batch.ts';
 
 /** The results of Fetch by offset and of ListOffsets by time. */
 export interface Answers {
@@ -15,23 +12,6 @@ export interface Answers {
   readonly byOffset: readonly (bigint | undefined)[];
   /** Offset and timestamp of each lookup: one before the first time, each time, the largest. */
   readonly byTime: readonly (readonly [bigint, bigint])[];
-}
-
-/** Produces batches of varied size whose times run forward with steps back; returns the bytes. */
-export async function fillUnevenly(client: Client, topic: string, batches: number): Promise<Uint8Array[]> {
-  const now = await wallClock(client);
-  const sent: Uint8Array[] = [];
-  for (let i = 0; i < batches; i++) {
-    const at = now - BigInt((batches - i) * 1_000) + BigInt(((i * 7) % 5) * 1_500);
-    const records: RecordSpec[] = Array.from({ length: 1 + (i % 3) }, (_, place) => ({
-      key: 'k',
-      value: 'v'.repeat(20 + ((i * 37 + place) % 150)),
-      timestamp: at - BigInt(place * 300),
-    }));
-    sent.push(batch(records));
-    await client.store(topic, 0, sent.at(-1)!);
-  }
-  return sent;
 }
 
 /**

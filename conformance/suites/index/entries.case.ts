@@ -7,8 +7,8 @@ import {
   type SegmentFiles,
   timeEntries,
 } from '../../testkit/files/partition-directory.ts';
+import { fillUnevenly } from '../../testkit/records/fetches.ts';
 import { lastOffset } from '../../wire/batch.ts';
-import { fillUnevenly } from './answers.ts';
 
 const [segmentBytes, intervalBytes] = [5_000, 500];
 

@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { createInSmallSegments, indexedSegmentsOf } from '../../testkit/files/partition-directory.ts';
+import { fillUnevenly } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { answersOf, expectSameAnswers, fillUnevenly } from './answers.ts';
+import { answersOf, expectSameAnswers } from './answers.ts';
 
 /** The content of the last segment's indexes after the crash. */
 const garbage: readonly ((sizeBytes: number) => Uint8Array)[] = [

@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
+import { fillUnevenly } from '../../testkit/records/fetches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { answersOf, expectSameAnswers, fillUnevenly } from './answers.ts';
+import { answersOf, expectSameAnswers } from './answers.ts';
 
 export default defineCase({
   id: 'index/lost',

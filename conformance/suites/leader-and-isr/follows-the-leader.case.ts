@@ -1,13 +1,15 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+/**
+ * A broker leads a partition, and then LeaderAndIsr names another leader. The broker must refuse producers from
+ * then on, and fetch from the new leader, which is a fake broker.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-
-const leader = 901;
 
 export default defineCase({
   id: 'leader-and-isr/follows-the-leader',
@@ -20,19 +22,29 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const fake = await FakeZkBroker.register(context, leader);
-    const { zookeeper } = fake;
-    await createAssigned({ client, zookeeper }, topic, [[node, leader]]);
+
+    // The topic has a replica on each of the two brokers. The real one leads it.
+    const fake = await FakeZkBroker.register(context, 901);
+    const assignment = JSON.stringify({ version: 1, partitions: { 0: [node, fake.id] } });
+    await fake.zookeeper.change({ create: `/brokers/topics/${topic}`, data: assignment });
+    await client.waitFor(
+      promised('STM-010', `a leader of ${topic}-0`),
+      () => partitionState(client, topic),
+      ({ leader }) => leader !== -1,
+    );
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
+
     const bytes = batch(records(1, await wallClock(client)));
     const connection = await client.connect(node);
     const produce = async (): Promise<number> =>
       (await client.produce(topic, 0, bytes, { acks: 1, connection })).errorCode;
     expect('CTL-015', await produce(), 'error code of Produce at the leader').isError('NONE');
 
+    // The fake broker becomes the leader.
     const controller = await FakeZkController.open(context, node);
-    const { partitions } = await controller.leaderAndIsr(topic, { leader, leaderEpoch: 1, isr: [leader] });
-    expect('CTL-015', partitions, 'results', 'error').equals([NONE]);
+    const change = { leader: fake.id, leaderEpoch: 1, isr: [fake.id] };
+    const { partitions } = await controller.leaderAndIsr(topic, change);
+    expect('CTL-015', partitions, 'results', 'error').equals([errorCodes.NONE]);
     expect('CTL-015', await produce(), 'error code of Produce at the follower').isError(
       'NOT_LEADER_OR_FOLLOWER',
     );

@@ -1,8 +1,14 @@
+/**
+ * Sends Produce and then ListOffsets on one connection, without waiting in between. The broker handles them in
+ * this order, so the latest offset includes the batch that was just sent, also with acks=0.
+ */
 import { defineCase } from '../../case.ts';
-import { listOffsetsBody, readListOffset } from '../../driver/client/data-requests.ts';
+import * as dataRequests from '../../driver/client/data-requests.ts';
+import { unexpected } from '../../driver/endings.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import { offsetSpec } from '../../testkit/records/list-offsets.ts';
-import { expectFrame, expectResponse } from '../../testkit/records/replies.ts';
-import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
 export default defineCase({
@@ -16,29 +22,34 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName, untestable }) {
     const topic = topicName();
     const acks = Number(axis.acks);
-    await client.createTopic(topic);
+    const { topicId: id } = await client.createTopic(topic);
 
-    const list = client.version('ListOffsets', 7);
-    const records = await aBatch(client);
+    const listVersion = client.version('ListOffsets', 7);
+    const latest = dataRequests.listOffsetsBody(listVersion, {
+      topic,
+      partition: 0,
+      timestamp: offsetSpec.latest,
+    });
+    const records = batch([{ value: 'x', timestamp: await wallClock(client) }]);
     const connection = await client.connect();
-    for (let round = 1n; round <= 10n; round++) {
-      const produceId = await sendProduce(client, connection, { topic, records, acks });
-      await connection.send(
-        'ListOffsets',
-        list,
-        listOffsetsBody(list, { topic, partition: 0, timestamp: offsetSpec.latest }),
-      );
+    const produceVersion = client.version('Produce', 12);
+    const produce = dataRequests.produceBody(produceVersion, { topic, id, partition: 0, records, acks });
+
+    for (let sent = 1n; sent <= 10n; sent++) {
+      const produceId = await connection.send('Produce', produceVersion, produce);
+      await connection.send('ListOffsets', listVersion, latest);
       if (acks !== 0) expectResponse(expect, 'PIPE-001', await connection.receive(), 'response to Produce');
-      const frame = expectFrame(
-        expect,
-        'PIPE-001',
-        await connection.receiveFrame(),
-        'response to ListOffsets',
-      );
+
+      // The frame is read raw, because a broker that responds to acks=0 violates another requirement.
+      const reply = await connection.receiveFrame();
+      expect('PIPE-001', reply, 'response to ListOffsets').isAnswer().orStop();
+      const frame = reply.kind === 'frame' ? reply.frame : unexpected('no-answer', 'response to ListOffsets');
       const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(0);
       if (correlationId === produceId) untestable('the broker responds to a Produce with acks=0 (PRD-001)');
-      const { offset } = readListOffset(decodeResponse('ListOffsets', list, frame).body, list);
-      expect('PIPE-001.2', offset, `log end after ${round} batches`).equals(round);
+
+      const { body } = decodeResponse('ListOffsets', listVersion, frame);
+      const { offset } = dataRequests.readListOffset(body, listVersion);
+      expect('PIPE-001.2', offset, `log end after ${sent} batches`).equals(sent);
       evidence('rounds');
     }
   },

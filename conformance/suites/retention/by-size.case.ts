@@ -1,19 +1,15 @@
+/**
+ * Four topics have six segments of one batch each, and different values of retention.bytes. Retention deletes
+ * the oldest segment only as long as the log is still at least that large without it.
+ */
 import { defineCase } from '../../case.ts';
+import { offsetSpec } from '../../testkit/records/list-offsets.ts';
 import {
   afterRetention,
   agedBatchBytes,
   createForRetention,
-  earliest,
   produceAged,
 } from '../../testkit/records/retention.ts';
-
-/** retention.bytes relative to the size of three segments, and the number of deleted segments out of six. */
-const limitsOf = (batchBytes: number): readonly (readonly [number, bigint])[] => [
-  [-1, 3n],
-  [0, 3n],
-  [1, 2n],
-  [3 * batchBytes, 0n],
-];
 
 export default defineCase({
   id: 'retention/by-size',
@@ -22,22 +18,29 @@ export default defineCase({
   waitsFor: ['retention'],
 
   async run(context) {
-    const { expect, topicName } = context;
+    const { client, expect, topicName } = context;
     const batchBytes = await agedBatchBytes(context);
-    const limits = limitsOf(batchBytes);
-    for (const [more] of limits) {
-      const bytes = 3 * batchBytes + more;
-      await createForRetention(context, topicName(`${bytes}`), {
+    const examples = [
+      { retentionBytes: 3 * batchBytes - 1, earliestOffset: 3n },
+      { retentionBytes: 3 * batchBytes, earliestOffset: 3n },
+      { retentionBytes: 3 * batchBytes + 1, earliestOffset: 2n },
+      { retentionBytes: 6 * batchBytes, earliestOffset: 0n },
+    ];
+
+    for (const { retentionBytes } of examples) {
+      const topic = topicName(`${retentionBytes}`);
+      await createForRetention(context, topic, {
         'retention.ms': '-1',
-        'retention.bytes': `${bytes}`,
+        'retention.bytes': `${retentionBytes}`,
       });
-      await produceAged(context, topicName(`${bytes}`), [0n, 0n, 0n, 0n, 0n, 0n]);
+      await produceAged(context, topic, [0n, 0n, 0n, 0n, 0n, 0n]);
     }
     await afterRetention(context, 'age');
-    await context.eachExample(limits, async ([more, gone]) => {
-      const bytes = 3 * batchBytes + more;
-      const at = `earliest offset of six segments of ${batchBytes} bytes under retention.bytes=${bytes}`;
-      expect('RET-002', await earliest(context, topicName(`${bytes}`)), at, 'log-start').equals(gone);
+
+    await context.eachExample(examples, async ({ retentionBytes, earliestOffset }) => {
+      const { offset } = await client.listOffset(topicName(`${retentionBytes}`), 0, offsetSpec.earliest);
+      const what = `earliest offset of six segments of ${batchBytes} bytes under retention.bytes=${retentionBytes}`;
+      expect('RET-002', offset, what, 'log-start').equals(earliestOffset);
     });
   },
 });

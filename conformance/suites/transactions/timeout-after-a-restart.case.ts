@@ -1,4 +1,8 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+/**
+ * A producer leaves a transaction open, and its coordinator restarts. The coordinator must remember the
+ * transaction and its timeout, and abort it, so that a read_committed consumer gets the record behind it.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
@@ -22,16 +26,18 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
     const topic = topicName();
-    const gone = await openProducer(context, { timeoutMs });
-    const coordinator = await client.coordinatorOf('transaction', gone.transactionalId);
+    const producer = await openProducer(context, { timeoutMs });
+    const coordinator = await client.coordinatorOf('transaction', producer.transactionalId);
     // A marker for a partition without a leader is the subject of TXN-020.
     const other = cluster.nodes.find((node) => node !== coordinator);
     await client.createTopic(topic, other === undefined ? {} : { replicas: [other] });
     if (other !== undefined && (await client.leaderOf(topic)) === coordinator)
       untestable('the coordinator leads the partition');
+
     const append = async (value: string): Promise<void> => {
       const written = await client.produce(topic, 0, batch([{ timestamp: await wallClock(client), value }]));
-      if (written.errorCode !== NONE) unexpected('not-acknowledged', `Produce of "${value}" was refused`);
+      if (written.errorCode !== errorCodes.NONE)
+        unexpected('not-acknowledged', `Produce of "${value}" was refused`);
     };
     const restart = async (): Promise<void> => {
       await cluster.restart(coordinator, 'clean');
@@ -46,11 +52,12 @@ export default defineCase({
     };
 
     const beganMs = (await client.now()).monotonicMs;
-    await gone.add(topic);
-    await gone.write(topic, 'left open ');
+    await producer.add(topic);
+    await producer.write(topic, 'left open ');
     await append('behind it');
     if ((await client.now()).monotonicMs - beganMs >= timeoutMs)
       untestable('the requests took longer than the timeout');
+
     await restart();
     await expectCommitted('a restart and the timeout', ['behind it']);
     const { batches } = await client.fetch(topic, 0, 2n);
@@ -58,6 +65,7 @@ export default defineCase({
       .undeclared('MARK-001', batches[0]?.control ?? false, 'whether a marker follows the two records')
       .equals(true);
 
+    // The abort must survive a restart too.
     await append('after the abort');
     await restart();
     await expectCommitted('a second restart', ['behind it', 'after the abort']);

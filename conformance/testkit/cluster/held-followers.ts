@@ -2,11 +2,6 @@
  * Keeps followers from replicating, with the means that the subject has: a cut link, else a pause, else a
  * kill.
  *
- *     const [leader, other, slow] = await rolesOf(context);
- *     const hold = await holdBack(context, topic, [slow]);
- *     await storeAtLeader(client, topic, 1);
- *     await hold.release();
- *
  * Shape   a follower stays in the ISR until it lags. If it is paused or killed, the end of its session
  *         removes it too.
  * Errors  the case is untestable if it needs a follower in the ISR that has left it, or a cut that has no
@@ -57,6 +52,7 @@ export const lagTimeOf = async (context: CaseContext): Promise<number> =>
   Number(await brokerSetting(context, 'replica.lag.time.max.ms')) ||
   (context.cluster.waits.failoverMs ?? 30_000);
 
+/** The followers that `holdBack` keeps from replicating. */
 export interface Hold {
   /** Ends the case unless the followers are still in the ISR. */
   requireInSync(): Promise<void>;
@@ -69,10 +65,21 @@ export interface Hold {
   requireSessions(): Promise<void>;
   /** Kills the leader, and lets the followers run without what it has sent them. */
   killLeader(): Promise<void>;
+  /** Lets the followers replicate again. */
   release(): Promise<void>;
 }
 
-/** Holds back these followers of partition 0: they get no record that its leader appends from now on. */
+/**
+ * Keeps these followers of partition 0 from getting the records that its leader appends from now on. It cuts
+ * their links if it can, or else pauses or kills them, so the case needs only `kill`.
+ *
+ * @example
+ * ```ts
+ * const hold = await holdBack(context, topic, [follower]);
+ * await client.store(topic, 0, bytes, { acks: 1 });
+ * await hold.release();
+ * ```
+ */
 export async function holdBack(
   context: CaseContext,
   topic: string,

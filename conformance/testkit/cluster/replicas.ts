@@ -43,7 +43,10 @@ export const sorted = (ids: unknown): number[] => [...(ids as readonly number[])
 /** How long Metadata is repeated while the broker cannot describe a topic yet. */
 const undescribedMs = 500;
 
-/** The partition as one broker describes it, by default the one that the client uses. */
+/**
+ * Returns the leader, epoch, replicas and ISR of a partition from Metadata. With a `connection` it asks that
+ * broker.
+ */
 export async function partitionState(
   client: Client,
   topic: string,
@@ -76,7 +79,7 @@ export async function partitionState(
   };
 }
 
-/** The ids of the brokers in Metadata, sorted. */
+/** Returns the sorted ids of the brokers in Metadata. */
 export async function listedBrokers(client: Client): Promise<number[]> {
   const body = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   return sorted(body.brokers.map(({ nodeId }) => nodeId));
@@ -141,8 +144,8 @@ export const untilPartition = async (
   await client.waitFor(awaited, async () => await partitionState(client, topic), isDone);
 
 /**
- * Waits until exactly these brokers are in the ISR. By default they run, and the other replicas are lost or
- * stopped.
+ * Waits until exactly these brokers are in the ISR of partition 0. They must be running, and the other replicas
+ * must be lost or stopped. A timeout fails `promisedBy`, by default ISR-008 or GUA-064.
  */
 export async function untilInSync(
   client: Client,

@@ -23,6 +23,19 @@ const shownWithinMs = 5_000;
 type Fields = Readonly<Record<string, string | number | null | undefined>>;
 const unknownTopic: Fields = { state: 'unknown' };
 
+/**
+ * Changes the metadata of a cluster during faults, and remembers what every broker must know afterwards. A
+ * case that uses it has GUA-061 in its `checks`.
+ *
+ * @example
+ * ```ts
+ * const changes = new TopicChanges(context, brokers);
+ * await brokers.kill(controller);
+ * await changes.replaceTopic();
+ * await brokers.start(controller);
+ * await changes.expectAtEveryBroker('GUA-080');
+ * ```
+ */
 export class TopicChanges {
   readonly #context: CaseContext;
   readonly #brokers: Brokers;
@@ -44,14 +57,14 @@ export class TopicChanges {
     this.#brokers = brokers;
   }
 
-  /** A topic that stays. */
+  /** Creates a replicated topic that is never deleted. */
   async createDurable(name: string): Promise<void> {
     const view = await createDurableTopic(this.#brokers, name, { optionalConfigs: configs });
     await this.#note(name, view);
   }
 
-  /** Creates a topic, and deletes the one of the call before. */
-  async next(): Promise<void> {
+  /** Creates a topic, and deletes the one of the call before. GUA-061 fails if the creation is refused. */
+  async replaceTopic(): Promise<void> {
     const created = (await this.#create()) ?? (await this.#create());
     if (this.#last !== undefined && this.#context.canCheck({ DeleteTopics: 0 })) {
       await deleteTopic(this.#brokers, this.#last);
@@ -61,7 +74,7 @@ export class TopicChanges {
   }
 
   /**
-   * Returns the name if the topic may be deleted. Otherwise an attempt without an answer could create it
+   * Creates a topic, and returns its name if it may be deleted. Otherwise an attempt without an answer could create it
    * again.
    */
   async #create(): Promise<string | undefined> {
@@ -119,6 +132,10 @@ export class TopicChanges {
     }
   }
 
+  /**
+   * Expects that each running broker eventually shows the id, partitions and setting of each created topic,
+   * and no deleted topic.
+   */
   async expectAtEveryBroker(requirement: RequirementId): Promise<void> {
     for (const node of this.#brokers.running)
       for (const [topic, wanted] of this.#topics) await this.#expectAt(node, topic, wanted, requirement);
@@ -156,7 +173,10 @@ export class TopicChanges {
     this.#topics.set(name, { ...this.#shapeOf(name, view), ...(this.#hasSetting && configs) });
   }
 
-  /** In ZooKeeper mode, Metadata lacks a partition until it has had a leader. */
+  /**
+   * Returns the fields that Metadata must show. After a retry they lack the number of partitions, because in
+   * ZooKeeper mode Metadata omits a partition until it has had a leader.
+   */
   #shapeOf(name: string, { topicId: id, partitions }: View): Fields {
     return { state: 'known', id, partitions: this.#retried.has(name) ? undefined : partitions.length };
   }

@@ -20,7 +20,10 @@ import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { mustSucceed } from '../cluster/retries.ts';
 import { findGroup } from './classic-group.ts';
 
-/** Assignments name topics by id, which Metadata has from v10 on. */
+/**
+ * The APIs that a group with the consumer protocol needs, for `apis` of a case. Its assignments name topics by
+ * id, which Metadata has from v10 on.
+ */
 export const consumerApis = { Metadata: 10, FindCoordinator: 0, OffsetFetch: 1, ConsumerGroupHeartbeat: 0 };
 /** The release that has this protocol without a special setting. */
 export const consumersSince = '4.0';
@@ -204,7 +207,10 @@ export async function settle(
   return calm >= calmBeats;
 }
 
-/** Waits until the group has settled, for cases about what happens then. If it does not, CGP-003 fails. */
+/**
+ * Sends heartbeats of the members until they own this many partitions together, and nothing changes any more.
+ * If that does not happen, CGP-003 fails.
+ */
 export async function untilAssigned(
   context: Pick<CaseContext, 'client' | 'untestable'>,
   members: readonly Consumer[],

@@ -53,6 +53,17 @@ interface Surroundings {
   readonly features: BrokerRegistrationRequest['features'];
 }
 
+/**
+ * A fake broker for KRaft mode. It registers at the controller and sends the requests of a broker, in which
+ * the case can replace any field. The cluster needs a node that is only a controller.
+ *
+ * @example
+ * ```ts
+ * const broker = await FakeBroker.open(context);
+ * await broker.register('first');
+ * const { errorCode } = await broker.heartbeat({ brokerEpoch: broker.epoch - 1n });
+ * ```
+ */
 export class FakeBroker {
   readonly id: number;
   readonly #client: Client;

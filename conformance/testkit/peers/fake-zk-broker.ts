@@ -2,9 +2,6 @@
  * A broker of a cluster in ZooKeeper mode that the case plays: it registers in ZooKeeper, and receives and
  * answers the controller's requests.
  *
- *     const fake = await FakeZkBroker.register(context, 901);
- *     await fake.untilReceived('LeaderAndIsr', 'MEM-008');
- *
  * Shape   requests arrive only while it waits or serves. They get the answers of a correct broker, unless
  *         `answerTo` gives others.
  * Errors  `waitFor` and `eventually` time out after a minute, as those of the client do.
@@ -37,6 +34,17 @@ export const hangUp = Symbol('hang up');
 
 type Answer = Tree | typeof silence | typeof hangUp;
 
+/**
+ * A fake broker for ZooKeeper mode. It registers in ZooKeeper, and records and answers the requests of the
+ * controller and of followers while the case waits in one of its methods. The case needs `zookeeper` and
+ * `listen`.
+ *
+ * @example
+ * ```ts
+ * const fake = await FakeZkBroker.register(context, 901);
+ * await fake.untilReceived('LeaderAndIsr', 'MEM-008');
+ * ```
+ */
 export class FakeZkBroker {
   readonly id: number;
   readonly zookeeper: ZooKeeper;

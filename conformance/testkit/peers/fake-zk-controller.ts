@@ -1,11 +1,4 @@
-/**
- * Sends a broker the requests that only the controller of ZooKeeper mode sends, with any epoch.
- *
- *     const controller = await FakeZkController.open(context);
- *     await controller.leaderAndIsr(topic, { leaderEpoch: 1 }, { controllerEpoch: 0 });
- *
- * Shape   all fields are as the real controller would set them, except those that the case replaces.
- */
+/** Sends a broker the requests that only the controller of ZooKeeper mode sends, with any epoch. */
 import type {
   LeaderAndIsrRequest,
   StopReplicaRequest,
@@ -34,6 +27,16 @@ export type ControlHeader = Omit<RequestOf<'UpdateMetadata'>, 'topicStates' | 'u
   readonly topicId?: string;
 };
 
+/**
+ * A fake controller for ZooKeeper mode. It sends one broker LeaderAndIsr, UpdateMetadata and StopReplica with the
+ * fields that the real controller would set, except those that the case replaces. The case needs `zookeeper`.
+ *
+ * @example
+ * ```ts
+ * const controller = await FakeZkController.open(context);
+ * await controller.leaderAndIsr(topic, { leaderEpoch: 1 }, { controllerEpoch: 0 });
+ * ```
+ */
 export class FakeZkController {
   readonly zookeeper: ZooKeeper;
   readonly node: number;

@@ -11,6 +11,7 @@ import { transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { mustSucceed, untilDone } from '../cluster/retries.ts';
 import { classic, TransactionalProducer } from './transactional-producer.ts';
 
+/** The APIs that a transactional producer needs, for `apis` of a case. */
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
 
 /**

@@ -13,7 +13,10 @@ export async function endOffset(client: Client, topic: string, partition = 0): P
   return await client.endOffset(topic, partition);
 }
 
-/** The subject's wall clock in whole milliseconds. */
+/**
+ * Returns the time on the subject's clock in milliseconds since 1970. Use it for timestamps of records, so that
+ * retention does not delete them.
+ */
 export async function wallClock(client: Client): Promise<bigint> {
   return BigInt(Math.floor((await client.now()).wallMs));
 }

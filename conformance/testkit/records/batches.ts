@@ -22,8 +22,13 @@ export type { Codec } from '../../wire/compression.ts';
 export const codecs: readonly Codec[] = codecNames;
 
 /**
- * `count` records with the key "k", the values "<prefix>0", "<prefix>1" …, and timestamps one millisecond
- * apart up to `newest`.
+ * Makes `count` records for `batch`. They have the key `k`, the values `v0`, `v1` and so on, and timestamps one
+ * millisecond apart up to `newest`. `prefix` replaces the `v`.
+ *
+ * @example
+ * ```ts
+ * await client.store(topic, 0, batch(records(3, await wallClock(client))));
+ * ```
  */
 export function records(count: number, newest: bigint, prefix = 'v'): RecordSpec[] {
   return Array.from({ length: count }, (_, index) => ({
@@ -116,6 +121,7 @@ export function flipBit(bytes: Uint8Array, position: number, bit: number): Uint8
 export const legacyMessage = (magic: 0 | 1, key: string, value: string, timestamp: bigint): Uint8Array =>
   buildLegacyMessage(labelledRecord({ magic, key, value, ...(magic === 1 && { timestamp }) }));
 
+/** A record as a consumer gets it, with its key and values as text. */
 export interface Content {
   readonly offset: bigint;
   readonly timestamp: bigint;
@@ -124,7 +130,15 @@ export interface Content {
   readonly headers: readonly { readonly key: string; readonly value: string | null }[];
 }
 
-/** The records as a consumer gets them, with labels in place of bytes so that messages are readable. */
+/**
+ * Lists the records of these batches, with their keys and values as Latin-1 text, so that the message of a
+ * failed check is readable.
+ *
+ * @example
+ * ```ts
+ * const values = contents(await client.fetchAll(topic, 0)).map(({ value }) => value);
+ * ```
+ */
 export function contents(batches: readonly ParsedBatch[]): Content[] {
   return batches.flatMap((one) =>
     one.records.map(({ offset, timestamp, key, value, headers }) => ({

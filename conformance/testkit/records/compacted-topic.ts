@@ -2,7 +2,6 @@
  * A compacted topic with one partition, and a list of all records that were sent. From the list follows which
  * records must remain after any number of cleanings, and which remain when nothing is left to clean.
  *
- * Shape   `CompactedTopic.create`, then `send`, `close` and so on; `cleaned` waits until everything is cleaned.
  * Units   offsets and timestamps are bigint; sizes are bytes.
  * Source  spec/text/17-compaction.md.
  */
@@ -51,9 +50,22 @@ export type BinaryRow = readonly [key: Uint8Array, value: string | null];
 
 type Keyed = RecordSpec & Required<Pick<RecordSpec, 'key'>>;
 
+/**
+ * A compacted topic with one partition and small segments. It remembers the records that were sent, and so
+ * knows which ones must remain. The case needs `waitsFor: ['compaction']`.
+ *
+ * @example
+ * ```ts
+ * const log = await CompactedTopic.create(context, topicName());
+ * await log.send([['k', 'old'], ['k', 'new']]);
+ * await log.closeSegment();
+ * const { records } = await log.untilCleaned();
+ * expect('CMP-019', records, 'remaining records', 'cleaned-log').equals(log.survivors);
+ * ```
+ */
 export class CompactedTopic {
   readonly topic: string;
-  /** Everything that was sent, by offset. */
+  /** The records that were sent, in the order of their offsets. */
   readonly sent: Content[] = [];
   /** All records below this offset are in closed segments. */
   closedBelow = 0n;
@@ -62,10 +74,10 @@ export class CompactedTopic {
   readonly #context: CaseContext;
   readonly #segmentBytes: number;
 
-  private constructor(context: CaseContext, topic: string, ofBytes: number) {
+  private constructor(context: CaseContext, topic: string, sizeBytes: number) {
     this.#context = context;
     this.topic = topic;
-    this.#segmentBytes = ofBytes;
+    this.#segmentBytes = sizeBytes;
   }
 
   /**
@@ -76,10 +88,10 @@ export class CompactedTopic {
     context: CaseContext,
     topic: string,
     configs: Readonly<Record<string, string>> = {},
-    ofBytes = segmentBytes,
+    sizeBytes = segmentBytes,
     options: Pick<TopicOptions, 'replicas' | 'optionalConfigs'> = {},
   ): Promise<CompactedTopic> {
-    const size = await createInSeveralSegments(context, topic, ofBytes, {
+    const size = await createInSeveralSegments(context, topic, sizeBytes, {
       configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': leastDirtyRatio, ...configs },
       ...options,
     });
@@ -132,7 +144,7 @@ export class CompactedTopic {
     }
   }
 
-  /** A record whose batch is as large as a segment. */
+  /** Makes a record whose batch is as large as a segment. */
   filler(timestamp: bigint): RecordSpec & { key: string } {
     const withValue = (valueBytes: number) => ({ key: fillerKey, value: 'x'.repeat(valueBytes), timestamp });
     const sizeWith = (valueBytes: number): number => batch([withValue(valueBytes)]).length;
@@ -213,6 +225,18 @@ export class CompactedTopic {
   }
 
   /**
+   * Waits until the log has no more records than `survivors`, and returns its batches and their records. After
+   * a timeout it returns them too, for the check that follows.
+   */
+  async untilCleaned(): Promise<{ batches: ParsedBatch[]; records: Content[] }> {
+    const { survivors } = this;
+    const batches = await this.readUntil(
+      (found) => found.length + earlyTombstones(survivors, found).length <= survivors.length,
+    );
+    return { batches, records: dataOf(batches) };
+  }
+
+  /**
    * Waits until all closed segments are cleaned, and expects exactly the remaining offsets.
    * With `wholeAt`, a moment such as `after cleaning`, it also makes the checks of `expectWhole`.
    */
@@ -222,11 +246,9 @@ export class CompactedTopic {
     wholeAt?: string,
   ): Promise<ParsedBatch[]> {
     const { survivors, survivingOffsets } = this;
-    const batches = await this.readUntil(
-      (found) => found.length + earlyTombstones(survivors, found).length <= survivors.length,
-    );
+    const { batches, records } = await this.untilCleaned();
     // Tombstones of the old formats have their own requirement.
-    const early = id === 'CMP-026' ? [] : this.#reportEarlyTombstones(survivors, dataOf(batches));
+    const early = id === 'CMP-026' ? [] : this.reportEarlyTombstones(survivors, records);
     const expected = survivingOffsets.filter((offset) => !early.includes(offset));
     const found = recordOffsets(batches);
     // Lost or changed records come first, because they explain other offsets.
@@ -260,23 +282,27 @@ export class CompactedTopic {
     const offsets = found.map(({ offset }) => offset);
     const ascending = [...new Set(offsets)].sort((a, b) => Number(a - b));
     expect('CMP-002', offsets, `offsets ${what}`, 'offset').equals(ascending);
-    const rows = new Map(found.map(({ key, value }) => [key, value]));
-    const last = [...this.rows.values()].filter(({ key }) => key !== null && !gone.has(key));
-    const early = this.#reportEarlyTombstones(last, found);
-    const lost = last.filter(({ offset, key, value }) => rows.get(key) !== value && !early.includes(offset));
-    expect(
-      'CMP-001',
-      lost.map(({ offset }) => offset),
-      `offsets of last values that are missing or wrong ${what}`,
-      {
-        compares: 'lost-records',
-        key: 'last-values',
-      },
-    ).equals([]);
+    const lost = this.lostIn(found, gone);
+    const meaning = { compares: 'lost-records', key: 'last-values' } as const;
+    expect('CMP-001', lost, `offsets of last values that are missing or wrong ${what}`, meaning).equals([]);
   }
 
-  /** Fails CMP-004 for tombstones that were removed too early, and returns their offsets. */
-  #reportEarlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {
+  /**
+   * Returns the offsets of the last values that a consumer of these records does not end up with, except for
+   * the keys that are `gone`. Tombstones that were removed too early are reported instead.
+   */
+  lostIn(found: readonly Content[], gone: ReadonlySet<string> = new Set()): bigint[] {
+    const values = new Map(found.map(({ key, value }) => [key, value]));
+    const last = [...this.rows.values()].filter(({ key }) => key !== null && !gone.has(key));
+    const early = this.reportEarlyTombstones(last, found);
+    const lost = last.filter(
+      ({ offset, key, value }) => values.get(key) !== value && !early.includes(offset),
+    );
+    return lost.map(({ offset }) => offset);
+  }
+
+  /** Fails CMP-004 if `found` lacks only tombstones of `wanted`, and returns their offsets. */
+  reportEarlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {
     const early = earlyTombstones(wanted, found);
     if (early.length > 0)
       this.#context.expect
@@ -289,7 +315,7 @@ export class CompactedTopic {
 export const removedEarly = 'the offsets of tombstones that were removed before delete.retention.ms';
 
 /**
- * If the log lacks only tombstones of the wanted records, their offsets. A key that has an older value again
+ * Returns the offsets of the wanted records that the log lacks, if all of them are tombstones. A key that has an older value again
  * is a loss instead.
  */
 export function earlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {

@@ -8,7 +8,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client, FetchResult } from '../../driver/client/client.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
-import { lastOffset, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+import { lastOffset, type ParsedBatch, parseBatches, type RecordSpec } from '../../wire/batch.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import { wallClock } from './appends.ts';
 import { batch, records } from './batches.ts';
@@ -32,7 +32,27 @@ export async function fill(
   return sent;
 }
 
-/** Offsets of all records in a response. */
+/**
+ * Writes batches of different sizes to partition 0, whose timestamps rise with steps back, as with several
+ * producers. Returns the batches.
+ */
+export async function fillUnevenly(client: Client, topic: string, batches: number): Promise<Uint8Array[]> {
+  const now = await wallClock(client);
+  const sent: Uint8Array[] = [];
+  for (let i = 0; i < batches; i++) {
+    const at = now - BigInt((batches - i) * 1_000) + BigInt(((i * 7) % 5) * 1_500);
+    const records: RecordSpec[] = Array.from({ length: 1 + (i % 3) }, (_, place) => ({
+      key: 'k',
+      value: 'v'.repeat(20 + ((i * 37 + place) % 150)),
+      timestamp: at - BigInt(place * 300),
+    }));
+    sent.push(batch(records));
+    await client.store(topic, 0, sent.at(-1)!);
+  }
+  return sent;
+}
+
+/** Returns the offsets of all records in a response. */
 export const offsetsOf = (result: Pick<FetchResult, 'batches'>): bigint[] =>
   result.batches.flatMap((one) => one.records.map((record) => record.offset));
 

@@ -19,7 +19,14 @@ import { byName, metadataUntil, topicNamed } from '../cluster/metadata.ts';
 import { mustSucceed } from '../cluster/retries.ts';
 import { batch } from './batches.ts';
 
-/** The special timestamps of ListOffsets. */
+/**
+ * The negative timestamps with which ListOffsets asks for an offset such as the latest or the earliest one.
+ *
+ * @example
+ * ```ts
+ * const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest);
+ * ```
+ */
 export const offsetSpec = {
   latest: -1n,
   earliest: -2n,
@@ -151,8 +158,8 @@ async function isKnown(client: Client, topic: string): Promise<boolean> {
 }
 
 /**
- * Waits until the partition answers after a restart. A timeout fails the requirement that the case is about
- * to check.
+ * Waits until the partition answers ListOffsets and Metadata knows its topic, for example after a restart. A
+ * timeout fails the requirement that the case is about to check.
  */
 export async function untilServed(client: Client, topic: string, partition = 0): Promise<void> {
   let errorCode: number = NONE;

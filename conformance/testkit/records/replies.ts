@@ -11,7 +11,16 @@ import type { Api, ResponseOf } from '../../wire/messages.ts';
 
 type FrameReply = Awaited<ReturnType<Connection['receiveFrame']>>;
 
-/** Returns the response. The caller names the API of its request: `expectResponse<'Fetch'>(…)`. */
+/**
+ * Returns the response in a reply of `connection.receive`. A closed connection or a timeout fails the
+ * requirement and ends the case.
+ *
+ * @example
+ * ```ts
+ * const reply = await connection.receive();
+ * const { responses } = expectResponse<'Fetch'>(expect, 'FET-021', reply, 'response to Fetch');
+ * ```
+ */
 export function expectResponse<Name extends Api>(
   expect: Expect,
   id: RequirementId,

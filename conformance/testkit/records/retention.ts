@@ -34,13 +34,23 @@ function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof se
 }
 
 /**
- * The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject
- * accepts.
+ * Returns the size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the
+ * subject accepts.
  */
 export const agedBatchBytes = async (context: CaseContext): Promise<number> =>
   (await smallSegments(context)) === undefined ? 600_000 : 400;
 
-/** Creates a topic whose segments have room for one such batch each. */
+/**
+ * Creates a topic in which each batch from `produceAged` gets a segment of its own.
+ *
+ * @example
+ * ```ts
+ * await createForRetention(context, topic, { 'retention.ms': '60000' });
+ * await produceAged(context, topic, [120_000n, 0n]);
+ * await afterRetention(context);
+ * const { offset } = await client.listOffset(topic, 0, offsetSpec.earliest); // 1n
+ * ```
+ */
 export async function createForRetention(
   context: CaseContext,
   topic: string,
@@ -55,7 +65,7 @@ export async function createForRetention(
   });
 }
 
-/** Appends batches with one record of each age; a negative age is in the future. */
+/** Appends one batch with one record to partition 0 for each age. A negative age is in the future. */
 export async function produceAged(
   context: CaseContext,
   topic: string,
@@ -72,8 +82,9 @@ export const earliest = async ({ client }: CaseContext, topic: string): Promise<
   (await client.listOffset(topic, 0, offsetSpec.earliest)).offset;
 
 /**
- * Waits until the broker has applied retention to all existing records. The other topic must lose its segment
- * by size or by age, or RET-002 or RET-001 fails.
+ * Waits until the broker has applied retention to all existing records. To see that, it creates other topics
+ * that must lose a segment, `by` size or by age. If they do not, RET-002 or RET-001 fails. The case needs
+ * `waitsFor: ['retention']`.
  */
 export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 'size'): Promise<void> {
   for (const round of [1, 2]) {

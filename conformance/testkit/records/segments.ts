@@ -53,8 +53,9 @@ export async function errorOfValidation(
 }
 
 /**
- * Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. Only a
- * topic with a `cleanup.policy` depends on it; others do without a size that the subject refuses.
+ * Creates a topic with small segments, so that a few records fill several of them, and returns their size. If
+ * the subject refuses `wantedBytes`, it asks for 1 MiB. If it refuses that too, only a topic with a
+ * `cleanup.policy` ends the case.
  */
 export async function createInSeveralSegments(
   { client, topicName }: Pick<CaseContext, 'client' | 'topicName'>,
