@@ -116,9 +116,15 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
    */
   readonly destructive?: boolean;
   /**
-   * A destructive case that may run beside others with this flag, so that all share each restart or failover.
-   * It changes only its own topics, groups and files, it does not matter how much time passes before a fault,
-   * and no other case can change what it checks.
+   * The destructive case runs beside others with this flag, and each fault is injected once for all of them.
+   * If it does not pass, it runs again alone. Set the flag only if all of these hold:
+   *
+   * - No other case can change what it checks: a wrong record or offset counts even if the case passes alone.
+   * - It changes only its own topics, groups and partition directories.
+   * - No other case can hide its failure, for example by taking the producer id that the broker would have
+   *   assigned twice.
+   * - Up to a minute may pass before each fault. A case that kills a broker right after an acknowledgement,
+   *   or while a timer runs, must run alone.
    */
   readonly sharesFaults?: boolean;
   /**

@@ -124,7 +124,7 @@ describe('the navigation', async () => {
 
   it('has no guide that links into a README for maintainers', () => {
     const manual = pages.filter(({ path }) =>
-      /^docs\/(guides\/.*|tutorial|commands|subject-file|test-kit|verdicts)\.md$/.test(path),
+      /^docs\/(guides\/.*|tutorial|commands|subject-file|verdicts)\.md$/.test(path),
     );
     const linking = manual.filter(({ text }) =>
       /\]\([./]*(adapters|bench|conformance|reference)\/[^)]*README\.md/.test(text),

@@ -61,7 +61,7 @@ test.each([
 test('needs takes the names that capabilities had in earlier releases', () => {
   writeFileSync(
     join(folder, 'needs.mjs'),
-    example.replace("checks: ['OWN-001']", "$&, needs: ['kill', 'dataDir']"),
+    example.replace("checks: ['OWN-001']", "$&, needs: ['crash', 'disk']"),
   );
   const list = 'list --cases needs.mjs --select own/large-value';
   expect(ktck(list).stdout).toContain('(kill, dataDir');
@@ -82,4 +82,38 @@ test.each([
   const failed = checks.filter((check) => check.verdict === 'fail');
   expect([verdict, ...new Set(failed.map(({ req }) => req))]).toEqual(['fail', requirement]);
   expect(failed.at(-1).message).toContain('Counterexample: [5] (fast-check seed: 7)');
+});
+
+const runFailover = (subject: string, ...more: string[]) =>
+  runInProject(folder, [
+    join(clone, 'cli/ktck.ts'),
+    'run',
+    subject,
+    '--cases',
+    'kit-cases.mjs',
+    '--select',
+    'own/*',
+    ...more,
+  ]);
+
+test('the example of a failover passes on the reference', { timeout: 120_000 }, () => {
+  const { status, output } = runFailover('builtin:reference');
+  expect(status, output).toBe(0);
+  expect(output).toMatch(/1 pass/);
+});
+
+test('a failover that never happens fails GUA-013, also in cases about other requirements', {
+  timeout: 120_000,
+}, () => {
+  const { status, output } = runFailover(
+    'builtin:mutant/GUA-013-a',
+    '--verbose',
+    '--select',
+    'guarantees/leader-epochs',
+  );
+  expect(status, output).toBe(1);
+  expect(output).toContain('timed out waiting for a new leader');
+  expect(output).toMatch(/ 1\) GUA-013 .* and 1 more test\n/s);
+  expect(output).not.toMatch(/^ 2\) |LOST/m);
+  expect(output).toMatch(/Tests +2 failed/);
 });

@@ -9,7 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ownRuntime } from '../../tools/archive/runtime.ts';
-import { packClone, tryPackage } from './installed-package.ts';
+import { installInto, packClone, tryPackage } from './installed-package.ts';
+import { linkedCases, ownIdOf, runCopies } from './linked-cases.ts';
 import { tryArchive } from './unpacked-archive.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-tarball-'));
@@ -21,6 +22,18 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test('the tarball installs, starts a cluster and runs every command', { timeout: 1_800_000 }, () => {
   expect(tryPackage(tarball, ['--engine-strict'])).toBeGreaterThan(0);
+});
+
+test('each case that the manual links to passes as a copy with other imports and another id', {
+  timeout: 600_000,
+}, () => {
+  const project = mkdtempSync(join(folder, 'linked-'));
+  installInto(project, tarball);
+  const ids = linkedCases();
+  expect(ids.length).toBeGreaterThan(10);
+
+  const passed = runCopies(project, ids);
+  expect(ids.filter((id) => !passed.has(ownIdOf(id)))).toEqual([]);
 });
 
 const lacksGo = spawnSync('go', ['version']).status !== 0;

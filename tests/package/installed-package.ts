@@ -23,7 +23,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { runVitestProject } from './vitest-project.ts';
 
-const clone = join(import.meta.dirname, '../..');
+export const clone = join(import.meta.dirname, '../..');
 const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
 const vitest = join(clone, 'node_modules/vitest/vitest.mjs');
 const install = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
@@ -79,12 +79,17 @@ export function packClone(folder: string): string {
   return join(folder, readdirSync(folder).find((name) => name.endsWith('.tgz'))!);
 }
 
+/** Makes the folder a project that has `spec` installed. */
+export function installInto(folder: string, spec: string, flags: readonly string[] = []): void {
+  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }');
+  run(folder, 'npm', [...install, ...flags, spec]);
+}
+
 /** Installs `spec`, uses it, and returns its size on disk. */
 export function tryPackage(spec: string, flags: readonly string[] = []): number {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-package-'));
   try {
-    writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }');
-    run(folder, 'npm', [...install, ...flags, spec]);
+    installInto(folder, spec, flags);
     const installedBytes = checkedSize(join(folder, 'node_modules'));
     checkGuides(folder);
     compileAndRun(folder);
@@ -147,12 +152,23 @@ function runClusterExample(folder: string): void {
   run(folder, 'sh', ['-ec', commands.replace(/^ktck /m, 'npx ktck ')]);
 }
 
+/** Runs the TypeScript compiler in strict mode, with these further options and files. */
+export function typeCheck(folder: string, words: string): void {
+  const types = ['--typeRoots', join(clone, 'node_modules/@types'), '--types', 'node'];
+  run(folder, process.execPath, [
+    typeScript,
+    '--strict',
+    '--target',
+    'es2022',
+    ...types,
+    ...words.split(' '),
+  ]);
+}
+
 function compileAndRun(folder: string): void {
   for (const name of ['use.ts', 'use.cts']) writeFileSync(join(folder, name), program);
   copyFileSync(join(clone, 'examples/typescript/library-adapter.ts'), join(folder, 'adapter.ts'));
-  const types = ['--typeRoots', join(clone, 'node_modules/@types'), '--types', 'node'];
-  const options = [typeScript, '--strict', '--target', 'es2022', '--lib', 'es2022', ...types];
-  for (const mode of moduleModes) run(folder, process.execPath, [...options, ...mode.split(' ')]);
+  for (const mode of moduleModes) typeCheck(folder, `--lib es2022 ${mode}`);
   for (const name of ['use.js', 'use.cjs']) run(folder, process.execPath, [name]);
 }
 

@@ -57,7 +57,7 @@ async function registerFirstProcess(context: CaseContext, broker: FakeBroker): P
   expect('REG-002', repeated.brokerEpoch, 'epoch of a repeated registration').equals(epoch);
   evidence('registrations', 2);
 
-  // The registration is not before the offset that is its broker epoch.
+  // A broker that has not reached the offset of its epoch in the metadata log cannot know its registration.
   const early = await broker.heartbeat({ currentMetadataOffset: epoch - 1n });
   expect('REG-004', early.isFenced, 'isFenced before the broker knows its registration').equals(true);
   await context.eachExample([epoch - 1n, epoch + 1n], async (brokerEpoch) => {
