@@ -58,6 +58,12 @@ test.each([
   expect([status, stderr]).toEqual([65, expect.stringContaining(sentence)]);
 });
 
+test('a case may have each field that the guide lists', () => {
+  const fields = 'down: 2, sharesFaults: true, mayDamage: true, fallback: { nodes: 1 }';
+  writeFileSync(join(folder, 'fields.mjs'), example.replace("checks: ['OWN-001']", `$&, ${fields}`));
+  expect(ktck('list --cases fields.mjs --select own/*')).toMatchObject({ status: 0, stderr: '' });
+});
+
 test('needs takes the names that capabilities had in earlier releases', () => {
   writeFileSync(
     join(folder, 'needs.mjs'),
