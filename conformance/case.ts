@@ -1,6 +1,8 @@
 /**
- * The definition of a case. A case uses `cluster`, `client` and `expect`, which perform operations
- * (driver/subject/operations.ts).
+ * What a case is. A case must run on brokers that differ widely in what they offer, so it has two parts. Its
+ * fields say which requirements it checks and what it needs, so that the runner can select it and give it a
+ * cluster without running it. Its function `run` sends requests with `client`, injects faults with `cluster`,
+ * and compares the results with `expect`. It does not decide its verdict.
  *
  * Shape   `defineCase({...})` as the default export of `suites/<slug>/<name>.case.ts`; the id is this path
  *         and never changes.
@@ -48,7 +50,7 @@ export interface CaseFacts<Id = RequirementId> {
    */
   readonly mayDamage?: boolean;
   /**
-   * For checks that may not come about: the least values of evidence counters. Below them the case is
+   * The least values of evidence counters, for checks whose state may not occur. Below them the case is
    * untestable.
    */
   readonly minEvidence?: Readonly<Record<string, number>>;
@@ -151,7 +153,7 @@ export interface CaseOutline extends Omit<CaseDefinition, 'run' | 'fallback'> {
 }
 
 /**
- * A case with fewer means. By default it has the same `run` and `checks`; it may check fewer requirements.
+ * A form of a case for a subject that offers less. By default it has the same `run` and `checks`; it may check fewer requirements.
  */
 export type Fallback<Id = RequirementId> = Partial<
   Omit<CaseDefinition<Id>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
@@ -160,13 +162,13 @@ export type Fallback<Id = RequirementId> = Partial<
   readonly cannotMeet?: readonly Id[];
 };
 
-/** @internal For a case that goes on for as long as it may. */
+/** @internal The context of a case that runs rounds for as long as it may. */
 export interface OpenEnded {
   /** The real time that `--budget` still gives it. */
   readonly leftMs: (() => number) | undefined;
-  /** Without a budget it plays at least so many rounds, however long they take. */
+  /** The least number of rounds without a budget, however long they take. */
   readonly leastRounds?: number | undefined;
-  /** It plays no more rounds than these, on all its clusters together. */
+  /** The most rounds that the case runs, on all its clusters together. */
   readonly mostRounds?: number | undefined;
   /** The number of the round with which it begins, from 1. The earlier ones ran on other clusters. */
   readonly firstRound: number;
@@ -182,17 +184,17 @@ export interface OpenEnded {
   announce(): void;
   /** Keeps the run from passing if its time ends before the case does, or the returned function is called. */
   noteLate(wait: { readonly requirement: string; readonly text: string }): () => void;
-  /** The case sets it. The report gets it if that checker fails the case. */
+  /** The steps so far, which the case sets. The report gets them if that checker fails the case. */
   scenario?: { readonly model: string };
   /**
-   * The case sets it while further rounds remain. After a crash they go on with this one, on a new cluster.
+   * The round with which a new cluster goes on after a crash. The case sets it while rounds remain.
    */
   nextRound?: number | undefined;
-  /** The case sets it if a failure has left its cluster unusable. The rounds then go on as after a crash. */
+  /** Whether a failure has left the cluster unusable, which the case sets. The rounds then go on as after a crash. */
   needsNewCluster?: true;
 }
 
-/** @internal For a test that is played as a step, on the topics of the step before. */
+/** @internal The context of a test that runs as a step, on the topics of the step before. */
 export interface StepContext {
   /** Returns what the step before has handed over on this cluster, if anything, and only once. */
   takeOver(): object | undefined;

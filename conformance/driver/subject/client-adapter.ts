@@ -27,9 +27,9 @@ const common = { bootstrap: text, retryBackoffMs: whole(0), metadataMaxAgeMs: wh
 
 export const settingValue = anyOf(text, whole(), flag);
 
-/** By the names that the adapter has chosen. */
+/** The settings of a client, by the names that the adapter has chosen. */
 export type LibrarySettings = Readonly<Record<string, ValueOf<typeof settingValue>>>;
-/** The values from which ktck draws. */
+/** The values of each setting from which ktck draws. */
 export type OfferedSettings = Readonly<Record<string, readonly ValueOf<typeof settingValue>[]>>;
 
 const settings: Shape<LibrarySettings> = {

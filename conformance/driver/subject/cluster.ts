@@ -13,11 +13,11 @@ export interface Cluster {
   readonly nodes: readonly number[];
   /** The nodes that are only controllers. They can be stopped, started and paused like the others. */
   readonly controllers: readonly number[];
-  /** The first of them, if there is one. */
+  /** The first of `controllers`, if there is one. */
   readonly controller?: number;
   /**
-   * They have a protocol of their own: a case that connects to one is untestable, so none can tell which is
-   * active.
+   * The controllers have a protocol of their own. A case that connects to one is untestable, so it cannot
+   * tell which is active.
    */
   readonly hasOwnControllers?: boolean;
   /**
@@ -36,7 +36,7 @@ export interface Cluster {
   readonly burst?: Limits['burst'];
   /** What the subject states about its remote tier; absent if it has Kafka's, or none. */
   readonly remoteTier?: RemoteTier;
-  /** Needs the capability `objects`. */
+  /** The objects of the remote tier. It needs the capability `objects`. */
   readonly remote: RemoteObjects;
   /**
    * Whether the subject is a release of Apache Kafka with this known bug. Only then may a case leave out
@@ -112,7 +112,7 @@ export interface RemoteObjects {
 export interface NodeDisk {
   list(path: string): Promise<{ name: string; directory: boolean; sizeBytes: number }[]>;
   read(path: string): Promise<Uint8Array>;
-  /** Creates missing parent directories. */
+  /** Writes a file, and creates missing parent directories. */
   write(path: string, bytes: Uint8Array): Promise<void>;
   truncate(path: string, sizeBytes: number): Promise<void>;
   remove(path: string): Promise<void>;

@@ -4,7 +4,7 @@ import type { Subject } from './subject.ts';
 
 export interface Design {
   readonly offeredFaults: readonly OfferedFault[];
-  /** `undefined` if the subject does not say it, and its nodes may be without state. */
+  /** Whether one replica survives the loss of its leader. It is `undefined` if that is not known. */
   readonly hasSharedStorage: boolean | undefined;
   /** The only replication factor that topics may have, if the subject states one. */
   readonly replicationFactor: number | undefined;

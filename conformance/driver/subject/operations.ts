@@ -14,10 +14,10 @@ import type { BoundaryFault, OfferedFault } from './boundary-faults.ts';
 export interface Account {
   /** The user name of SASL, and the name that `wire.open` takes. */
   readonly name: string;
-  /** As ACLs name it: `User:ann`. */
+  /** The principal as ACLs name it: `User:ann`. */
   readonly principal: string;
   readonly password?: string;
-  /** Those with which a case can log in itself. OAUTHBEARER means unsecured tokens. */
+  /** The SASL mechanisms with which a case can log in itself. OAUTHBEARER means unsecured tokens. */
   readonly mechanisms: readonly string[];
 }
 

@@ -3,7 +3,7 @@
  *
  * Shape   `defineAdapter` for a broker, `defineLibrary` for a codec, an index or a log that is a JavaScript
  *         module.
- * Errors  an adapter may throw: the run reports it as a fault of the file, not of the subject.
+ * Errors  an adapter may throw: the run reports it as an error of the file, not of the subject.
  */
 import { unknownOperation, unknownOption } from '../../../spec/protocol/similar-name.ts';
 import type { OperationTypes } from '../library/generated/operation-types.ts';

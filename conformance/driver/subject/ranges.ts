@@ -68,7 +68,7 @@ export const withoutTopicIds = (api: string, range: VersionRange | undefined): V
 /** By API, the advertised versions that get no readable response. */
 export type UnservedVersions = Readonly<Record<string, readonly number[]>>;
 
-/** Of the APIs that nearly all cases need. */
+/** The lowest versions that cases use of the APIs that nearly all of them need. */
 export const lowestUsedVersion: Readonly<Record<string, number>> = { Metadata: 1, Produce: 3, Fetch: 4 };
 
 /**

@@ -25,7 +25,7 @@ import { perform } from './perform.ts';
 import { apiNameOf, type UnservedVersions, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
 import { type Limits, type RemoteTier, type Subject, SubjectUnavailable } from './subject.ts';
 
-/** What is known of the cluster after the opening. */
+/** A running cluster, with its nodes and the versions that cases can use. */
 export interface Session {
   readonly subject: Subject;
   /** The brokers. */
@@ -38,11 +38,11 @@ export interface Session {
   readonly isStopped?: (node: number) => boolean;
   /** Whether the running case has cut a link, or has made storage fail. */
   readonly mayBeCutOff?: () => boolean;
-  /** Only the session of a running case or soak has one. */
+  /** Observes each request and response. Only the session of a running case or soak has it. */
   readonly journal?: ExchangeObserver | undefined;
   /** Adds a gap to the result of the running case. */
   readonly addGap?: (gap: Gap) => void;
-  /** Only the session of a running case has them. */
+  /** The requests that have got no response. Only the session of a running case has them. */
   readonly missing?: MissingResponses;
   /**
    * An empty topic that the user has created. The running case takes it in place of one that the subject did
@@ -62,9 +62,9 @@ export interface Session {
    */
   readonly writesText?: boolean;
   readonly overdue?: Overdue;
-  /** Shared by the cases on this cluster. */
+  /** What the cases on this cluster have found out about the subject. */
   readonly learnt?: Learnt;
-  /** Of a case that has started again with the topic that it had created. */
+  /** The roles of the brokers, if the case has started again with the topic that it had created. */
   readonly roles?: Roles | undefined;
   readonly limits?: Limits;
   readonly remoteTier?: RemoteTier;
@@ -75,9 +75,9 @@ export interface Session {
   readonly design?: Design;
   readonly deadlines: Deadlines;
   readonly release: string;
-  /** What the cases on it configured when it was started. */
+  /** The broker settings with which the cluster was started. */
   readonly config?: Readonly<Record<string, string>>;
-  /** By API name; keys that Kafka does not know are named by their number. */
+  /** The advertised versions by API name. Keys that Kafka does not know are named by their number. */
   readonly advertised: ReadonlyMap<string, VersionRange>;
   readonly unserved?: UnservedVersions;
   /** The release of Apache Kafka for which recognition.ts takes the brokers. */
@@ -197,7 +197,7 @@ export async function askOnce(
   }
 }
 
-/** The payload with its four-byte length before it. */
+/** Puts the four-byte length before the payload. */
 export function framed(payload: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(payload.byteLength + 4);
   new DataView(bytes.buffer).setInt32(0, payload.byteLength);
@@ -228,7 +228,7 @@ export const goneEnding = ({ how, node, exit }: Gone, message: string): Ending =
   exit,
 });
 
-/** The account was locked, or the token endpoint is down. That is no crash of the broker. */
+/** The error of a refused login: the account was locked, or the token endpoint is down. That is no crash of the broker. */
 const loginRefused = 'LOGIN_REFUSED';
 
 /** Asks for ApiVersions on a new connection. A case fails for a missing answer only if this is answered. */
@@ -247,8 +247,8 @@ export async function probe(session: Session, node: number): Promise<Liveness> {
 }
 
 /**
- * Probes all nodes that the runner has not stopped; returns the first that is gone. Of a controller only the
- * process counts.
+ * Probes all nodes that the runner has not stopped; returns the first that is gone. A controller only has to be
+ * running.
  */
 export async function probeAll(session: Session): Promise<Liveness> {
   const { controllers = [], isStopped, subject } = session;
@@ -275,7 +275,7 @@ export async function answersMetadata(session: Session, node: number): Promise<b
 }
 
 /**
- * A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct
+ * Returns a message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct
  * broker may wait for those. It asks nothing of a cluster that has never served.
  */
 export async function outage(session: Session): Promise<string | undefined> {
@@ -359,7 +359,7 @@ async function probeOnce(session: Session, node: number): Promise<Liveness | 'cl
   }
 }
 
-/** The median of five round trips, in milliseconds of the subject's clock. */
+/** Returns the median of five round trips, in milliseconds of the subject's clock. */
 export async function measureRoundTrip(subject: Subject, node: number): Promise<number> {
   const samples: number[] = [];
   for (let i = 0; i < 5; i++) {

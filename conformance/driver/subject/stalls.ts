@@ -2,7 +2,7 @@
  * Notices a cluster that still answers Metadata without topics, but no longer an API that many cases need.
  *
  * Shape   after a request has hung, each broker gets the plainest request of the same API and version. A
- *         cluster has stalled only if it answered this kind before: otherwise the case has found a fault of
+ *         cluster has stalled only if it answered this kind before: otherwise the case has found a bug of
  *         its own. After a closed connection the same is done with Metadata too: a panic may have left a lock
  *         unusable.
  * Units   milliseconds.
@@ -16,7 +16,7 @@ import { askOnce, outageText, type Request, runningNodes, type Session } from '.
 
 const timeoutMs = 5_000;
 
-/** No broker may hold these back, as it does Fetch or JoinGroup. `name` is of no existing topic or group. */
+/** Requests that no broker may hold back, unlike Fetch or JoinGroup. No topic or group has this `name`. */
 const plainRequests: Readonly<Record<string, (name: string, version: number, session: Session) => Tree>> = {
   CreateTopics: (name, _version, { limits }) => ({
     topics: [{ name, numPartitions: 1, replicationFactor: limits?.replicationFactor ?? 1 }],
@@ -106,7 +106,7 @@ export async function areNodesPrompt(session: Session): Promise<boolean> {
   return (await Promise.all(answers)).every((answer) => answer instanceof Uint8Array);
 }
 
-/** A message if a broker does not answer the request on a new connection. */
+/** Returns a message if a broker does not answer the request on a new connection. */
 export async function stallAt(
   session: Session,
   request: Request,

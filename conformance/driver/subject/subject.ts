@@ -10,14 +10,14 @@ import type { Answer, NodeAddress, OperationName, Operations } from './operation
 
 /** The longest times that a subject states for its background work, in milliseconds of its clock. */
 export interface Waits {
-  /** Until a lost leader or coordinator is replaced. */
+  /** The time until a lost leader or coordinator is replaced. */
   readonly failoverMs?: number;
-  /** Until retention has been applied to a log. */
+  /** The time until retention has been applied to a log. */
   readonly retentionMs?: number;
-  /** Until a log that can be compacted has been cleaned. */
+  /** The time until a log that can be compacted has been cleaned. */
   readonly compactionMs?: number;
   /**
-   * Until a closed segment is only in the remote tier, and until retention has been applied to a tiered
+   * The time until a closed segment is only in the remote tier, and until retention has been applied to a tiered
    * topic.
    */
   readonly tieringMs?: number;
@@ -42,13 +42,13 @@ export interface RemoteTier {
 /** The broker setting by which a case asks for a remote tier. */
 export const remoteTierSetting = 'remote.log.storage.system.enable';
 
-/** What a subject or its account is limited to. */
+/** The limits of a subject or of its account. */
 export interface Limits {
   /** How the names of all topics, groups and transactional ids begin; by default `ktck-`. */
   readonly prefix?: string;
-  /** The only one that topics may have. */
+  /** The only replication factor that topics may have. */
   readonly replicationFactor?: number;
-  /** At a time. */
+  /** The most topics that may exist at a time. */
   readonly maxTopics?: number;
   /** The most bytes of records for one partition in one Produce request. */
   readonly maxRecordBytes?: number;
@@ -77,7 +77,7 @@ export interface NodeDescription {
 }
 
 export interface OutputLine {
-  /** By `performance.now()`. */
+  /** When the line was printed, by `performance.now()`. */
   readonly atMs: number;
   readonly text: string;
   /** The text says how the process ended. */
@@ -88,9 +88,9 @@ export interface OutputLine {
 export interface NodeOutput {
   /** The id of a node, the name of a service, or `wholeSubject`. */
   readonly node: number | string;
-  /** Its KTCK_NODE_ID. */
+  /** The KTCK_NODE_ID with which the node was started. */
   readonly startedAs?: number;
-  /** Of a process that is no node itself: the nodes with which the runner has stopped it. */
+  /** If the process is no node itself, the nodes with which the runner has stopped it. */
   readonly stoppedWith?: readonly number[];
   readonly lines: readonly OutputLine[];
 }
@@ -181,7 +181,7 @@ export interface Subject {
    */
   readonly syncsEveryWrite?: boolean;
   /**
-   * With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`.
+   * Says why a subject with the capability `config` cannot be given this broker configuration, if it cannot.
    */
   readonly configFault?: (name: string) => string | undefined;
   /** Performs one operation, and returns its result, its error, or that it is unsupported. */
@@ -192,7 +192,7 @@ export interface Subject {
    * The output of the current cluster since this time of `performance.now()`, for the report of a failure.
    */
   readonly outputs?: (sinceMs: number) => readonly NodeOutput[];
-  /** With it, the exit of a node is reported as a crash even if no case asks for that node. */
+  /** Reports the exits of nodes, so that one counts as a crash even if no case asks for that node. */
   readonly exits?: ExitReports;
   /** Reads a virtual clock without an operation, for the times in reports. */
   readonly virtualMs?: () => number;
@@ -205,9 +205,9 @@ export interface Subject {
    * is possible.
    */
   readonly openAnother?: () => Promise<Subject>;
-  /** Of a proxy: opens a cluster like the one behind it, on which the runner repeats failed cases. */
+  /** Opens a cluster like the one behind a proxy, on which the runner repeats failed cases. */
   readonly openUpstream?: () => Promise<Subject>;
-  /** Of a proxy: the brokers behind it. No response may have their addresses. */
+  /** Lists the brokers behind a proxy. No response may have their addresses. */
   readonly hiddenBrokers?: () => readonly NodeAddress[];
 }
 

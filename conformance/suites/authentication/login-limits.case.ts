@@ -5,7 +5,7 @@ import { encodeRequest } from '../../wire/request.ts';
 import { limits, loginSettings, settingsApis } from './login-settings.ts';
 
 const { failureDelayMs, frameBytes } = limits;
-/** Of the header of a request, without the text of the client id. */
+/** The size of the header of a request, without the text of the client id. */
 const headerBytes = 10;
 
 export default defineCase({

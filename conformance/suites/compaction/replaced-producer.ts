@@ -13,7 +13,7 @@ interface ReplacedProducer {
   readonly producerId: bigint;
   readonly producerEpoch: number;
   readonly timestamp: bigint;
-  /** Of its second batch, whose base sequence is 3. */
+  /** The base offset of its second batch, whose base sequence is 3. */
   readonly baseOffset: bigint;
   /** Sends its three records again, with this base sequence. */
   produce(baseSequence: number): ReturnType<Client['produce']>;

@@ -25,7 +25,7 @@ const replacedInRounds = [
 ];
 
 /**
- * Timestamps after the modification time of every segment avoid the fault of
+ * Timestamps after the modification time of every segment avoid the known bug of
  * `compaction/search-past-empty-segment`.
  */
 const aheadMs = 1_800_000n;

@@ -10,9 +10,9 @@ import {
   TOPIC,
 } from '../../testkit/admin/configs.ts';
 
-type Fault = (topic: string) => readonly ChangedResource[];
+type Mistake = (topic: string) => readonly ChangedResource[];
 
-const faults: Readonly<Record<string, Fault>> = {
+const faults: Readonly<Record<string, Mistake>> = {
   'a configuration twice': (topic) => [
     [
       TOPIC,
@@ -27,7 +27,7 @@ const faults: Readonly<Record<string, Fault>> = {
   'a type that is not defined': () => [[99, 'x', [['retention.ms', SET, '1']]]],
   'no type at all': () => [[0, 'x', [['retention.ms', SET, '1']]]],
 };
-const incrementalOnly: Readonly<Record<string, Fault>> = {
+const incrementalOnly: Readonly<Record<string, Mistake>> = {
   'APPEND of null': (topic) => [[TOPIC, topic, [['cleanup.policy', APPEND, null]]]],
   'SUBTRACT of null': (topic) => [[TOPIC, topic, [['cleanup.policy', SUBTRACT, null]]]],
   'a resource twice': (topic) => [

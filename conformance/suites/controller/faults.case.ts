@@ -6,7 +6,7 @@ import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-interface Fault {
+interface Mistake {
   readonly fields: Tree;
   readonly error: string;
   readonly rule?: 'TOP-060' | 'CFG-047';
@@ -14,7 +14,7 @@ interface Fault {
   readonly alsoPermitted?: string;
 }
 
-const faults: Readonly<Record<string, Fault>> = {
+const faults: Readonly<Record<string, Mistake>> = {
   'no partition': { fields: { numPartitions: 0 }, error: 'INVALID_PARTITIONS' },
   'minus two partitions': { fields: { numPartitions: -2 }, error: 'INVALID_PARTITIONS' },
   'no replica': { fields: { replicationFactor: 0 }, error: 'INVALID_REPLICATION_FACTOR', rule: 'TOP-060' },

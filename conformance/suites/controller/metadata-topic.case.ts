@@ -10,7 +10,7 @@ export default defineCase({
 
   async run({ client, expect }) {
     needsKRaft(client);
-    // A broker with this fault is not asked to create the topic, which would damage its metadata log.
+    // A broker with this bug is not asked to create the topic, which would damage its metadata log.
     const results = await create(client, client.version('CreateTopics'), [aTopic(metadataTopic)], {
       validateOnly: true,
     });

@@ -74,7 +74,7 @@ export default defineCase({
       expect('DIR-014.2', await read(one), `records of ${name}`, 'log').equals(before[at]);
     });
 
-    // Of each topic other partitions are asked for.
+    // The request names different partitions of each topic.
     const wanted = [plan[0]!, plan[2]!, plan[4]!, { ...refused, path: stays }];
     const described = await describe(client, [
       { topic: topics[0]!, partitions: [0, 2] },

@@ -9,7 +9,7 @@ import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
-/** The played brokers. 0 is an id like any other. */
+/** The fake brokers. 0 is an id like any other. */
 const [a, b, c] = [0, 71, 72];
 const minimum = 'min.insync.replicas';
 const feature = 'eligible.leader.replicas.version';

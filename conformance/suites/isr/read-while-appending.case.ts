@@ -21,7 +21,7 @@ export default defineCase({
   why: 'A consumer that reads while records are appended must not get one that an election can still remove.',
   checks: ['FET-003', 'ISR-004'],
   controllers: 1,
-  // The follower that the case plays is never caught up, and must stay in the ISR.
+  // The fake follower is never caught up, and must stay in the ISR.
   config: { ...fakeBrokerConfig, 'replica.lag.time.max.ms': '600000' },
   minEvidence: { readBelowTheEnd: rounds / 2 },
 

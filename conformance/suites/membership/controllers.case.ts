@@ -5,7 +5,7 @@ import { ControllerConnection, untilLed } from '../../testkit/cluster/controller
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 const feature = 'metadata.version';
-/** The id of a controller that the case plays. It is no voter. */
+/** The id of a fake controller. It is no voter. */
 const controllerId = 71;
 const upgrade = 1;
 

@@ -31,7 +31,7 @@ export interface Trial<Name extends Api> {
   readonly usual?: number;
   readonly upTo?: number | undefined;
   /**
-   * The request is about something unknown or may wait for other nodes, so a fault in all versions says
+   * The request is about something unknown or may wait for other nodes, so a failure in all versions says
    * nothing about ordinary requests.
    */
   readonly isUnusual?: boolean;

@@ -1,5 +1,5 @@
 /**
- * Compares what ZooKeeper has and what the played brokers were told with what the case expects.
+ * Compares what ZooKeeper has and what the fake brokers were told with what the case expects.
  *
  * Shape   the case changes `entities`, `liveBrokers` and the cluster, and then calls one of the methods,
  *         which wait.
@@ -50,7 +50,7 @@ export class BothStores {
   }
 
   /**
-   * Lets the played brokers work until `look` returns the wanted value, and ends the case if it never does.
+   * Lets the fake brokers work until `look` returns the wanted value, and ends the case if it never does.
    */
   async expect(
     id: RequirementId,
@@ -63,7 +63,7 @@ export class BothStores {
   }
 
   /**
-   * ZooKeeper has these partitions, and each live played broker knows all partitions as ZooKeeper has them.
+   * ZooKeeper has these partitions, and each live fake broker knows all partitions as ZooKeeper has them.
    */
   async expectPartitions(id: RequirementId, when: string, wanted: Wanted): Promise<void> {
     const look = async (): Promise<Wanted> => partOf(await storedPartitions(this.zookeeper), wanted);

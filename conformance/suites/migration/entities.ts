@@ -9,7 +9,7 @@ import { deletion, upsertion } from '../../testkit/security/scram-credentials.ts
 import type { Tree } from '../../wire/tree.ts';
 import { credential, readers, settings, token } from './stored-cluster.ts';
 
-/** The played brokers. The migration waits for the third as long as it is registered in ZooKeeper. */
+/** The fake brokers. The migration waits for the third as long as it is registered in ZooKeeper. */
 export const [a, b, awaited] = [901, 902, 903];
 
 /** The cluster is the case's own, so its topics need no prefix. */

@@ -1,5 +1,5 @@
 /**
- * A broker in ZooKeeper mode that the case plays during a migration. It registers at the KRaft controller,
+ * A fake broker in ZooKeeper mode during a migration. It registers at the KRaft controller,
  * and keeps what that one tells it.
  *
  * Shape   requests arrive only while `serve` runs. Those of a controller in ZooKeeper mode are answered and
@@ -54,7 +54,7 @@ interface Knowledge {
 export class FakeMigratingBroker {
   readonly broker: FakeBroker;
   readonly #listener: Listener;
-  /** Those of KRaft controllers, in order. */
+  /** The requests of KRaft controllers, in order. */
   readonly requests: NodeRequest[] = [];
   readonly #replicas = new Map<string, ControlPartition>();
   readonly #metadata = new Map<string, ControlPartition>();
@@ -93,7 +93,7 @@ export class FakeMigratingBroker {
     }
   }
 
-  /** Of the live brokers only those among these: Apache Kafka names fenced ones, too. */
+  /** Returns what the broker was told. It lists only these live brokers, because Apache Kafka names fenced ones too. */
   knowledge(brokers: readonly number[]): Knowledge {
     return {
       replicas: Object.fromEntries([...this.#replicas].map(([name, row]) => [name, partitionIn(row)])),

@@ -21,7 +21,7 @@ const identifying = [
   'partitionId',
 ];
 
-/** Of a list, a text or records only the presence is compared. */
+/** Formats a value for a comparison. For a list, a text or records it shows only that they are present. */
 function textOf(value: Value): string {
   if (typeof value === 'number' || typeof value === 'bigint') return String(value);
   return (value as ArrayLike<unknown> | null)?.length ? 'present' : 'empty';

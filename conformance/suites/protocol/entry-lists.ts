@@ -21,7 +21,7 @@ import type { Tree, Value } from '../../wire/tree.ts';
 
 export interface Entries {
   readonly entries: readonly Value[];
-  /** Those of its topic that one broker leads, if the subject has chosen them. */
+  /** The partitions of its topic that one broker leads, if the subject has chosen them. */
   readonly partitions?: readonly number[];
   /** By default the client, which chooses the broker. */
   readonly requester?: Requester;

@@ -3,7 +3,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { inEachVersion, type Question } from './response-fields.ts';
 
-interface Scene {
+interface Setup {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
@@ -20,7 +20,7 @@ const byIndex = (topic: string, partition: number): Question['expected'] => ({
 });
 
 /** Whether a request is carried out does not matter here: a refusal names its partition too. */
-const questions: Readonly<Record<string, (scene: Scene) => Question>> = {
+const questions: Readonly<Record<string, (setup: Setup) => Question>> = {
   Produce: ({ topic, topicId, bytes, partition }) => ({
     from: 3,
     body: {

@@ -4,7 +4,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { misplacedTags } from '../../wire/misplaced-tags.ts';
 
-/** Of all responses to clients, these versions have tagged fields and lack one that a later version has. */
+/** The versions of responses to clients that have tagged fields, and lack one that a later version has. */
 const versions = { Produce: [9], Fetch: [12, 13, 14, 15] };
 
 export default defineCase({

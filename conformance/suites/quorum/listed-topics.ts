@@ -3,7 +3,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { topicsOf, withoutCreation } from '../../testkit/cluster/metadata.ts';
 
-/** Those of the names that exist, in their order. */
+/** Returns the names of these topics that exist, in their order. */
 export async function listedTopics(client: Client, names: readonly string[]): Promise<readonly string[]> {
   const version = client.version('Metadata', 9);
   const topics = topicsOf(await client.call('Metadata', version, withoutCreation(client, version, names)));

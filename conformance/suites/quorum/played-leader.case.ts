@@ -229,7 +229,7 @@ async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): 
 }
 
 /**
- * The played leader completes one metadata transaction, and the real controller is elected in the middle of
+ * The fake leader completes one metadata transaction, and the real controller is elected in the middle of
  * the next.
  */
 async function leaveTransactionOpen(

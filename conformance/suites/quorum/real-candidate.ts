@@ -107,7 +107,7 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
     .orStop();
 }
 
-/** Lets the real controller be elected with the vote of the first played voter. */
+/** Lets the real controller be elected with the vote of the first fake voter. */
 async function elect({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [first, second] = quorum.voters;
   votes(first, granted, granted);
@@ -233,7 +233,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
 
 export async function restartLeader({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { node, epoch } = quorum;
-  // It stays in its first role until the played voters answer.
+  // It stays in its first role until the fake voters answer.
   await quorum.restart({ 'controller.quorum.election.timeout.ms': '600000' });
   const ended = await quorum.next(quorum.voters[0], 'EndQuorumEpoch');
   expect(

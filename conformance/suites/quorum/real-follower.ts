@@ -4,7 +4,7 @@ import { described, TOPIC } from '../../testkit/admin/configs.ts';
 import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Answer, FakeQuorumMember, Received } from '../../testkit/peers/fake-quorum-member.ts';
 
-/** Settings of a topic that the played leaders change, each once. */
+/** Settings of a topic that the fake leaders change, each once. */
 export const [committedKey, removedKey, snapshotKey] = [
   'retention.bytes',
   'retention.ms',
@@ -17,7 +17,7 @@ const positionOf = (fetch: Received | undefined): unknown[] => [
   fetch?.partition.lastFetchedEpoch,
 ];
 
-/** The real controller asks the played leader for what follows its log. */
+/** The real controller asks the fake leader for what follows its log. */
 export async function expectCopied(
   { expect }: Pick<CaseContext, 'expect'>,
   quorum: FakeQuorum,
@@ -34,7 +34,7 @@ export async function expectCopied(
     .orStop();
 }
 
-/** Those of the three settings that have the value, at the controller and at the broker. */
+/** Lists which of the three settings have the value, at the controller and at the broker. */
 export async function appliedSettings(
   { client, topicName }: CaseContext,
   quorum: FakeQuorum,

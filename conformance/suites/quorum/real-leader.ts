@@ -131,7 +131,7 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
   await quorum.untilCopied();
 }
 
-/** Leaves the first played voter with all of the log, and the second one behind. */
+/** Leaves the first fake voter with all of the log, and the second one behind. */
 export async function countReplicas(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect, topicName } = context;
   const [first, second] = quorum.voters;
@@ -168,11 +168,11 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
         .filter(({ replicaId }) => replicaId === id)
         .map(({ replicaDirectoryId, logEndOffset }) => [id, replicaDirectoryId, logEndOffset]),
     );
-  expect('QUO-081', rows(currentVoters), 'id, directory and log end offset of the played voters').equals([
+  expect('QUO-081', rows(currentVoters), 'id, directory and log end offset of the fake voters').equals([
     [first.id, first.directoryId, committed],
     [second.id, second.directoryId, middle],
   ]);
-  expect('QUO-081', rows(observers), 'id, directory and log end offset of the played observers').equals([
+  expect('QUO-081', rows(observers), 'id, directory and log end offset of the fake observers').equals([
     [first.id, replaced.replicaDirectoryId, end],
   ]);
   expect('QUO-081', await quorum.replyOn(connections[0]!), 'reply about the committed topic').isAnswer();

@@ -1,5 +1,5 @@
 /**
- * The snapshots of a real controller among played voters: the one that it fetches, and those that it writes.
+ * The snapshots of a real controller among fake voters: the one that it fetches, and those that it writes.
  */
 import { SNAPSHOT_NOT_FOUND, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';

@@ -1,4 +1,4 @@
-/** Changes of topics that wait at the real leader of a played quorum until its followers have copied them. */
+/** Changes of topics that wait at the real leader of a fake quorum until its followers have copied them. */
 
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';

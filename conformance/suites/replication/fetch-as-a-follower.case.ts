@@ -10,7 +10,7 @@ export default defineCase({
   checks: ['REP-008', 'REP-009', 'FEN-001'],
   nodes: 3,
   needs: ['partition'],
-  // The follower that the client plays must stay in the ISR.
+  // The follower in whose name the client fetches must stay in the ISR.
   config: { 'replica.lag.time.max.ms': '300000' },
   apis: { Fetch: 15 },
   axes: { named: ['replica id', 'replica state'] },

@@ -1,5 +1,5 @@
 /**
- * A leader of several partitions that the case plays. It keeps the fetch session of a real follower.
+ * A fake leader of several partitions. It keeps the fetch session of a real follower.
  *
  * Shape   partitions are named `<topic>-<index>`. Each has one batch of leader epoch 0 for each offset, all
  *         of them committed.

@@ -16,14 +16,14 @@ function errorIn(value: unknown): number {
 /** No request of a row has succeeded, or the effect of one is unknown. */
 class Undecided extends Error {}
 
-/** Plays a row with its requests together, or one after the other. It may throw `Undecided`. */
-async function play(
+/** Runs a row with its requests together, or one after the other. It may throw `Undecided`. */
+async function runRow(
   { client, cluster, topicName }: CaseContext,
   write: Write,
   isTogether: boolean,
-): ReturnType<Write['play']> {
+): ReturnType<Write['run']> {
   const topic = topicName(`${write.api}-${isTogether ? 'together' : 'serial'}`);
-  return await write.play(client, topic, async (version, bodyOf, node) => {
+  return await write.run(client, topic, async (version, bodyOf, node) => {
     const { controllerId } = await client.call('Metadata', { topics: [] });
     const connections: Connection[] = [];
     for (const _ of writers)
@@ -45,10 +45,10 @@ async function play(
 
 /** Checks a row. If it is also wrong without a race, other cases report that. */
 async function check(context: CaseContext, write: Write): Promise<void> {
-  const { found, expected } = await play(context, write, true);
+  const { found, expected } = await runRow(context, write, true);
   const after = context.recentExchanges();
   if (!same(found, expected)) {
-    const control = await play(context, write, false);
+    const control = await runRow(context, write, false);
     if (!same(control.found, control.expected))
       throw new Undecided(`${write.api} does not work from one connection either`);
   }

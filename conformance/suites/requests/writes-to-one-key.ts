@@ -35,7 +35,7 @@ export interface Write {
   readonly apis?: Readonly<Record<string, number>>;
   readonly what: string;
   /** `send` returns the responses without an error, of which there is at least one. */
-  play(client: Client, topic: string, send: Send): Promise<{ found: unknown; expected: unknown }>;
+  run(client: Client, topic: string, send: Send): Promise<{ found: unknown; expected: unknown }>;
 }
 
 /** Reads a value until it is the expected one, because brokers learn of a change after its response. */
@@ -51,7 +51,7 @@ export const writes: readonly Write[] = [
     api: 'Produce',
     apis: { Produce: 3, InitProducerId: 0 },
     what: 'the number of records after the same batch of an idempotent producer',
-    async play(client, topic, send) {
+    async run(client, topic, send) {
       await client.createTopic(topic);
       const producer = { ...(await client.initProducerId()), baseSequence: 0 };
       const sent = batch(records(1, await wallClock(client)), producer);
@@ -64,7 +64,7 @@ export const writes: readonly Write[] = [
   {
     api: 'InitProducerId',
     what: 'the number of different producer ids',
-    async play(client, _, send) {
+    async run(client, _, send) {
       await client.initProducerId();
       const body = { transactionalId: null, transactionTimeoutMs: timeoutMs };
       const done = await send(client.version('InitProducerId', 4), () => body);
@@ -74,7 +74,7 @@ export const writes: readonly Write[] = [
   {
     api: 'DeleteRecords',
     what: 'the log start offset',
-    async play(client, topic, send) {
+    async run(client, topic, send) {
       await client.createTopic(topic);
       await client.store(topic, 0, batch(records(writers.length + 1, await wallClock(client))));
       const offsetOf = (writer: number): bigint => BigInt(writers.length - writer);
@@ -90,7 +90,7 @@ export const writes: readonly Write[] = [
     api: 'OffsetCommit',
     apis: offsetApis,
     what: 'the offsets that one group has committed for different partitions',
-    async play(client, topic, send) {
+    async run(client, topic, send) {
       await client.createTopic(topic, { partitions: writers.length });
       const groupId = groupIdFor(topic);
       await storeOffsets(client, groupId, [{ topic, offset: 0n }]);
@@ -109,7 +109,7 @@ export const writes: readonly Write[] = [
   {
     api: 'CreateTopics',
     what: 'the number of requests that have created the same topic',
-    async play(client, topic, send) {
+    async run(client, topic, send) {
       const { replicationFactor } = client;
       const done = await send(client.version('CreateTopics', 7), (writer) => ({
         topics: [aTopic(topic, { numPartitions: writer + 1, replicationFactor })],
@@ -121,7 +121,7 @@ export const writes: readonly Write[] = [
   {
     api: 'CreatePartitions',
     what: 'the number of partitions',
-    async play(client, topic, send) {
+    async run(client, topic, send) {
       await client.createTopic(topic);
       const countOf = (writer: number): number => 1 + writers.length - writer;
       const [highest] = await send(client.version('CreatePartitions'), (writer) => ({
@@ -135,7 +135,7 @@ export const writes: readonly Write[] = [
     api: 'IncrementalAlterConfigs',
     apis: { DescribeConfigs: 0 },
     what: 'the different settings that were changed in one topic',
-    async play(client, topic, send) {
+    async run(client, topic, send) {
       await client.createTopic(topic);
       const done = await send(client.version('IncrementalAlterConfigs'), (writer) => {
         const configs = [{ name: settings[writer]!, configOperation: SET, value: settingValue }];

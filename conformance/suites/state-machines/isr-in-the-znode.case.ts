@@ -17,7 +17,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 const follower = 901;
 const lagMs = 3_000;
-/** That of followers under this protocol version. */
+/** The version of Fetch that followers send under this protocol version. */
 const fetchVersion = 10;
 
 /** These versions have one list of partitions, each with the name of its topic. */

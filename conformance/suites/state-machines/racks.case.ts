@@ -3,7 +3,7 @@ import { sorted } from '../../testkit/cluster/replicas.ts';
 import { joined, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfPlacement } from './placing.ts';
 
-const played: readonly (readonly [id: number, rack: string])[] = [
+const fakeBrokers: readonly (readonly [id: number, rack: string])[] = [
   [904, 'a'],
   [903, 'c'],
   [902, 'a'],
@@ -22,9 +22,9 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    for (const [id, rack] of played.slice(1)) await joined(context, id, rack);
-    const { zookeeper } = await joined(context, ...played[0]!);
-    const rackOf = new Map([...played, ...cluster.nodes.map((node) => [node, 'b'] as const)]);
+    for (const [id, rack] of fakeBrokers.slice(1)) await joined(context, id, rack);
+    const { zookeeper } = await joined(context, ...fakeBrokers[0]!);
+    const rackOf = new Map([...fakeBrokers, ...cluster.nodes.map((node) => [node, 'b'] as const)]);
     // The racks take turns, each with its next broker by id.
     const byRack = [[901, 902, 904], sorted(cluster.nodes), [903, 905]];
     const turns = Math.max(...byRack.map(({ length }) => length));

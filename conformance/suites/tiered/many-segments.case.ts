@@ -21,7 +21,7 @@ export default defineCase({
     const { client, expect } = context;
     const topic = await TieredTopic.create(context);
     const timestampOf = (index: number): bigint => topic.timestampOf(secondsOf(index));
-    // Each start is that of a segment, where Apache Kafka does not have its known fault (FAULT-4).
+    // Each start is that of a segment, where Apache Kafka does not have its known bug (FAULT-4).
     for (const [start, end] of [
       [0, 53],
       [10, 53],

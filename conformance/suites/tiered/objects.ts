@@ -11,7 +11,7 @@ import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 export interface StoredObject {
   readonly key: string;
   readonly bytes: Uint8Array;
-  /** Of the record's label in it. */
+  /** The position of the record's label in the object. */
   readonly position: number;
 }
 

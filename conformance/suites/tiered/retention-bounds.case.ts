@@ -22,7 +22,7 @@ const hourAnd =
 const limits: readonly Limit[] = [
   // One young record keeps the old ones after it.
   { id: 'TIR-013', configs: () => hour, isOld: (index) => index !== 7 && index < 20, least: 3n, most: 7n },
-  // Of two limits the stricter one decides.
+  // The stricter of two limits decides.
   { id: 'TIR-013', configs: hourAnd(18), isOld: (index) => index < 15, least: 11n, most: 15n },
   { id: 'TIR-012', configs: hourAnd(13), isOld: (index) => index < 5, least: 6n, most: 10n },
   // 0 is a limit.

@@ -98,7 +98,7 @@ export default defineCase({
   controllers: 1,
   apis: { ...transactionApis, Fetch: 15, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
   config: { ...fakeBrokerConfig, 'replica.lag.time.max.ms': '600000' },
-  // The topic of the coordinator must exist before a broker that the case plays could get its partitions.
+  // The topic of the coordinator must exist before a fake broker could get its partitions.
   destructive: true,
 
   async run(context) {

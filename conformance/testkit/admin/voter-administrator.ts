@@ -15,7 +15,7 @@ const [upgrade, safeDowngrade] = [1, 2];
 export class VoterAdministrator {
   readonly #client: CaseContext['client'];
   readonly #leader: ControllerConnection;
-  /** That of no voter. */
+  /** A directory id that no voter has. */
   readonly anotherDirectory = uuidOf('another directory');
 
   private constructor(client: CaseContext['client'], leader: ControllerConnection) {

@@ -39,7 +39,7 @@ const mostKeysOfOneBroker = 12;
 export class Coordinator {
   readonly brokers: Brokers;
   readonly key: string;
-  /** Of a transaction coordinator: another requirement promises the failover then. */
+  /** Whether the coordinator has an open transaction. Another requirement promises the failover then. */
   hasOpenTransaction = false;
   readonly #kind: Kind;
 

@@ -104,7 +104,7 @@ function unlessUnreadable<Result>(read: () => Result): Result | undefined {
 }
 
 /**
- * Walks the response as librdkafka 2.0.2 does, which skips one byte too few of each tagged field
+ * Scans the response as librdkafka 2.0.2 does, which skips one byte too few of each tagged field
  * (src/rdkafka_buf.h).
  */
 function skipTagsWrongly(frame: Uint8Array): true {

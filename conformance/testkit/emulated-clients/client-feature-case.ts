@@ -1,5 +1,5 @@
 /**
- * Makes the case of one column: it plays the application of a feature as each known client.
+ * Makes the case of one feature: it runs the application of that feature as each known client.
  *
  * Shape   a client that cannot go on fails the case. One that only lacks an API or version makes it
  *         inapplicable.

@@ -1,4 +1,4 @@
-/** The columns of the table of clients. Each is a case with one result for each client. */
+/** The features of clients that ktck tests. Each is a case with one result for each client. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 
 export const featureCases = {
@@ -22,10 +22,10 @@ export const clientFeatureOf = (caseId: string): ClientFeature | undefined =>
 /** The evidence counter of a result in which the real library has run. */
 export const realLibrary = 'real library';
 
-/** That of a result in which the runner's own requests have failed before the application began. */
+/** Counts the results in which ktck's setup failed, so that the client never started. */
 export const unprepared = 'failed preparation';
 
-/** That of a result in which the application has failed only after the basic use of its feature. */
+/** Counts the results in which the application failed only after the basic use of its feature. */
 export const afterBasicUse = 'failure after the basic use';
 
 /** The label of a check whose message says why an application has failed. */

@@ -1,5 +1,5 @@
 /**
- * The clients that the runner plays: the versions that each can send, and what it does with its default
+ * The clients that ktck emulates: the versions that each can send, and what it does with its default
  * settings.
  *
  * Source  the files named at each client, and spec/protocol/client-usage.json for the highest versions on the

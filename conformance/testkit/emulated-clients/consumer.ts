@@ -25,7 +25,7 @@ export class Consumer {
   position = 0n;
   /** As the last Fetch has it: the high watermark, or with read_committed the last stable offset. */
   #end: { readonly field: string; readonly offset: bigint } | undefined;
-  /** Of the last batch. */
+  /** The leader epoch of the last batch. */
   leaderEpoch = -1;
   #isIncomplete = false;
   readonly #emulator: Emulator;

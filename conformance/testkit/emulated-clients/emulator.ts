@@ -24,7 +24,7 @@ import { type Flaw, failsOn } from './strictness.ts';
 /** What a step knows about its failure, besides the rule. */
 interface Facts extends Pick<Meaning, 'consequence' | 'field' | 'api'> {
   readonly diagnosis?: Cause<'unexpected'>;
-  /** With which a valid request was refused. */
+  /** The error with which a valid request was refused. */
   readonly errorCode?: number;
   /** APIs or versions that the broker would have to advertise. */
   readonly lacks?: readonly string[];
@@ -50,7 +50,7 @@ export const unserved = (diagnosis: Cause<'unexpected'>, cause: string): Broken 
 
 const longestRetryMs = 500;
 /**
- * For one step with its repetitions, on the subject's clock. A broker may be starting, or a coordinator
+ * The time limit for one step with its repetitions, on the subject's clock. A broker may be starting, or a coordinator
  * waiting for members.
  */
 export const patienceMs = 20_000;
@@ -63,7 +63,7 @@ export const refused = (request: string, errorCode: number): Broken =>
 export const isRefusal = (error: unknown): error is Broken =>
   error instanceof Broken && error.facts.errorCode !== undefined;
 
-/** The error codes at any depth. */
+/** Lists the error codes at any depth of a response. */
 export const errorsIn = (row: Tree): number[] =>
   Object.entries(row).flatMap(([key, value]) =>
     /^(e|partitionE)rrorCode$/.test(key) && value !== 0
@@ -80,6 +80,7 @@ export interface Asking {
   readonly reads?: (response: Tree) => Tree;
 }
 
+/** Emulates one known client, such as librdkafka, with the connections of a case. */
 export class Emulator {
   readonly facts: KnownClient;
   readonly client: Client;
@@ -110,7 +111,7 @@ export class Emulator {
     return negotiated(this.facts, api, offered && { ...offered, max: max! });
   }
 
-  /** Ends the play unless the client has a version for each of these APIs. */
+  /** Throws `Broken` unless the client has a version for each of these APIs. */
   require(apis: readonly ClientApi[]): void {
     const missing = apis.filter((api) => this.version(api) === undefined);
     if (missing.length > 0)
@@ -146,7 +147,7 @@ export class Emulator {
     return this.#lacking(missing.map((api) => [api, versionsOfClient(this.facts, api)]));
   }
 
-  /** Why the client turns the feature off, if it does. */
+  /** Says why the client turns the feature off, if it does. */
   undetected(feature: keyof NonNullable<KnownClient['detects']>): Broken | undefined {
     const missing = Object.entries(this.facts.detects?.[feature] ?? {}).filter(
       ([api, versions]) => highestCommon(versions, this.advertised(api)) === undefined,
@@ -154,7 +155,7 @@ export class Emulator {
     return missing.length === 0 ? undefined : this.#lacking(missing);
   }
 
-  /** The response, which has no error but those that the caller handles. */
+  /** Sends a request, and returns a response that has no error but those that the caller handles. */
   async ask(api: ClientApi, body: Tree, asking: Asking = {}): Promise<Tree> {
     this.require([api]);
     return await this.askIn(api, this.version(api, asking.atMost)!, body, asking);
@@ -176,7 +177,7 @@ export class Emulator {
     });
   }
 
-  /** One request, whatever the errors of its response. */
+  /** Sends one request, and returns its response with any errors. */
   async send(api: string, version: number, body: Tree): Promise<Tree> {
     this.#lastSent = api;
     const timeoutMs = timeoutOf(body);

@@ -66,7 +66,7 @@ export async function partitionCount(client: Client, name: string): Promise<numb
   return listed[0]?.partitions.length ?? 0;
 }
 
-/** The values in each partition. There are none if Fetch does not work, which is no fault of a producer. */
+/** The values in each partition. There are none if Fetch does not work, for which a producer is not to blame. */
 export async function storedValues(client: Client, topic: string): Promise<string[][] | undefined> {
   const logs: string[][] = [];
   try {
@@ -80,7 +80,7 @@ export async function storedValues(client: Client, topic: string): Promise<strin
   return logs;
 }
 
-/** Of the group that has the name of the topic. */
+/** Returns the committed offset of the group that has the name of the topic. */
 export async function committedOffset(client: Client, name: string, partition: number): Promise<bigint> {
   const { topics: listed } = await client.call('OffsetFetch', client.version('OffsetFetch', 7), {
     groupId: name,

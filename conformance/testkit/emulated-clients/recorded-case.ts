@@ -1,5 +1,5 @@
 /**
- * Makes the case that sends the recorded requests of one column: together they have each form that a known
+ * Makes the case that sends the recorded requests of one feature: together they have each form that a known
  * client has sent.
  */
 import { type CaseDefinition, defineCase } from '../../case.ts';

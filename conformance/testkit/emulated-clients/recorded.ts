@@ -12,7 +12,7 @@ import type { DecodedRequest } from './forms.ts';
 
 export interface Recording {
   readonly client: ClientKey;
-  /** The column of the table of clients that the request belongs to. */
+  /** The feature that the request belongs to. */
   readonly feature: ClientFeature;
   readonly api: string;
   readonly version: number;

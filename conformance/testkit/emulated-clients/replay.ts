@@ -58,9 +58,9 @@ export const partitionsIn = (tree: Tree): number[] =>
 export const needsTransactionsV2 = ({ api, version, feature }: RecordedRequest): boolean =>
   feature === 'transactions' && version > (lastOfV1[api] ?? version);
 
-/** One request with its surroundings. */
+/** The replay of one recorded request, with the topic and the names that it uses. */
 export class Replay {
-  /** It prepares the state. */
+  /** The client that prepares the state. */
   readonly emulator: Emulator;
   readonly topic: Topic;
   readonly request: RecordedRequest;

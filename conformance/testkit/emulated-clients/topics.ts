@@ -15,7 +15,7 @@ import { ignoringNames } from './strictness.ts';
 export interface Topic {
   readonly name: string;
   readonly topicId: string;
-  /** Of partition 0. */
+  /** The leader epoch of partition 0. */
   readonly leaderEpoch: number;
   /** Those that the leader of partition 0 leads, in order. */
   readonly partitions: readonly number[];
@@ -66,7 +66,7 @@ export async function findTopic(emulator: Emulator, purpose: Purpose, name: stri
 }
 
 /**
- * Ends the play unless these entries of a response have the topic, and the partition if they list partitions.
+ * Throws `Broken` unless these entries of a response have the topic, and the partition if they list partitions.
  */
 export function requireEntry(
   emulator: Emulator,

@@ -1,6 +1,6 @@
 /**
- * A broker that the case plays: it registers at the controller and sends what brokers send there, right or
- * wrong.
+ * A real broker never sends its controller a stale epoch on demand. A fake broker registers at the controller,
+ * and sends the requests of a broker with any fields that the case chooses.
  *
  * Shape   it advertises the given address, by default that of a real broker, which answers that it has no
  *         such replica. `FakeLeader` listens itself.
@@ -46,7 +46,7 @@ interface Address {
 export const listenersAt = ({ host, port }: Address): BrokerRegistrationRequest['listeners'] =>
   ['PLAINTEXT', 'BROKERS'].map((name) => ({ name, host, port, securityProtocol: 0 }));
 
-/** What a broker knows of its cluster before it registers. */
+/** The facts that a broker knows of its cluster before it registers. */
 interface Surroundings {
   readonly clusterId: string;
   readonly address: Address;
@@ -222,7 +222,7 @@ interface MetadataFetch {
 }
 
 /**
- * The configuration for cases with brokers that they play: these send no heartbeats after their first ones,
+ * The configuration for cases with fake brokers. These send no heartbeats after their first ones,
  * and other brokers need not wait for them when they stop.
  */
 export const fakeBrokerConfig = {
@@ -259,7 +259,7 @@ async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroun
 }
 
 /**
- * Creates a topic with one partition on these brokers, of which the case may play some, and waits until
+ * Creates a topic with one partition on these brokers, of which some may be fake, and waits until
  * `inSync` are its ISR and its leader serves it. Metadata names a leader a moment before it does. A timeout
  * is inconclusive unless a requirement promises this ISR.
  */

@@ -1,5 +1,5 @@
 /**
- * The leader of a partition, played by the case: a real follower fetches from it a log that the case makes
+ * A fake leader of a partition. A real follower fetches from it a log that the case makes
  * up.
  *
  *     const leader = await FakeLeader.of(context, topicName());

@@ -1,5 +1,5 @@
 /**
- * A voter that the case plays, and that the other voters reach: it takes the place of a real one, whose
+ * A fake voter that the other voters can reach. It takes the place of a real one, whose
  * listener it replaces.
  *
  *     const voter = await FakeListeningVoter.open(context); // one real controller is left, and has restarted

@@ -1,5 +1,5 @@
 /**
- * The metadata log of voters that the case plays: a copy of the real one, which the case can continue, cut,
+ * The metadata log of fake voters: a copy of the real one, which the case can continue, cut,
  * and replace by a snapshot.
  *
  * Units   offsets count records, ends are exclusive.

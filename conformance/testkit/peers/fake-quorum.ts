@@ -1,5 +1,5 @@
 /**
- * A quorum of one real controller and two voters that the case plays. They can follow it, vote, and lead it
+ * A quorum of one real controller and two fake voters. They can follow it, vote, and lead it
  * and the real broker.
  *
  *     const quorum = await FakeQuorum.join(context);

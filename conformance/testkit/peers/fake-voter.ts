@@ -1,5 +1,5 @@
 /**
- * A voter of the controller quorum that the case plays: it sends one controller what other voters send, right
+ * A fake voter of the controller quorum. It sends one controller what other voters send, right
  * or wrong.
  *
  *     const voter = await FakeVoter.open(context, { id: 4, node: 3 });
@@ -18,7 +18,7 @@ import { ControllerConnection, metadataFetch, metadataTopic } from '../cluster/c
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export interface VoterAnswer {
-  /** That of the response, or else that of the partition. */
+  /** The error code of the response, or else that of the partition. */
   readonly errorCode: number;
   readonly partition: Tree;
 }

@@ -1,5 +1,5 @@
 /**
- * Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and
+ * Several fake brokers in ZooKeeper mode: their registration, their proposals as leaders, and
  * what the controller stores for them.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Fetches as a follower that the case plays. The leader takes the fetch offset for the log end offset of the
+ * Fetches as a fake follower. The leader takes the fetch offset for the log end offset of the
  * follower.
  */
 import type { CaseContext } from '../../case.ts';

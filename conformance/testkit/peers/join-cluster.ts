@@ -1,4 +1,4 @@
-/** Lets a case play a broker in either mode, if it only fetches or is fetched from. */
+/** Adds a fake broker to a cluster in either mode, for cases in which it only fetches or is fetched from. */
 import type { CaseContext } from '../../case.ts';
 import type { Listener } from '../../driver/client/client.ts';
 import { untilListed } from '../cluster/replicas.ts';
@@ -9,7 +9,7 @@ export interface JoinedBroker {
   readonly id: number;
   /** The broker epoch of its registration. */
   readonly epoch: bigint;
-  /** Lets the controller take it for lost. */
+  /** Makes the controller consider the broker lost. */
   leave(): Promise<unknown>;
 }
 

@@ -39,7 +39,7 @@ import {
 } from './tier.ts';
 
 export interface TieredOptions extends TopicOptions {
-  /** Of its name. */
+  /** The end of the topic's name. */
   readonly suffix?: string;
   /** Segments of 1 MiB, unless the subject states their size. */
   readonly isLarge?: boolean;

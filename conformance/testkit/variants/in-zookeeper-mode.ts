@@ -1,7 +1,7 @@
 import { type CaseDefinition, zooKeeperFormOf } from '../../case.ts';
 
 /**
- * Derives the case that runs in ZooKeeper mode from one that plays brokers at a KRaft controller. That case
+ * Derives the case that runs in ZooKeeper mode from one that registers fake brokers at a KRaft controller. That case
  * must get these brokers from `joinCluster` or `FakeLeader`, which know both modes.
  */
 export function inZooKeeperMode(original: CaseDefinition): CaseDefinition {
