@@ -153,7 +153,8 @@ export interface CaseOutline extends Omit<CaseDefinition, 'run' | 'fallback'> {
 }
 
 /**
- * A form of a case for a subject that offers less. By default it has the same `run` and `checks`; it may check fewer requirements.
+ * A form of a case for a subject that offers less. By default it has the same `run` and `checks`; it may
+ * check fewer requirements.
  */
 export type Fallback<Id = RequirementId> = Partial<
   Omit<CaseDefinition<Id>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
@@ -190,7 +191,10 @@ export interface OpenEnded {
    * The round with which a new cluster goes on after a crash. The case sets it while rounds remain.
    */
   nextRound?: number | undefined;
-  /** Whether a failure has left the cluster unusable, which the case sets. The rounds then go on as after a crash. */
+  /**
+   * Whether a failure has left the cluster unusable, which the case sets. The rounds then go on as after a
+   * crash.
+   */
   needsNewCluster?: true;
 }
 

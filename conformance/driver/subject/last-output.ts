@@ -11,7 +11,9 @@ const panic = /\bpanic(:|ked at)|runtime error:|^Exception in thread/;
 const quotedLines = 2;
 const longestQuote = 300;
 
-/** Returns the first panic of the present process, because later ones follow from it, or else its last lines. */
+/**
+ * Returns the first panic of the present process, because later ones follow from it, or else its last lines.
+ */
 export function lastOutputOf(subject: Subject, node: number): string {
   const { lines = [] } = subject.outputs?.(0).find((each) => [node, wholeSubject].includes(each.node)) ?? {};
   const texts = lines

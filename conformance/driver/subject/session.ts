@@ -228,7 +228,10 @@ export const goneEnding = ({ how, node, exit }: Gone, message: string): Ending =
   exit,
 });
 
-/** The error of a refused login: the account was locked, or the token endpoint is down. That is no crash of the broker. */
+/**
+ * The error of a refused login: the account was locked, or the token endpoint is down. That is no crash of
+ * the broker.
+ */
 const loginRefused = 'LOGIN_REFUSED';
 
 /** Asks for ApiVersions on a new connection. A case fails for a missing answer only if this is answered. */
@@ -247,8 +250,8 @@ export async function probe(session: Session, node: number): Promise<Liveness> {
 }
 
 /**
- * Probes all nodes that the runner has not stopped; returns the first that is gone. A controller only has to be
- * running.
+ * Probes all nodes that the runner has not stopped; returns the first that is gone. A controller only has to
+ * be running.
  */
 export async function probeAll(session: Session): Promise<Liveness> {
   const { controllers = [], isStopped, subject } = session;
@@ -275,8 +278,8 @@ export async function answersMetadata(session: Session, node: number): Promise<b
 }
 
 /**
- * Returns a message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct
- * broker may wait for those. It asks nothing of a cluster that has never served.
+ * Returns a message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a
+ * correct broker may wait for those. It asks nothing of a cluster that has never served.
  */
 export async function outage(session: Session): Promise<string | undefined> {
   if (!session.hasServed) return undefined;

@@ -17,8 +17,8 @@ export interface Waits {
   /** The time until a log that can be compacted has been cleaned. */
   readonly compactionMs?: number;
   /**
-   * The time until a closed segment is only in the remote tier, and until retention has been applied to a tiered
-   * topic.
+   * The time until a closed segment is only in the remote tier, and until retention has been applied to a
+   * tiered topic.
    */
   readonly tieringMs?: number;
 }

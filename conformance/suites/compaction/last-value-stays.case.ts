@@ -1,6 +1,6 @@
 /**
- * Writes a few keys many times, deletes some, and waits for the cleaner; all this three times. Of each key only
- * the last record remains, unchanged and at its offset. The ends of the log do not move.
+ * Writes a few keys many times, deletes some, and waits for the cleaner; all this three times. Of each key
+ * only the last record remains, unchanged and at its offset. The ends of the log do not move.
  */
 import { type CaseContext, defineCase } from '../../case.ts';
 import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
@@ -27,7 +27,9 @@ export default defineCase({
   },
 });
 
-/** Writes eight batches that repeat the keys `k0`, `k1` and so on. Then it deletes one of them, and a new key. */
+/**
+ * Writes eight batches that repeat the keys `k0`, `k1` and so on. Then it deletes one of them, and a new key.
+ */
 async function writeKeys(log: CompactedTopic, round: number): Promise<void> {
   for (let batch = 0; batch < 8; batch++) {
     const keyOf = (index: number): string => `k${index % (7 + batch)}`;

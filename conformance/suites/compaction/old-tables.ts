@@ -2,7 +2,8 @@
  * Compacted topics whose first segment has messages of format 0 or 1, in every codec and timestamp type,
  * followed by records of format 2.
  *
- * Shape   `plantOldTables` creates one topic for each combination; its `CompactedTopic` knows the old records too.
+ * Shape   `plantOldTables` creates one topic for each combination; its `CompactedTopic` knows the old records
+ *         too.
  * Units   offsets and timestamps are bigint.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';

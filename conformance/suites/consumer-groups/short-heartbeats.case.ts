@@ -1,6 +1,6 @@
 /**
- * Two consumers share four partitions, and then send heartbeats with null for everything that has not changed.
- * They keep their subscriptions and partitions. When one leaves, the other gets all four.
+ * Two consumers share four partitions, and then send heartbeats with null for everything that has not
+ * changed. They keep their subscriptions and partitions. When one leaves, the other gets all four.
  */
 import { defineCase } from '../../case.ts';
 import {

@@ -1,6 +1,6 @@
 /**
- * A Fetch that allows no wait is answered at once. One that finds fewer than min_bytes waits until max_wait_ms
- * has passed, or until an append makes min_bytes available.
+ * A Fetch that allows no wait is answered at once. One that finds fewer than min_bytes waits until
+ * max_wait_ms has passed, or until an append makes min_bytes available.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';

@@ -25,7 +25,8 @@ export default defineCase({
     const [leader, former, instanceId] =
       pair[0].joined.leader === pair[0].id ? [pair[0], pair[1], 'second'] : [pair[1], pair[0], 'first'];
 
-    // The SyncGroup of the other member waits for that of the leader. Then a new client takes its instance id.
+    // The SyncGroup of the other member waits for that of the leader. Then a new client takes its instance
+    // id.
     await former.sendSync();
     if ((await former.poll(arrivalMs)) !== undefined) untestable('SyncGroup does not wait for the leader');
     const next = await group.member({ instanceId });

@@ -1,6 +1,6 @@
 /**
- * A broker leads a partition, and then LeaderAndIsr names another leader. The broker must refuse producers from
- * then on, and fetch from the new leader, which is a fake broker.
+ * A broker leads a partition, and then LeaderAndIsr names another leader. The broker must refuse producers
+ * from then on, and fetch from the new leader, which is a fake broker.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';

@@ -1,6 +1,7 @@
 /**
  * A fake controller sends a broker requests with an old controller epoch or an old broker epoch. Each would
- * change the leader of a partition or delete it. The broker must refuse them, and keep the partition as it is.
+ * change the leader of a partition or delete it. The broker must refuse them, and keep the partition as it
+ * is.
  */
 import { type CaseContext, defineCase } from '../../case.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';

@@ -1,6 +1,6 @@
 /**
- * A fake broker registers at the controller, becomes unfenced, and stops its heartbeats. A second process with
- * its id is refused while the session of the first one lasts, and gets a higher broker epoch afterwards.
+ * A fake broker registers at the controller, becomes unfenced, and stops its heartbeats. A second process
+ * with its id is refused while the session of the first one lasts, and gets a higher broker epoch afterwards.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';

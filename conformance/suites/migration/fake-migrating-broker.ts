@@ -93,7 +93,10 @@ export class FakeMigratingBroker {
     }
   }
 
-  /** Returns what the broker was told. It lists only these live brokers, because Apache Kafka names fenced ones too. */
+  /**
+   * Returns what the broker was told. It lists only these live brokers, because Apache Kafka names fenced
+   * ones too.
+   */
   knowledge(brokers: readonly number[]): Knowledge {
     return {
       replicas: Object.fromEntries([...this.#replicas].map(([name, row]) => [name, partitionIn(row)])),

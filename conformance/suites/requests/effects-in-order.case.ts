@@ -1,6 +1,6 @@
 /**
- * Sends Produce and then ListOffsets on one connection, without waiting in between. The broker handles them in
- * this order, so the latest offset includes the batch that was just sent, also with acks=0.
+ * Sends Produce and then ListOffsets on one connection, without waiting in between. The broker handles them
+ * in this order, so the latest offset includes the batch that was just sent, also with acks=0.
  */
 import { defineCase } from '../../case.ts';
 import * as dataRequests from '../../driver/client/data-requests.ts';

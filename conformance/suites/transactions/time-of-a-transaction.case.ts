@@ -1,7 +1,7 @@
 /**
- * Three producers have the same transaction timeout. One keeps adding partitions to a transaction, and is aborted
- * all the same. The other two pause meanwhile, one of them after a commit. No old timer may abort their next
- * transactions.
+ * Three producers have the same transaction timeout. One keeps adding partitions to a transaction, and is
+ * aborted all the same. The other two pause meanwhile, one of them after a commit. No old timer may abort
+ * their next transactions.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';

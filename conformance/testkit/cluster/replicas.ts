@@ -144,8 +144,8 @@ export const untilPartition = async (
   await client.waitFor(awaited, async () => await partitionState(client, topic), isDone);
 
 /**
- * Waits until exactly these brokers are in the ISR of partition 0. They must be running, and the other replicas
- * must be lost or stopped. A timeout fails `promisedBy`, by default ISR-008 or GUA-064.
+ * Waits until exactly these brokers are in the ISR of partition 0. They must be running, and the other
+ * replicas must be lost or stopped. A timeout fails `promisedBy`, by default ISR-008 or GUA-064.
  */
 export async function untilInSync(
   client: Client,

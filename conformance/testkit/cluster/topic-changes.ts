@@ -74,8 +74,8 @@ export class TopicChanges {
   }
 
   /**
-   * Creates a topic, and returns its name if it may be deleted. Otherwise an attempt without an answer could create it
-   * again.
+   * Creates a topic, and returns its name if it may be deleted. Otherwise an attempt without an answer could
+   * create it again.
    */
   async #create(): Promise<string | undefined> {
     const brokers = this.#brokers;

@@ -50,8 +50,8 @@ export const unserved = (diagnosis: Cause<'unexpected'>, cause: string): Broken 
 
 const longestRetryMs = 500;
 /**
- * The time limit for one step with its repetitions, on the subject's clock. A broker may be starting, or a coordinator
- * waiting for members.
+ * The time limit for one step with its repetitions, on the subject's clock. A broker may be starting, or a
+ * coordinator waiting for members.
  */
 export const patienceMs = 20_000;
 

@@ -66,7 +66,9 @@ export async function partitionCount(client: Client, name: string): Promise<numb
   return listed[0]?.partitions.length ?? 0;
 }
 
-/** The values in each partition. There are none if Fetch does not work, for which a producer is not to blame. */
+/**
+ * The values in each partition. There are none if Fetch does not work, for which a producer is not to blame.
+ */
 export async function storedValues(client: Client, topic: string): Promise<string[][] | undefined> {
   const logs: string[][] = [];
   try {

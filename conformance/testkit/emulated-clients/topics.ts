@@ -66,7 +66,8 @@ export async function findTopic(emulator: Emulator, purpose: Purpose, name: stri
 }
 
 /**
- * Throws `Broken` unless these entries of a response have the topic, and the partition if they list partitions.
+ * Throws `Broken` unless these entries of a response have the topic, and the partition if they list
+ * partitions.
  */
 export function requireEntry(
   emulator: Emulator,

@@ -21,8 +21,8 @@ import { mustSucceed } from '../cluster/retries.ts';
 import { findGroup } from './classic-group.ts';
 
 /**
- * The APIs that a group with the consumer protocol needs, for `apis` of a case. Its assignments name topics by
- * id, which Metadata has from v10 on.
+ * The APIs that a group with the consumer protocol needs, for `apis` of a case. Its assignments name topics
+ * by id, which Metadata has from v10 on.
  */
 export const consumerApis = { Metadata: 10, FindCoordinator: 0, OffsetFetch: 1, ConsumerGroupHeartbeat: 0 };
 /** The release that has this protocol without a special setting. */

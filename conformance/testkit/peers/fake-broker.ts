@@ -1,6 +1,6 @@
 /**
- * A real broker never sends its controller a stale epoch on demand. A fake broker registers at the controller,
- * and sends the requests of a broker with any fields that the case chooses.
+ * A real broker never sends its controller a stale epoch on demand. A fake broker registers at the
+ * controller, and sends the requests of a broker with any fields that the case chooses.
  *
  * Shape   it advertises the given address, by default that of a real broker, which answers that it has no
  *         such replica. `FakeLeader` listens itself.

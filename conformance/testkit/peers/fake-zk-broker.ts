@@ -1,6 +1,6 @@
 /**
- * In ZooKeeper mode the controller sends its decisions to the brokers. To see them, a fake broker registers in ZooKeeper, and receives and
- * answers the controller's requests.
+ * In ZooKeeper mode the controller sends its decisions to the brokers. To see them, a fake broker registers
+ * in ZooKeeper, and receives and answers the controller's requests.
  *
  * Shape   requests arrive only while it waits or serves. They get the answers of a correct broker, unless
  *         `answerTo` gives others.

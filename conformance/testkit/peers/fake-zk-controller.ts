@@ -28,8 +28,9 @@ export type ControlHeader = Omit<RequestOf<'UpdateMetadata'>, 'topicStates' | 'u
 };
 
 /**
- * A fake controller for ZooKeeper mode. It sends one broker LeaderAndIsr, UpdateMetadata and StopReplica with the
- * fields that the real controller would set, except those that the case replaces. The case needs `zookeeper`.
+ * A fake controller for ZooKeeper mode. It sends one broker LeaderAndIsr, UpdateMetadata and StopReplica with
+ * the fields that the real controller would set, except those that the case replaces. The case needs
+ * `zookeeper`.
  *
  * @example
  * ```ts

@@ -14,8 +14,8 @@ export async function endOffset(client: Client, topic: string, partition = 0): P
 }
 
 /**
- * Returns the time on the subject's clock in milliseconds since 1970. Use it for timestamps of records, so that
- * retention does not delete them.
+ * Returns the time on the subject's clock in milliseconds since 1970. Use it for timestamps of records, so
+ * that retention does not delete them.
  */
 export async function wallClock(client: Client): Promise<bigint> {
   return BigInt(Math.floor((await client.now()).wallMs));

@@ -22,8 +22,8 @@ export type { Codec } from '../../wire/compression.ts';
 export const codecs: readonly Codec[] = codecNames;
 
 /**
- * Makes `count` records for `batch`. They have the key `k`, the values `v0`, `v1` and so on, and timestamps one
- * millisecond apart up to `newest`. `prefix` replaces the `v`.
+ * Makes `count` records for `batch`. They have the key `k`, the values `v0`, `v1` and so on, and timestamps
+ * one millisecond apart up to `newest`. `prefix` replaces the `v`.
  *
  * @example
  * ```ts

@@ -225,8 +225,8 @@ export class CompactedTopic {
   }
 
   /**
-   * Waits until the log has no more records than `survivors`, and returns its batches and their records. After
-   * a timeout it returns them too, for the check that follows.
+   * Waits until the log has no more records than `survivors`, and returns its batches and their records.
+   * After a timeout it returns them too, for the check that follows.
    */
   async untilCleaned(): Promise<{ batches: ParsedBatch[]; records: Content[] }> {
     const { survivors } = this;
@@ -315,8 +315,8 @@ export class CompactedTopic {
 export const removedEarly = 'the offsets of tombstones that were removed before delete.retention.ms';
 
 /**
- * Returns the offsets of the wanted records that the log lacks, if all of them are tombstones. A key that has an older value again
- * is a loss instead.
+ * Returns the offsets of the wanted records that the log lacks, if all of them are tombstones. A key that has
+ * an older value again is a loss instead.
  */
 export function earlyTombstones(wanted: readonly Content[], found: readonly Content[]): bigint[] {
   const offsets = new Set(found.map(({ offset }) => offset));
