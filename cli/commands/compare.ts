@@ -17,11 +17,11 @@ import {
   withRecorders,
 } from '../../conformance/properties/compare/compare.ts';
 import type { Difference } from '../../conformance/properties/compare/differences.ts';
-import type { Finding } from '../../conformance/properties/compare/findings.ts';
 import { graceMs } from '../../conformance/properties/compare/recorder.ts';
 import { isKnownDifference } from '../../conformance/properties/compare/reference-differences.ts';
+import type { ReportedDifference } from '../../conformance/properties/compare/reported-differences.ts';
 import { requests, stepsPerSequence } from '../../conformance/properties/models/requests.ts';
-import { type Lane, lanes } from '../../conformance/properties/requests/lanes.ts';
+import { type ApiSet, apiSets } from '../../conformance/properties/requests/api-sets.ts';
 import type { RequestStep } from '../../conformance/properties/requests/templates.ts';
 import { scenarioOf } from '../../conformance/properties/scenarios/model.ts';
 import { drawnCase } from '../../conformance/properties/scenarios/model-case.ts';
@@ -29,7 +29,7 @@ import { models } from '../../conformance/properties/scenarios/models.ts';
 import { saveFile } from '../../conformance/reports/own-files.ts';
 import { selectCases } from '../../conformance/runner/selection.ts';
 import { type Pair, type SubjectFlags, withPair } from '../compare/compared-subjects.ts';
-import { findingLine, findingText, summaryLines } from '../compare/comparison-text.ts';
+import { differenceLine, differenceText, summaryLines } from '../compare/comparison-text.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readScenario } from '../io/cases-file.ts';
 import { readPatterns } from '../io/text-input.ts';
@@ -52,7 +52,7 @@ interface CompareFlags extends SelectionFlags, Omit<SubjectFlags, 'seed' | 'prog
 /** What is sent: the steps of a saved scenario, or else sequences of the lanes. */
 interface Plan extends CompareFlags {
   readonly seed: number;
-  readonly selected: readonly Lane[];
+  readonly selected: readonly ApiSet[];
   readonly saved: readonly RequestStep[] | undefined;
   readonly acceptedRows: ReadonlySet<string>;
 }
@@ -70,7 +70,7 @@ A subject is an address as for \`ktck run\`, or file:PATH for a subject file. Th
 names it, or a field with two errors (Heartbeat.errorCode: NONE / ILLEGAL_GENERATION); # begins a comment.
 
 Sets of APIs for --select:
-${lanes.map(({ name }) => `  properties/${name}`).join('\n')}
+${apiSets.map(({ name }) => `  properties/${name}`).join('\n')}
 
 Examples:
   ktck compare tcp:127.0.0.1:9092
@@ -145,7 +145,7 @@ async function compareAction(first: string, second: string | undefined, flags: C
   if (first === second && first.startsWith('tcp:'))
     throw new CommandError(exitCodes.usage, `Both subjects are the broker at ${first}: name two brokers.`);
   const saved = scenario === undefined ? undefined : stepsIn(scenario);
-  const plan = { ...flags, seed, acceptedRows, saved, selected: selectedLanes(flags) };
+  const plan = { ...flags, seed, acceptedRows, saved, selected: selectedApiSets(flags) };
   prepare(flags.out);
   await withPair(first, second, { ...plan, progress }, async (pair) => {
     await whileInterruptible((signal) => comparePair(pair, plan, signal));
@@ -170,15 +170,15 @@ async function comparePair(pair: Pair, plan: Plan, interruption: AbortSignal): P
     await showingProgress(pair, recorders, async (setStage) => {
       const work = { comparison, recorders, setStage, interruption };
       await (plan.saved ? comparison.add(plan.saved) : addSequences(work, pair, plan));
-      for (const finding of comparison.findings.slice(0, worstCount)) {
+      for (const reported of comparison.differences.slice(0, worstCount)) {
         if (interruption.aborted) break;
-        setStage(`Shrinking ${finding.cause}`);
-        await comparison.shrink(finding);
+        setStage(`Shrinking ${reported.cause}`);
+        await comparison.shrink(reported);
       }
     });
     process.stdout.write(resultText(comparison, pair, plan));
     process.exitCode = exitCodeOfData({
-      harmed: comparison.findings.length > 0,
+      harmed: comparison.differences.length > 0,
       unread: comparison.gaps.size > 0 || comparison.hasUnrepeatedRecords,
       untested: comparison.counts.compared === 0,
     });
@@ -226,12 +226,12 @@ async function addSequences(
 ): Promise<void> {
   const ownsClusters = sessions.every(({ subject }) => subject.capabilities.has('restart'));
   const allowed = selected.filter(({ needsOwnCluster }) => ownsClusters || !needsOwnCluster);
-  for (const { name } of selected.filter((lane) => !allowed.includes(lane)))
+  for (const { name } of selected.filter((apiSet) => !allowed.includes(apiSet)))
     progress(`properties/${name} is left out: it needs clusters that ktck has started.`);
   let number = 0;
   for await (const steps of sequencesOf(allowed, sequences, seed, await recorders.sharedSettings())) {
     setStage(
-      `Sequence ${++number} of ${allowed.length * sequences}; differences: ${comparison.findings.length}`,
+      `Sequence ${++number} of ${allowed.length * sequences}; differences: ${comparison.differences.length}`,
     );
     await comparison.add(steps);
     if (comparison.isOver || interruption.aborted) return;
@@ -248,9 +248,9 @@ const pairText = (pair: Pair): string =>
 
 /** Formats the result of a comparison, and writes the files that it names. */
 function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }: Plan): string {
-  const { findings, unrepeated } = comparison;
-  const texts = findings.map((finding) => findingText(finding, pair.names, save(finding, out)));
-  const apis = new Set(selected.flatMap((lane) => Object.keys(lane.apis)));
+  const { differences, unrepeated } = comparison;
+  const texts = differences.map((reported) => differenceText(reported, pair.names, save(reported, out)));
+  const apis = new Set(selected.flatMap((apiSet) => Object.keys(apiSet.apis)));
   const absent = [...apis].filter((api) => !sharedRange(pair.sessions, api));
   const notes = [
     ...absent.map((api) => `Not shared: ${api}`),
@@ -260,10 +260,10 @@ function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }:
   return [
     ...texts.slice(0, worstCount),
     `Compared ${pairText(pair)}.`,
-    ...findings.slice(0, worstCount).map(findingLine),
-    ...(findings.length > 0
+    ...differences.slice(0, worstCount).map(differenceLine),
+    ...(differences.length > 0
       ? [
-          `All differences (${findings.length}): ${path}. To repeat one, add --scenario with the file of its steps.`,
+          `All differences (${differences.length}): ${path}. To repeat one, add --scenario with the file of its steps.`,
         ]
       : []),
     ...summaryLines(comparison, absent, seed),
@@ -272,14 +272,14 @@ function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }:
 }
 
 /** Returns the lanes of requests that the selection flags choose. */
-function selectedLanes({ model: names = [], ...flags }: CompareFlags): Lane[] {
+function selectedApiSets({ model: names = [], ...flags }: CompareFlags): ApiSet[] {
   const select = [...flags.select, ...names.map((name) => `properties/${name}`)];
-  const selectable = lanes.map((lane) => {
-    const ofModel = models.find(({ name }) => name === lane.name)?.checks ?? [];
-    const checks = [...ofModel, ...Object.keys(lane.apis).flatMap(requirementsNamed)];
-    return { ...drawnCase(requests), id: `properties/${lane.name}`, checks, lane };
+  const selectable = apiSets.map((apiSet) => {
+    const ofModel = models.find(({ name }) => name === apiSet.name)?.checks ?? [];
+    const checks = [...ofModel, ...Object.keys(apiSet.apis).flatMap(requirementsNamed)];
+    return { ...drawnCase(requests), id: `properties/${apiSet.name}`, checks, apiSet };
   });
-  return selectCases(selectable, selectionOf({ ...flags, select })).map(({ lane }) => lane);
+  return selectCases(selectable, selectionOf({ ...flags, select })).map(({ apiSet }) => apiSet);
 }
 
 /** Reads the steps of a saved scenario, and refuses those of another model than `requests`. */
@@ -303,7 +303,7 @@ function prepare(out: string): void {
 }
 
 /** Writes the steps, and returns the path of their file. */
-function save({ cause, steps }: Finding, out: string): string {
+function save({ cause, steps }: ReportedDifference, out: string): string {
   const path = join(out, `${cause.replace(/[^\w.]+/g, '-')}.json`);
   return saveFile(path, `${JSON.stringify(scenarioOf(requests, steps), null, 2)}\n`);
 }

@@ -1,7 +1,7 @@
 /** The result of `ktck compare` for a person. */
 import type { Comparison } from '../../conformance/properties/compare/compare.ts';
 import { harms } from '../../conformance/properties/compare/differences.ts';
-import type { Finding } from '../../conformance/properties/compare/findings.ts';
+import type { ReportedDifference } from '../../conformance/properties/compare/reported-differences.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { requirementsNamed } from '../run/named-requirements.ts';
@@ -24,7 +24,7 @@ const isAboutOtherSituation = (id: RequirementId, api: string): boolean =>
   (/^(ACL|AUN|QTA|TIR)/.test(id) && !/Acls|Quotas|Scram|Token|Sasl/.test(api));
 
 /** The requirements with a sentence that names the API together with one of the errors, or with the field. */
-export function requirementsAbout({ field, values }: Pick<Finding, 'field' | 'values'>): string[] {
+export function requirementsAbout({ field, values }: Pick<ReportedDifference, 'field' | 'values'>): string[] {
   const [api = '', ...path] = field.split('.');
   const name = path.at(-1) ?? 'errorCode';
   const errors = values.filter((value) => /^[A-Z]+_[A-Z_]+$/.test(value) && !generalErrors.includes(value));
@@ -44,8 +44,12 @@ export function requirementsAbout({ field, values }: Pick<Finding, 'field' | 'va
 }
 
 /** Formats a difference in full: its requests, both values, and related requirements. */
-export function findingText(finding: Finding, subjects: readonly string[], path: string): string {
-  const { field, harm, entries, values, messages, sequences, given, requests } = finding;
+export function differenceText(
+  reported: ReportedDifference,
+  subjects: readonly string[],
+  path: string,
+): string {
+  const { field, harm, entries, values, messages, sequences, given, requests } = reported;
   const earlier = requests.length - shownRequests;
   const place = entries.filter(Boolean).join(', ');
   return [
@@ -58,19 +62,19 @@ export function findingText(finding: Finding, subjects: readonly string[], path:
       (subject, at) =>
         `  ${subject}: ${cut(values[at]!, 200)}${messages[at] ? ` (${cut(messages[at], 200)})` : ''}`,
     ),
-    ...requirementsAbout(finding).map((requirement) => `  see    ${requirement}`),
+    ...requirementsAbout(reported).map((requirement) => `  see    ${requirement}`),
     `  steps: ${path}`,
     '',
   ].join('\n');
 }
 
 /** Formats a difference as one numbered line. */
-export const findingLine = ({ field, values }: Finding, index: number): string =>
+export const differenceLine = ({ field, values }: ReportedDifference, index: number): string =>
   `${String(index + 1).padStart(3)}. ${field}: ${values.map((value) => cut(value, 32)).join(' / ')}`;
 
 /** Formats the last lines of a comparison: what was not compared, the counts and the seed. */
 export function summaryLines(comparison: Comparison, absentApis: readonly string[], seed: number): string[] {
-  const { counts, findings, accepted, unrepeated, gaps, hardlyCompared } = comparison;
+  const { counts, differences, accepted, unrepeated, gaps, hardlyCompared } = comparison;
   const counted = Object.entries({
     'free choices': counts.free,
     'APIs that a subject lacks': absentApis.length,
@@ -79,7 +83,7 @@ export function summaryLines(comparison: Comparison, absentApis: readonly string
     'differences that did not repeat': unrepeated.length,
   }).flatMap(([what, count]) => (count > 0 ? `${what} (${count})` : []));
   const shares = hardlyCompared.map(({ api, compared, sent }) => `${api} (${compared} of ${sent} requests)`);
-  const fields = new Set(findings.map(({ field }) => field));
+  const fields = new Set(differences.map(({ field }) => field));
   return [
     ...[...gaps].map((gap) => harmless(gap)),
     ...(comparison.hasUnrepeatedRecords

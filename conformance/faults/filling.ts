@@ -1,4 +1,7 @@
-/** Creates the topics of the states, gives the brokers their roles, and writes the first records. */
+/**
+ * Fills the topics before a situation, so that its fault has something to destroy. It creates a topic for
+ * each state, chooses the victim, and writes the first records.
+ */
 
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
 import { controllerAmong } from './injection/controllers.ts';
@@ -13,31 +16,24 @@ export interface Roles {
   readonly other: number;
 }
 
-interface Filling {
-  /** Otherwise only the plain producer writes. */
-  readonly withClients?: boolean;
-  /** Whether the victim should be the active controller. By default it is the first leader. */
-  readonly isController?: boolean | undefined;
-}
-
-/** The longest time for writing one batch to each partition. */
+/** The longest acceptable time for writing one batch to each partition. */
 const longestWriteMs = 300;
 const fewestLogs = 6;
 
 /**
  * Creates the topics, and writes to one partition of each that the victim leads, and to one that it follows.
- * It drops partitions if writes are slow.
+ * `isController` says whether the victim should be the active controller.
  */
 export async function fillStates(
   workload: Workload,
   wanted: readonly State[],
-  { withClients = true, isController }: Filling = {},
+  isController: boolean | undefined,
 ): Promise<Roles> {
   const topics = await createStates(workload, wanted);
   const roles = await chooseRoles(workload, topics[0]!.partitions, isController);
   for (const topic of topics)
     for (const view of partitionsFor(roles, topic.partitions)) workload.add(topic, view);
-  await writeFirstRecords(workload, withClients ? roles.victim : undefined);
+  await writeFirstRecords(workload, roles.victim);
   return roles;
 }
 
@@ -90,13 +86,13 @@ export function partitionsFor<View extends Pick<PartitionView, 'leader' | 'repli
 
 /**
  * Writes segments, transactions and a commit to new topics. The clients get their coordinators on this
- * broker; without one, only the plain producer writes.
+ * broker.
  */
-export async function writeFirstRecords(workload: Workload, coordinator: number | undefined): Promise<void> {
+export async function writeFirstRecords(workload: Workload, coordinator: number): Promise<void> {
   await workload.plain.write(workload.logs[0]!, 1);
   await workload.attemptOrKeepPlain('first records', async () => {
     await dropLogsIfSlow(workload);
-    if (coordinator !== undefined) await workload.openClients(coordinator);
+    await workload.openClients(coordinator);
     await openTransactions(workload);
     await advance(workload, workload.intact, true);
   });

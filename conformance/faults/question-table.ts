@@ -1,8 +1,9 @@
 /**
- * The questions and operations. The records of each partition are always checked (questions/audit.ts).
+ * The table of the questions: the requests that a situation sends before, during and after its fault, with
+ * their checks. The records of each partition are checked in any case (`questions/audit.ts`).
  *
- * Shape   a row says at which moments it is asked, and knows nothing of the situation. Its expected answers
- *         come from the history of the clients, or from what an undisturbed broker has answered.
+ * A row says at which moments it is asked, and knows nothing of the fault. Its expected answers come from
+ * what the clients have sent and were told, or from what an undisturbed broker has answered.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';

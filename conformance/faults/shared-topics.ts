@@ -1,8 +1,9 @@
 /**
- * The topics that the steps of one sequence share.
+ * Passes the filled topics from one step of a sequence to the next (`step-table.ts`), so that only the first
+ * step has to fill them.
  *
- * Shape   a step gets the partitions and what was written to them, but has its own clients. It works on two
- *         partitions of each topic, as a situation alone does. The journal reads the others back.
+ * A step gets the partitions and what was written to them, but has its own clients. It works on two
+ * partitions of each topic, as a situation alone does. The runner reads the others back.
  */
 
 import { chooseRoles, createStates, partitionsFor, type Roles, writeFirstRecords } from './filling.ts';

@@ -1,4 +1,7 @@
-/** The states and questions on a subject without failover, around two restarts. */
+/**
+ * A cluster of three is needed for most situations. A subject with one broker gets the same states and
+ * questions around two restarts instead.
+ */
 
 import type { Fallback } from '../case.ts';
 import { untestable } from '../driver/endings.ts';

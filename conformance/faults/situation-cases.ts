@@ -1,7 +1,8 @@
 /**
- * Makes cases of the product of states, situations and questions.
+ * Turns the three tables of situations, states and questions into the cases `situations/*`.
  *
- * Shape   one result for each situation or pair. The axes `state` and `question` select a single cell.
+ * A test is one situation, or a pair, with all states and all questions. The parameters `state` and
+ * `question` narrow it to one of each, so that a failure can be repeated quickly.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -21,7 +22,7 @@ import { type FilledTopics, SharedTopics } from './shared-topics.ts';
 import { Situation, type SituationDefinition } from './situation.ts';
 import { missingApis, needsOf, type SituationName, situationNames, situations } from './situation-table.ts';
 import { states } from './state-table.ts';
-import { questionsOfEveryStep, type Step, stepOf } from './step-table.ts';
+import { questionsOfEveryStep, type SituationStep, stepOf } from './step-table.ts';
 import type { Check, WorkloadContext } from './workload/context.ts';
 import { topicsOf } from './workload/requests.ts';
 import { afterLoss, afterMove, afterRestart, idsOf, mayViolate, undisturbed } from './workload/rules.ts';
@@ -34,7 +35,7 @@ const checksOfQuestions = (needsReplicas: boolean): RequirementId[] =>
     (one.needsReplicas ?? false) === needsReplicas ? one.checks : [],
   );
 
-/** What the clients, the audit of the records and the questions may check on one broker. */
+/** The requirements that the clients, the audit and the questions may check on one broker. */
 export const brokerChecks: readonly RequirementId[] = [
   ...new Set<RequirementId>([
     ...idsOf(undisturbed),
@@ -48,14 +49,16 @@ export const workloadChecks: readonly RequirementId[] = [
   ...new Set([...brokerChecks, ...idsOf(afterMove), ...checksOfQuestions(true)]),
 ];
 
-/** What only a fault adds. */
+/** The requirements that are checked only after a fault. */
 export const faultChecks: readonly RequirementId[] = [
   ...idsOf(afterLoss(), afterRestart('RCV-001')),
   ...(['LOG-012', 'ELE-033', 'ISR-004', 'ISR-020', 'GUA-009', 'GUA-064'] as const),
   ...(['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'GUA-085', 'REP-018'] as const),
 ].filter((id) => !workloadChecks.includes(id));
 
-/** Cleanings, deletions and snapshots of the metadata should happen during a situation. */
+/**
+ * Broker settings with which cleanings, deletions and snapshots of the metadata happen during a situation.
+ */
 export const frequentWork = {
   'log.cleaner.backoff.ms': '500',
   'log.retention.check.interval.ms': '500',
@@ -75,7 +78,7 @@ export const situationFacts = {
   optionalAxes: { form: ['short'], state: states.map(({ name }) => name), question: Object.keys(questions) },
 } satisfies Partial<CaseDefinition>;
 
-/** The case of all situations with these needs, or of the given ones. */
+/** Defines the case that has all situations with these needs, or the given ones. */
 export const situationCase = (
   needs: NonNullable<CaseDefinition['needs']>,
   situation: readonly string[] = situationNames.filter((name) => situations[name].needs === needs),
@@ -89,7 +92,7 @@ export const situationCase = (
 });
 
 /**
- * Plays the named situation or pair on all states, alone or as a step. The case is inapplicable if the
+ * Runs the named situation or pair on all states, alone or as a step. The case is inapplicable if the
  * subject lacks one of its APIs.
  */
 export async function runNamedSituations(
@@ -106,7 +109,7 @@ export async function runNamedSituations(
 }
 
 /**
- * Fills partitions in the selected states, and plays the situation or pair with the selected questions. It
+ * Fills partitions in the selected states, and runs the situation or pair with the selected questions. It
  * then deletes all topics but the first, unless a check has failed.
  */
 export async function runOnNewTopics(
@@ -117,7 +120,7 @@ export async function runOnNewTopics(
   const { question } = context.axis;
   const { workload, failed } = createWorkload(context);
   const { isController } = stepOf(context.axis.situation) ?? {};
-  const roles = await fillStates(workload, wantedStates(context, offered), { isController });
+  const roles = await fillStates(workload, wantedStates(context, offered), isController);
 
   const situation = new Situation(workload, { ...roles, asksBefore: true, random: context.random });
   await runAndReport(context, situation, rows, (name) => name === (question ?? name));
@@ -128,14 +131,14 @@ export async function runOnNewTopics(
 }
 
 /**
- * Plays the situation or pair with the questions of its step, on the topics of the step before if there are
+ * Runs the situation or pair with the questions of its step, on the topics of the step before if there are
  * any. It hands them over to the next step if they are still usable, and deletes its other topics.
  */
 async function runOnSharedTopics(
   context: CaseContext,
   sequence: StepContext,
   rows: readonly SituationDefinition[],
-  step: Step,
+  step: SituationStep,
 ): Promise<void> {
   const { isController, returns, questions: own } = step;
   const isAsked = (name: string): boolean =>
@@ -170,7 +173,10 @@ function createWorkload(context: CaseContext): { workload: Workload; failed: Rea
   return { workload, failed };
 }
 
-/** Plays the scene, reports what it has left out, and throws its most important ending. */
+/**
+ * Runs the situation, reports what it has left out, and throws the most important error that has ended a
+ * part.
+ */
 async function runAndReport(
   context: CaseContext,
   situation: Situation,
@@ -200,7 +206,7 @@ function wantedStates({ axis, random, noteGap }: CaseContext, offered: readonly 
 
 /**
  * Reports the questions that have compared no response as left out, with the requirements that only they
- * check. Their answers from before the situation meet none.
+ * check. Their answers from before the fault do not count for these.
  */
 function reportUnanswered({ questions: asked, answered, context }: Situation): void {
   const checksOf = (name: string): readonly RequirementId[] => asked.get(name)!.checks;
@@ -219,8 +225,8 @@ function reportUnanswered({ questions: asked, answered, context }: Situation): v
 }
 
 /**
- * Creates the `Judge` that passes the workload's checks to the case's `expect`. Each requirement fails once
- * for each key and consequence, however many cells show it.
+ * Creates the context that passes the workload's checks to the case's `expect`. Each requirement fails once
+ * for each key and consequence, however many partitions and questions show it.
  */
 function createWorkloadContext(
   context: CaseContext,

@@ -1,7 +1,8 @@
 /**
- * The situations. Each is about one broker, which leads one partition of each state and follows another.
+ * The table of the situations: the faults that `run-situation.ts` examines. Each aims at one broker, the
+ * victim, which leads one partition of each state and follows another.
  *
- * Shape   a row runs in the case `situations/*` that has its needs, and can be either half of a pair.
+ * A row runs in the case `situations/*` that has its needs, and can be either half of a pair.
  */
 
 import type { Client } from '../driver/client/client.ts';
@@ -10,7 +11,10 @@ import { holdDuring, moveBetweenDirectories, restartVictim } from './injection/l
 import * as fault from './injection/node-faults.ts';
 import type { SituationDefinition } from './situation.ts';
 
-/** A kill also makes the broker the leader afterwards, where no request can do that. */
+/**
+ * The capabilities that each case needs. Most need `kill`, because it also makes the victim the leader
+ * afterwards, where no request can do that.
+ */
 export const needsOf = {
   admin: [],
   kill: ['kill'],

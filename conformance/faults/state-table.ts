@@ -1,7 +1,9 @@
 /**
- * The states of a partition. Each has a topic, and one fault serves them all.
+ * The table of the states: the kinds of partitions on which a situation checks its fault. Many bugs of
+ * recovery and replication show only with compaction, transactions or a certain minimum ISR.
  *
- * Shape   a row is only data. The first ones need the least, and stay where writes are slow.
+ * Each state has its own topic, and one fault hits them all. The first rows need the least from a broker, and
+ * are the ones that stay where writes are slow.
  */
 import type { Configs, State } from './workload/state.ts';
 
@@ -113,7 +115,8 @@ export const states: readonly State[] = [
 ];
 
 /**
- * The state for a subject without failover. Its cleaner gets small segments, which it cannot merge into one.
+ * Adapts a state to a subject without failover. Its cleaner gets small segments, which it cannot merge into
+ * one.
  */
 export const onOneBroker = (wanted: State, configs: Configs = flushed): State => ({
   ...wanted,

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { coreFaults } from '../judging/verdict/core-faults.ts';
 import { loadSuite } from '../runner/suite.ts';
 import { questions } from './question-table.ts';
-import { firstSteps, questionsOfEveryStep, type Step, stepSequences } from './step-table.ts';
+import { firstSteps, questionsOfEveryStep, type SituationStep, stepSequences } from './step-table.ts';
 
-const nameOf = ({ caseId, situation }: Pick<Step, 'caseId'> & { situation?: unknown }): string =>
+const nameOf = ({ caseId, situation }: Pick<SituationStep, 'caseId'> & { situation?: unknown }): string =>
   `${caseId} ${situation}`;
 
 test('each test of situations/* is one step', async () => {
@@ -21,7 +21,7 @@ test('the first steps have the situations of all core faults', () => {
 });
 
 test('the first steps ask every question, also without the step that needs a cut', () => {
-  const named = (steps: readonly Step[]): string[] =>
+  const named = (steps: readonly SituationStep[]): string[] =>
     [...new Set([...questionsOfEveryStep, ...steps.flatMap((step) => step.questions)])]
       .filter((name) => name !== 'all')
       .sort();
@@ -30,7 +30,7 @@ test('the first steps ask every question, also without the step that needs a cut
 });
 
 test('the first steps cover the pairs of a victim with a fault, and with a time of return', () => {
-  const victimsOf = (holds: (step: Step) => boolean): unknown[] =>
+  const victimsOf = (holds: (step: SituationStep) => boolean): unknown[] =>
     [...new Set(firstSteps.filter(holds).map(({ isController }) => isController))].sort();
 
   for (const fault of ['kill', 'stop', 'pause', 'cut', 'power'])

@@ -1,11 +1,13 @@
 /**
- * The steps of a run: the tests of `situations/*` in sequences, each of which fills its topics only once.
+ * The order in which a run performs the tests of `situations/*`. Filling the topics takes long, so the tests
+ * run in sequences that share a cluster and its topics. A test in such a sequence is a *step*, and asks only
+ * the questions that are likely to find a bug after its fault.
  *
- * Shape   only data. A sequence runs on the cluster of its first step, and any of its steps may be left out.
- *         Steps in which a node loses data come last, because the journal requires less after them.
+ * A sequence runs on the cluster of its first step, and any of its steps may be left out. Steps in which a
+ * node loses data come last, because the runner requires less of acknowledged data after them.
  */
 
-/** What distinguishes the first steps from each other. */
+/** The properties in which the steps of `--quick` differ from each other. */
 export interface Coverage {
   readonly fault: 'kill' | 'stop' | 'pause' | 'cut' | 'wipe' | 'power';
   /**
@@ -20,7 +22,7 @@ export interface Coverage {
   readonly returns: 'at once' | 'after its session' | 'after the recovery';
 }
 
-export interface Step extends Partial<Coverage> {
+export interface SituationStep extends Partial<Coverage> {
   readonly caseId: string;
   readonly situation: string;
   /** The questions that it asks besides `questionsOfEveryStep`. */
@@ -41,7 +43,7 @@ const ofMissedChanges = ['topic-changes', 'size-limit'];
 const ofCleanup = ['ends', 'cleaning'];
 
 /** Builds a step from its test, written as `CASE/SITUATION`. */
-function step(test: string, questions: Step['questions'], coverage?: Coverage): Step {
+function step(test: string, questions: SituationStep['questions'], coverage?: Coverage): SituationStep {
   const [name, situation] = test.split('/') as [string, string];
   return { caseId: `situations/${name}`, situation, questions, ...coverage };
 }
@@ -62,7 +64,7 @@ const ofOtherNode = (fault: Coverage['fault'], returns: Coverage['returns']): Co
  * The steps of `--quick`. Each fault hits the controller and another node, and each of these returns at each
  * of the three times. Only the wipe occurs once, because its victim is replaced before it loses its disk.
  */
-export const firstSteps: readonly Step[] = [
+export const firstSteps: readonly SituationStep[] = [
   step('links/isolated', 'all', ofController('cut', 'after the recovery')),
   step('stop/stopped', [...ofMissedChanges, ...ofProducers], ofOtherNode('stop', 'after the recovery')),
   step('pause/truncated', [...ofEpochs, ...ofCleanup], ofOtherNode('pause', 'after the recovery')),
@@ -78,7 +80,7 @@ export const firstSteps: readonly Step[] = [
 ];
 
 /** All tests of `situations/*`, each once. */
-export const stepSequences: readonly (readonly Step[])[] = [
+export const stepSequences: readonly (readonly SituationStep[])[] = [
   firstSteps,
   [
     step('pause/truncated-at-start', 'all'),
@@ -116,5 +118,5 @@ export const stepSequences: readonly (readonly Step[])[] = [
 ];
 
 /** Returns the step of a situation or pair. The pairs that `ktck fuzz` draws have none. */
-export const stepOf = (situation: unknown): Step | undefined =>
+export const stepOf = (situation: unknown): SituationStep | undefined =>
   stepSequences.flat().find((each) => each.situation === situation);

@@ -1,4 +1,6 @@
-/** A short, fixed history of the model `administration`. */
+/**
+ * A short, fixed scenario of the model `administration`, so that a run has these steps whatever its seed is.
+ */
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { administration } from './models/administration/administration.ts';
 import { savedCase } from './scenarios/model-case.ts';

@@ -1,7 +1,8 @@
 /**
  * Delta debugging: finds a short part of a list that still fails, by leaving out smaller and smaller pieces.
  *
- * Units   `budget` limits the number of attempts, each of which may use a real broker.
+ * `budget` limits the number of attempts, each of which may use a real broker.
+ *
  * Source  Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002.
  */
 export async function shrink<Item>(

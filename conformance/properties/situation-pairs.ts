@@ -1,3 +1,6 @@
+/**
+ * The case that draws any pair of situations. A default run has only the few pairs of `situation-table.ts`.
+ */
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { runNamedSituations, situationFacts } from '../faults/situation-cases.ts';
 import { missingApis, type SituationName, situationNames, situations } from '../faults/situation-table.ts';

@@ -1,4 +1,7 @@
-/** What the clients of a load have done and seen. Its anomalies become checks of the case. */
+/**
+ * Records what the clients of a load have done and seen. The history checker then searches it for anomalies,
+ * such as records that are read in the wrong order, and each kind of anomaly becomes a failed check.
+ */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { CaseContext } from '../case.ts';
@@ -64,7 +67,7 @@ export class History {
     return this.#hasReusedOffset;
   }
 
-  /** Fails the requirement, once for each `cause`, so that a lasting fault does not fill the report. */
+  /** Fails the requirement, once for each `cause`, so that a lasting error does not fill the report. */
   fail(requirement: RequirementId, cause: string, check: (expect: CaseContext['expect']) => void): void {
     if (this.#failed.has(`${requirement} ${cause}`)) return;
     this.#failed.add(`${requirement} ${cause}`);

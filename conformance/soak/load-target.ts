@@ -1,4 +1,7 @@
-/** One client of the load and its partition, whose leader it remembers as a client library does. */
+/**
+ * Gives one client of the load its partition. Like a client library, it remembers the leader, and looks for
+ * another one after an error.
+ */
 
 import { NONE } from '../../spec/protocol/generated/error-codes.ts';
 import { preparation } from '../driver/waits.ts';
@@ -8,7 +11,10 @@ import type { KnownLog } from '../faults/workload/known-log.ts';
 import type { ConcurrentClient } from '../testkit/cluster/concurrent-client.ts';
 import type { History } from './history.ts';
 
-/** It is longer than a recovery, because on a running cluster the user decides how long a fault lasts. */
+/**
+ * The longest wait. It is longer than a recovery, because on a running cluster the user decides how long a
+ * fault lasts.
+ */
 const outageMs = 200_000;
 export const retryMs = 100;
 

@@ -1,8 +1,7 @@
 /**
- * Decides what the producers and groups of the workload send in the load of a soak, and records it in the
- * history.
+ * The producers, the committers of offsets and the transactional producer of a load. Each retries as a client
+ * library does, and records its operations in the history. Record N of a partition has the value `N`.
  *
- * Shape   record N of a partition has the value `N`.
  * Source  OURS; the anomalies are those of Jepsen's workload for Kafka.
  */
 
@@ -21,7 +20,7 @@ import { type History, placeOfLog } from './history.ts';
 import { retryMs, type Target, until } from './load-target.ts';
 
 const mostInBatch = 100;
-/** Short enough that many faults meet a write. */
+/** The pause between two batches, which is so short that many faults meet a write. */
 const betweenBatchesMs = 10;
 const betweenCommitsMs = 50;
 const betweenTransactionsMs = 20;

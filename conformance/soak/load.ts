@@ -4,7 +4,7 @@
  *
  *     await underLoad(context, { name: 'load' }, async (load) => await load.outage('kill', 1));
  *
- * Errors  a cluster that accepts no records for 200 seconds makes the case inconclusive.
+ * A cluster that accepts no records for 200 seconds makes the case inconclusive.
  */
 
 import { NONE } from '../../spec/protocol/generated/error-codes.ts';
@@ -28,9 +28,9 @@ import { commitUntil, ignore, produce, transactUntil } from './load-writers.ts';
 import { PartitionReader } from './partition-reader.ts';
 
 export interface LoadOptions {
-  /** The suffix of its topics. */
+  /** The suffix of the names of its topics. */
   readonly name: string;
-  /** By default three, or all brokers if there are fewer. */
+  /** The number of replicas: by default three, or all brokers if there are fewer. */
   readonly replicationFactor?: number;
   /** No offsets are committed, and no transactions written. */
   readonly hasOnlyRecords?: boolean;
@@ -106,7 +106,7 @@ export class Load {
     this.history = new History(context, options.record);
     this.topic = context.topicName(options.name);
 
-    // The journal and the history checker judge the load, in place of the checks of its clients.
+    // The runner and the history checker check the load, so the clients make no checks of their own.
     const unchecked = { ...context, check: ignore, advise: ignore, eventually: context.client.eventually };
     this.#parts = { context: unchecked, tasks: new ConcurrentClient(context.client), history: this.history };
   }

@@ -43,7 +43,7 @@ export class PartitionReader {
     }
   }
 
-  /** One Fetch; without a response there is no error code. */
+  /** Sends one Fetch. Without a response there is no error code. */
   async #poll(): Promise<{ errorCode?: number; highWatermark?: bigint }> {
     const { brokers, history, log } = this.#target;
     const isolationLevel = this.#reading.isolation === 'read_committed' ? 1 : 0;
@@ -69,7 +69,7 @@ export class PartitionReader {
     return { errorCode: NONE, highWatermark };
   }
 
-  /** After all faults: reads to the end, which should not be below the last acknowledged record. */
+  /** Reads to the end after all faults, which should not be below the last acknowledged record. */
   async readToEnd(): Promise<void> {
     const { history, log, name } = this.#target;
     const endOffset = log.end;

@@ -1,7 +1,6 @@
 /**
- * The cases that only a soak has. They are no part of the suite, and a run gets one by naming its id.
- *
- * Units   real milliseconds.
+ * The cases that only `ktck soak` has: they keep a cluster under a steady load (`load.ts`), with or without
+ * kills. They are no part of the suite, and a run gets one by naming its id.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
@@ -12,7 +11,7 @@ import { roundsCase } from '../properties/scenarios/rounds-case.ts';
 import { partitionApis } from '../testkit/cluster/partition-requests.ts';
 import { fewestForFailover, type Load, loadConfig, type Outage, underLoad } from './load.ts';
 
-/** How long a load goes on, and who hears of it. */
+/** How long a load goes on, and where it reports its progress. */
 export interface LoadPlan {
   /** The most faults. On a running cluster, each stands for six seconds in which the user may cause one. */
   readonly faults: number;
@@ -29,10 +28,13 @@ export interface LoadPlan {
 export const usualPlan = { faults: 5, records: 20_000 } as const satisfies LoadPlan;
 
 const restMs = 6_000;
-/** The load ends when its history has so many entries. Each takes about 1 kB, together with the journal. */
+/**
+ * The load ends when its history has so many entries. Each takes about 1 kB, together with what the runner
+ * keeps.
+ */
 const mostInHistory = 120_000;
 
-/** What every case with a load states. */
+/** The fields that all cases with a load share. */
 export const loadFacts = {
   why: 'Some bugs need much data, or a fault that meets requests under way.',
   checks: [...ofAcknowledgedData, 'FET-047'],
@@ -41,7 +43,7 @@ export const loadFacts = {
   isOpenEnded: true,
 } satisfies Partial<CaseDefinition>;
 
-/** Plays the faults of a plan under load. `inject` returns what it has done. */
+/** Injects the faults of a plan under load. `inject` returns what it has done. */
 async function runPlan(
   context: CaseContext,
   plan: LoadPlan,

@@ -12,7 +12,7 @@ import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { limitationNamed } from '../../conformance/mutants/messages/catalogue.ts';
 import { withChangedMessages } from '../../conformance/mutants/messages/changed-messages.ts';
 import { Comparison, sequencesOf, withRecorders } from '../../conformance/properties/compare/compare.ts';
-import { generatedApis, lanes } from '../../conformance/properties/requests/lanes.ts';
+import { apiSets, generatedApis } from '../../conformance/properties/requests/api-sets.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { whyFree } from '../../spec/free-fields.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
@@ -31,13 +31,13 @@ const started = async (brokers = 1, own = seed) =>
 
 let runs = 0;
 
-/** Ends at the first finding. */
+/** Ends at the first difference. */
 const compared = async (sessions, sequences, isAccepted = () => false) =>
   await withRecorders(sessions, `ktck-${runs++}-`, async ({ record, sharedSettings }) => {
     const comparison = new Comparison({ record, isAccepted });
     for await (const steps of sequences.call?.(null, await sharedSettings()) ?? sequences) {
       await comparison.add(steps);
-      if (comparison.findings.length > 0) break;
+      if (comparison.differences.length > 0) break;
     }
     return comparison;
   });
@@ -69,10 +69,10 @@ test.each([1, 3])(
     const client = new KafkaClient(sessions[0], new Transcript());
     await client.createTopic('orders');
     const before = await contentsOf(sessions[0]);
-    const { findings, unrepeated, gaps, counts } = await compared(sessions, (settings) =>
-      sequencesOf(everyNth(2 * brokers, lanes), 1, seed, settings),
+    const { differences, unrepeated, gaps, counts } = await compared(sessions, (settings) =>
+      sequencesOf(everyNth(2 * brokers, apiSets), 1, seed, settings),
     );
-    expect([...findings, ...unrepeated, ...gaps], again).toEqual([]);
+    expect([...differences, ...unrepeated, ...gaps], again).toEqual([]);
     expect(counts.compared).toBeGreaterThan(isThorough ? 80 : 0);
     await client.sleep(1_000);
     expect(await contentsOf(sessions[0]), again).toEqual(before);
@@ -91,11 +91,11 @@ test.each([
     return isSilent && name === 'wire.receive' ? { ok: silence } : await session.subject.call(name, args);
   };
   const steps = ['Metadata', 'ListGroups', 'Fetch'].map((api) => ({ do: api, request: {} }));
-  const { findings, isOver } = await compared(
+  const { differences, isOver } = await compared(
     [{ ...session, subject: { ...session.subject, call } }, await started()],
     [steps],
   );
-  expect(findings).toMatchObject([{ field: 'ListGroups', harm: 'ended', steps: steps.slice(0, 2) }]);
+  expect(differences).toMatchObject([{ field: 'ListGroups', harm: 'ended', steps: steps.slice(0, 2) }]);
   expect(isOver).toBe(true);
 });
 
@@ -107,7 +107,7 @@ test('a step with an accepted refusal is left out, so that later steps are compa
   const client = new KafkaClient(sessions[1], new Transcript());
   for (const run of [runs, runs + 1]) await client.createTopic(`ktck-${run}-000000-topic-new`);
   const refused = await compared(sessions, [steps], ({ harm }) => harm === 'refusal');
-  expect([refused.findings, refused.hardlyCompared, refused.counts.compared]).toEqual([[], [], 1]);
+  expect([refused.differences, refused.hardlyCompared, refused.counts.compared]).toEqual([[], [], 1]);
   const { hardlyCompared } = await compared(sessions, [steps]);
   expect(hardlyCompared).toEqual([{ api: 'Metadata', compared: 0, sent: 1 }]);
 });
@@ -156,9 +156,9 @@ test('a wrong field of a response is shown', async () => {
       subject: withChangedMessages(one.subject, [limitationNamed(`wrong:${field}:other`)]),
     };
     const [api] = field.split('.');
-    const ofApi = lanes.filter(({ apis }) => api in apis);
-    const { findings } = await compared([mutant, other], sequencesOf(ofApi, 3, 1));
-    if (findings.length === 0) missed.push(field);
+    const ofApi = apiSets.filter(({ apis }) => api in apis);
+    const { differences } = await compared([mutant, other], sequencesOf(ofApi, 3, 1));
+    if (differences.length === 0) missed.push(field);
   }
   expect(missed.length, missed.join(', ')).toBeLessThanOrEqual(fields.length / 10);
 });

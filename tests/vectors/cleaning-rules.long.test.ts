@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { comparisonsOf } from '../../conformance/faults/workload/comparisons.ts';
 import { argsOf } from '../../conformance/other-subjects/library-cases/cases/compaction-cases.ts';
-import { expectRound, roundOf } from '../../conformance/properties/library/cleaning-rules.ts';
+import { cleaningOf, expectCleaning } from '../../conformance/properties/library/cleaning-rules.ts';
 import { comparing } from '../../conformance/properties/scenarios/failure.ts';
 import { specJson } from '../../conformance/wire/fixtures.ts';
 
@@ -12,7 +12,7 @@ const rows = ['compaction', 'compaction-drawn'].flatMap(
 
 function roundOfKafka(row) {
   const batches = Buffer.from(row.after.map(({ log }) => log).join(''), 'hex').toString('base64');
-  return roundOf(argsOf(row), { batches, firstDirtyOffset: row.end });
+  return cleaningOf(argsOf(row), { batches, firstDirtyOffset: row.end });
 }
 
 function violationsOf(round): string[] {
@@ -20,7 +20,7 @@ function violationsOf(round): string[] {
   const check = comparing(
     ({ requirement, message, actual }) => void found.push(`${requirement} ${message}: ${actual}`),
   );
-  expectRound(comparisonsOf({ check, advise: check }), round);
+  expectCleaning(comparisonsOf({ check, advise: check }), round);
   return found;
 }
 

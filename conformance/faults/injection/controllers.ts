@@ -1,17 +1,15 @@
 /**
- * The ways in which a cluster gets a new controller. They are also played while a broker is away, so that the
- * new controller finds partitions without a leader, and ISRs that have shrunk.
+ * The ways in which a cluster gets a new controller. They are also injected while a broker is away, so that
+ * the new controller finds partitions without a leader, and ISRs that have shrunk.
  *
- * Shape   no progress is required during a change. The recovery shows whether the last controller has taken
- *         over.
- * Units   milliseconds.
+ * No progress is required during a change. The recovery shows whether the last controller has taken over.
  */
 
 import { ofMetadataLog } from '../../testkit/cluster/controllers.ts';
 import type { Situation } from '../situation.ts';
 import type { Workload } from '../workload/workload.ts';
 
-/** Longer than voters wait for their leader, and shorter than a session. */
+/** How long a controller stays away: longer than voters wait for their leader, and shorter than a session. */
 export const awayMs = 2_500;
 
 interface ControllerChange {

@@ -1,8 +1,8 @@
 /**
- * Holds a situation in which at most one broker is away: waits for the failover, lets the clients go on, and
- * asks.
+ * Waits for the failover after the loss of a broker: for new leaders, smaller ISRs and serving coordinators.
  *
- * Shape   only the loss of one broker of a cluster in sync promises a failover.
+ * A failover is promised only if one broker is lost and all replicas were in sync. In any other case a
+ * timeout fails no requirement.
  */
 
 import { preparation, promised } from '../../driver/waits.ts';
@@ -15,9 +15,9 @@ import { describe, type Logs, logsWhere } from '../workload/requests.ts';
 import { isDurable } from '../workload/state.ts';
 import { isEmpty } from '../workload/workload.ts';
 
-/** Less than any session, and more than brokers need to learn of a change. */
+/** The time for new leaders after a clean stop: less than any session, and enough to learn of a change. */
 const handOverMs = 2_000;
-/** After the partitions have their new leaders. */
+/** The time that the coordinators get once the partitions have their new leaders. */
 const coordinatorsMs = 5_000;
 
 /**

@@ -1,3 +1,7 @@
+/**
+ * Cuts a leader off from the other nodes while clients still reach it. It cannot know that it was replaced,
+ * and must still acknowledge nothing that its successor lacks, also after its own timers have expired.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { describedMs } from '../../testkit/cluster/broker-timers.ts';
 import { ask } from '../questions/ask.ts';
@@ -14,7 +18,7 @@ const lagsUntilShrunk = 1.5;
 /** Without that setting the timers of a leader are taken to be like those of its followers. */
 const failoversUntilExpired = 2;
 const shortestCutMs = 6_000;
-/** Enough for the default of Apache Kafka. */
+/** The limit for a cut. It suffices for the default replica.lag.time.max.ms of Apache Kafka. */
 const longestCutMs = 45_000;
 const reactionMs = 1_000;
 const mostPausesInCut = 6;

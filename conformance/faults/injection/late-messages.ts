@@ -1,9 +1,9 @@
 /**
- * Late messages between nodes: one direction of a link holds its bytes during an event, and delivers them
- * afterwards.
+ * Makes messages between nodes arrive late, when the state that they describe is gone. One direction of a
+ * link holds its bytes during an event, such as a restart, and delivers them afterwards.
  *
- * Shape   no progress is required while the link is held. The bytes are not read, so any protocol between
- *         nodes will do.
+ * No progress is required while the link is held. The bytes are not read, so any protocol between nodes will
+ * do.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -15,13 +15,13 @@ import { areCutsEffective, effectiveCut } from './node-faults.ts';
 import { writeOnce } from './unreplicated.ts';
 
 /**
- * As the disturbed broker sees it. It sends requests and responses to its peer, because each follows the
- * other.
+ * The direction of a link, as the victim sees it. The victim sends requests and responses to its peer,
+ * because each follows the other.
  */
 type Direction = 'to-peer' | 'to-controller' | 'from-controller';
 type Event = (situation: Situation) => Promise<unknown>;
 
-/** For the nodes to act on an event. Their messages about it are then held. */
+/** The time in which the nodes act on an event. Their messages about it are then held. */
 const reactionMs = 1_000;
 
 /** Returns the victim's links in this direction, each as its sender and its receiver. */

@@ -1,4 +1,7 @@
-/** Moves leaders and replicas as operators do, where the subject allows it. */
+/**
+ * Moves leaders and replicas by reassignments and elections, as operators do. A subject need not obey, so the
+ * functions return what has moved.
+ */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { FailoverClient } from '../../driver/client/failover-client.ts';

@@ -1,7 +1,6 @@
 /**
- * How the situations are made: with kill, pause and wipe on equal nodes wherever that is possible.
- *
- * Units   milliseconds.
+ * Injects the faults of `situation-table.ts`. Most use only a kill, a pause or a wipe of a broker, and assume
+ * no separate controller, so that they work on any design of a cluster.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -18,9 +17,9 @@ import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './mov
 import { loseWithRequests, noteDivergence, pauseFollowersAndWrite, writeOnce } from './unreplicated.ts';
 
 const lateMs = 700;
-/** Longer than a short timeout for the transfer of a snapshot. */
+/** A wait that outlasts a short timeout for the transfer of a snapshot. */
 const transferMs = 6_000;
-/** Enough to begin catching up, and too short to end it. */
+/** The time in which a broker begins to catch up, but cannot finish. */
 const catchUpMs = 10;
 /** The repair must come before the start of a node times out. */
 const silentStartMs = 20_000;
@@ -53,8 +52,8 @@ export async function replaceReplicas(situation: Situation): Promise<void> {
 }
 
 /**
- * Kills or stops the victim without holding the fault. So `play` starts it again at once, perhaps before the
- * cluster has noticed its loss.
+ * Kills or stops the victim without holding the fault. So `runSituation` starts it again at once, perhaps
+ * before the cluster has noticed its loss.
  */
 export async function restart(situation: Situation, how: 'kill' | 'stop'): Promise<void> {
   if (durableLogs(situation).length === 0)
@@ -348,8 +347,8 @@ export async function delayMetadata(situation: Situation): Promise<void> {
 
 /**
  * Kills or stops all brokers, and restarts the controllers. One broker is lost first and misses records,
- * unless the scene is short. Brokers that are their own controllers cannot all stop cleanly, because the last
- * ones have no majority.
+ * unless the situation is short. Brokers that are their own controllers cannot all stop cleanly, because the
+ * last ones have no majority.
  */
 export async function loseAll(situation: Situation, how: 'kill' | 'stop'): Promise<void> {
   const { workload, brokers, context } = situation;

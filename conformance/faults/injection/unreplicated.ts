@@ -1,14 +1,15 @@
 /**
- * Requests that a fault overtakes, and records that a leader cannot replicate.
+ * Gives a leader work that a fault interrupts: requests that are still open, and records that its followers
+ * lack. A leader must later truncate such records, and must not have acknowledged them.
  *
- * Shape   no response is due. What is acknowledged or read must stay true.
- * Units   milliseconds.
+ * No response is due. What is acknowledged or read must stay true.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import type { Loss } from '../../testkit/cluster/away-nodes.ts';
+import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
 import type { Api, Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ask } from '../questions/ask.ts';
@@ -33,11 +34,9 @@ import { noteProduced } from '../workload/writers.ts';
 const shortTimeoutMs = 100;
 /** A request that waits at a broker during a fault is not ended by its own timeout. */
 const longTimeoutMs = 120_000;
-/** After this time a leader has answered the Fetch that a paused follower has left behind. */
-const followerFetchMs = 700;
-/** More than a small segment. */
+/** The number of batches with acks=1. They fill more than a small segment. */
 const weakBatches = 9;
-/** More than the entries with which a successor begins its term. */
+/** The number of waiting writes: more than the entries with which a successor begins its term. */
 const waitingWrites = 4;
 
 const highest = (times: readonly bigint[]): bigint => times.reduce((a, b) => (a > b ? a : b), 0n);

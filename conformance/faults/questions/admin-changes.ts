@@ -1,9 +1,9 @@
 /**
- * The administrative changes that a broker misses while it is away.
+ * The table of the administrative changes that a broker misses while it is away. `topic-changes.ts` makes
+ * them, and checks that the broker has caught up with them after its return.
  *
- * Shape   a row has one or two changes of one resource. Each is requested once, and adds what the brokers
- *         are asked about afterwards. A new partition joins the workload, so that all other questions are
- *         asked about it too.
+ * A row has one or two changes of one resource. Each is requested once, and adds what the brokers are asked
+ * about afterwards. A new partition joins the workload, so that all other questions are asked about it too.
  */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { allBrokers, BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -33,7 +33,7 @@ export interface NamedTopic {
 export interface Series {
   readonly situation: Situation;
   readonly topics: Readonly<Record<'deleted' | 'recreated' | 'grown' | 'passing', NamedTopic>>;
-  /** By what they ask about. */
+  /** The queries for the end of the situation, by what they ask about. */
   readonly queries: Map<string, Query>;
   /** The requests that undo the changes outside of topics, by what they have changed. */
   readonly undo: Map<string, () => Promise<unknown>>;
@@ -59,7 +59,10 @@ export const changesOfTopics: readonly (readonly Change[])[] = [
   ],
 ];
 
-/** They need a cluster that no other case uses. No client notices their values. */
+/**
+ * The changes of the whole cluster, which need a cluster that no other case uses. No client notices their
+ * values.
+ */
 export const changesOfCluster: readonly (readonly Change[])[] = [
   ['900000000000', '800000000000'].map(
     (bytes) => (series) => setDefault(series, 'log.retention.bytes', bytes),

@@ -1,9 +1,9 @@
 /**
  * Checks one partition at its leader against everything that its clients have sent and were told.
  *
- * Shape   the high watermark and the last stable offset may come to their values with a delay. Retention,
- *         compaction and elections go on during an audit, so an answer that does not fit the log counts only
- *         if the log is the same afterwards.
+ * The high watermark and the last stable offset may come to their values with a delay. Retention, compaction
+ * and elections go on during an audit, so an answer that does not fit the log counts only if the log is the
+ * same afterwards.
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -1,3 +1,4 @@
+/** A fault may leave a log that the cleaner or retention never visits again. No other answer shows that. */
 import type { Moments, Situation } from '../situation.ts';
 import { compactedSegmentMs } from '../state-table.ts';
 import type { KnownLog } from '../workload/known-log.ts';

@@ -1,4 +1,7 @@
-/** Groups, their offsets, and producer ids. */
+/**
+ * The questions to coordinators and controllers after a fault: whether a group still has its member and its
+ * offsets, and whether producer ids are still new.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';

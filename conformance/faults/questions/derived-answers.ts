@@ -1,9 +1,11 @@
 /**
- * Asks a leader for all that follows from the batches which it has just returned.
+ * Checks the answers that follow from a leader's batches, such as the offset for a timestamp or the end of a
+ * leader epoch. A broker takes them from indexes and caches, which a fault can leave wrong although all
+ * records are right. A *derivation* is one kind of such request, with its expected answer.
  *
- * Shape   a difference is only noted: it counts if the partition has not changed meanwhile. Each call takes
- *         other samples of the log. A question without an answer is repeated for as long as a failover takes,
- *         and is a difference then.
+ * A difference is only noted here, because it counts only if the partition has not changed meanwhile. Each
+ * call takes other samples of the log. A request without an answer is repeated for as long as a failover
+ * takes, and is a difference then.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -20,11 +22,12 @@ import { nameOf, noResponse } from '../workload/writers.ts';
 
 export type Comparison = Parameters<Check>;
 
+/** The partition as its leader has just served it, and the means to compare further answers with that. */
 export interface Asked extends Snapshot {
   readonly log: KnownLog;
   /** Deleted records may have returned (DRC-002). */
   readonly isAfterKill: boolean;
-  /** A few of the items, spread over the list. */
+  /** Selects a few of the items, spread over the list. */
   sample<Item>(items: readonly Item[], count: number): Item[];
   /** Notes a comparison. An error or a missing response in `row` takes the place of the actual value. */
   compare(row: { readonly errorCode: number } | undefined, ...comparison: Comparison): void;
@@ -75,7 +78,7 @@ async function askOnce(
     },
     compare(row, requirement, what, actual, expected, stated) {
       const isUnanswered = row === undefined || isRetriable(row.errorCode);
-      if (isUnanswered && log.isStalled) return; // The driver reports that.
+      if (isUnanswered && log.isStalled) return; // `awaitStalled` reports that.
       const error = row ? nameOf(row.errorCode) : noResponse;
       const found = error === 'NONE' ? actual : error;
       const meaning: Meaning = isDeepStrictEqual(found, expected)

@@ -1,3 +1,7 @@
+/**
+ * Checks what a leader says about leader epochs against the epochs in its batches. Followers and consumers
+ * truncate by these answers, so a wrong epoch cache loses records or keeps diverged ones.
+ */
 import { lastOffset } from '../../wire/batch.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { nameOf } from '../workload/writers.ts';

@@ -1,4 +1,7 @@
-/** Questions that go to each broker, whichever role it has. */
+/**
+ * The questions that go to each broker, whichever role it has. A client with outdated metadata may ask any
+ * broker at any time, and must not get a false answer.
+ */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';

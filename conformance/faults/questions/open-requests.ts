@@ -1,7 +1,6 @@
 /**
- * Connections, waiting requests and fetch sessions that begin before a situation and are used after it.
- *
- * Units   milliseconds.
+ * The questions about connections, waiting requests and fetch sessions that begin before a fault and are used
+ * after it. A broker that has lost its leadership meanwhile must not serve them as before.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Meaning } from '../../driver/checks/meaning.ts';
@@ -24,7 +23,7 @@ import { ledElsewhere } from './every-broker.ts';
 
 /** A waiting Fetch that has no response after a third of this time was not woken. */
 const longWaitMs = 30_000;
-/** Longer than a situation. */
+/** A wait that outlasts any situation. */
 const endlessWaitMs = 600_000;
 
 /**

@@ -1,4 +1,7 @@
-/** What a leader returns to consumers and tools follows from its batches. */
+/**
+ * Checks a leader's answers to Fetch, ListOffsets and DescribeProducers against the batches that it has just
+ * returned. Each exported function is a derivation of `derived-answers.ts`.
+ */
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Content } from '../../testkit/records/batches.ts';

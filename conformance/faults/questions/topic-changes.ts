@@ -1,9 +1,10 @@
 /**
- * Makes a drawn series of administrative changes while a situation is held, and checks at the end that all
- * brokers give the same answers.
+ * A broker that was away learns of many administrative changes at once, and may apply them wrongly. This
+ * question makes a drawn series of changes during the fault, and checks at the end that all brokers give the
+ * same answers.
  *
- * Shape   the series has the first change of each row of admin-changes.ts, and then the second one. So a
- *         broker that catches up gets each first change before each second one.
+ * The series has the first change of each row of `admin-changes.ts`, and then the second one. So a broker
+ * that catches up gets each first change before each second one.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { chanceOf } from '../../driver/chance.ts';

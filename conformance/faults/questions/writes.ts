@@ -1,4 +1,7 @@
-/** Each kind of write, also those that a leader must refuse. */
+/**
+ * The questions about writes after a fault. A new leader must know the producers and the settings of its
+ * predecessor, so that it accepts and refuses the same batches.
+ */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Moments, Situation } from '../situation.ts';

@@ -1,7 +1,6 @@
 /**
- * The steps from which the entries of boundary-table.ts are made.
- *
- * Units   milliseconds.
+ * The actions that the rows of `boundary-table.ts` combine, such as a kill at the moment of a write, or a
+ * restart that makes the cluster depend on one node.
  */
 import {
   type BoundaryFault,
@@ -24,7 +23,7 @@ const startMs = 20_000;
 const strikeMs = 6_000;
 const statedStrikeMs = 60_000;
 
-/** See GUA-100. */
+/** The time in which a node should close a connection that has gone silent (GUA-100). */
 const silenceMs = 60_000;
 const shareOfTimeForSilence = 0.2;
 

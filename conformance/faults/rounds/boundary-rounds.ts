@@ -1,4 +1,7 @@
-/** Plays the entries of boundary-table.ts, and replaces those whose boundary the nodes do not have. */
+/**
+ * Injects one fault at the connections, the services or the disk of a node in a round (`boundary-table.ts`).
+ * If the nodes do not support the planned fault, it takes the least used one.
+ */
 import type { BoundaryActions } from './boundary-actions.ts';
 import { type BoundaryName, type BoundaryRoles, boundaryRow, offeredBoundaryRows } from './boundary-table.ts';
 
@@ -13,8 +16,8 @@ export class BoundaryRounds {
   }
 
   /**
-   * Repairs the cluster and plays the wanted entry, or another one in its place. `castFor` chooses the nodes.
-   * Returns false if no entry is possible now.
+   * Repairs the cluster and injects the wanted fault, or another one in its place. `rolesFor` chooses the
+   * nodes. Returns false if no fault is possible now.
    */
   async inject(
     wanted: BoundaryName,
@@ -38,7 +41,7 @@ export class BoundaryRounds {
   }
 
   /**
-   * Lists the offered entries whose faults can reach the nodes. Those that lose data need three replicas in
+   * Lists the offered faults that can reach the nodes. Those that lose data need three replicas in
    * sync.
    */
   async #findPossible(): Promise<BoundaryName[]> {
@@ -57,7 +60,7 @@ export class BoundaryRounds {
   }
 
   /**
-   * Returns the wanted entry until one is impossible, and from then on one of those that were played least.
+   * Returns the wanted fault until one is impossible, and from then on one of the least used ones.
    */
   #choose(wanted: BoundaryName, possible: readonly BoundaryName[]): BoundaryName | undefined {
     this.#hasReplaced ||= !possible.includes(wanted);

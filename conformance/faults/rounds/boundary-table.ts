@@ -1,9 +1,9 @@
 /**
- * The table of the rounds that disturb the connections, the services or the disk of a node.
+ * The table of the faults at the *boundary* of a node: at its connections, at the services that it uses, such
+ * as an object store, and at its disk. A kill or a pause does not reach the code that handles these.
  *
- * Shape   each begins on a whole cluster. Most end with a restart of the disturbed node while another one is
- *         down, because a node that has recovered wrongly does no harm until the cluster depends on it.
- * Units   milliseconds.
+ * Each begins on a cluster whose nodes all run. Most end with a restart of the disturbed node while another
+ * one is down, because a node that has recovered wrongly does no harm until the cluster depends on it.
  */
 import type { BoundaryFault, BoundaryKind } from '../../driver/subject/boundary-faults.ts';
 import type { WorkloadContext } from '../workload/context.ts';
@@ -14,7 +14,8 @@ export interface BoundaryRoles {
   /** The node that is disturbed. */
   readonly node: number;
   /**
-   * The other nodes in two halves, each of which makes a majority with `node`. Of one broker both are empty.
+   * The other nodes in two halves, each of which makes a majority with `node`. With one broker both are
+   * empty.
    */
   readonly partners: readonly number[];
   readonly spares: readonly number[];
@@ -27,7 +28,7 @@ export interface BoundaryRoles {
 export interface BoundaryRow {
   /** The fault that the subject must offer. */
   readonly kind?: BoundaryKind;
-  /** What else it needs. */
+  /** Whether the subject has all else that the fault needs. */
   readonly suits?: (subject: Pick<WorkloadContext, 'cluster' | 'offers'>) => boolean;
   /** The node loses data, so Metadata must show three replicas in sync. */
   readonly losesData?: true;
@@ -40,12 +41,12 @@ export interface BoundaryRow {
   inject(actions: BoundaryActions, roles: BoundaryRoles): Promise<unknown>;
 }
 
-/** Enough for many requests. */
+/** A short fault, which still hits many requests. */
 const briefMs = 1_500;
-/** Longer than short timeouts and leases. */
+/** A long fault, which outlasts short timeouts and leases. */
 const longMs = 6_000;
 const killsInRound = 3;
-/** Enough to reach each node, if a proxy passes connections to the nodes in turn. */
+/** The number of new consumers. They reach each node, if a proxy passes connections to the nodes in turn. */
 const newConsumers = 6;
 
 const hasPeers: NonNullable<BoundaryRow['suits']> = ({ cluster }) => cluster.nodes.length > 1;
@@ -274,7 +275,7 @@ export const boundaryNames = Object.keys(boundaryTable) as BoundaryName[];
 export const boundaryRow = (name: BoundaryName): BoundaryRow => boundaryTable[name];
 
 /**
- * Lists the entries that a subject offers. With `hasFailover`, single nodes of the cluster can be left out.
+ * Lists the rows that a subject offers. With `hasFailover`, single nodes of the cluster can be left out.
  */
 export const offeredBoundaryRows = (
   subject: Pick<WorkloadContext, 'cluster' | 'offers'>,

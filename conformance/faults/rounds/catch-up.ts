@@ -1,6 +1,6 @@
 /**
- * Kills a node while it catches up with a burst of writes, and repeats that if the kill has missed its
- * moment.
+ * Kills a node while it catches up with a burst of writes, and so perhaps while it installs a snapshot. That
+ * moment is short, so the kill is repeated if it has missed it.
  */
 import { noteMissedCatchUp } from '../workload/burst.ts';
 import type { BoundaryActions } from './boundary-actions.ts';
@@ -15,7 +15,7 @@ const toleratedMisses = {
 
 type Miss = 'short burst' | keyof typeof toleratedMisses;
 
-/** Makes the fault, and requires that the cluster then writes with the node. Notes a miss as a gap. */
+/** Injects the fault, and requires that the cluster then writes with the node. Notes a miss as a gap. */
 export async function killInCatchUp(actions: BoundaryActions, node: number, choice: number): Promise<void> {
   const { progress, session } = actions;
   for (let attempt = 1; ; attempt++) {
@@ -35,7 +35,7 @@ export async function killInCatchUp(actions: BoundaryActions, node: number, choi
   }
 }
 
-/** Makes the fault once, and returns how it has missed its moment, if it has. */
+/** Injects the fault once, and returns how it has missed its moment, if it has. */
 async function tryOnce(actions: BoundaryActions, node: number, choice: number): Promise<Miss | undefined> {
   const { cluster, clients, faults, progress } = actions;
   const others = cluster.nodes.filter((each) => each !== node);

@@ -1,6 +1,9 @@
 /**
- * The tables of the clients of the rounds. A new kind of state is one entry in `cycleTable`. The clients of
- * `clientTable` send the requests that are in flight during faults and recoveries.
+ * The tables of the clients that work during the rounds.
+ *
+ * The clients of `clientTable` send the requests that are in flight during faults and recoveries. Those of
+ * `scriptTable` change their state by one step in each round, and know the exact answers in between
+ * (`scripts/script.ts`).
  */
 import { isDeepStrictEqual } from 'node:util';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -8,9 +11,9 @@ import { type PartitionView, partitionView } from '../../testkit/cluster/durable
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Group } from '../workload/group.ts';
 import { canCommit, expectUnchanged, newGroup } from './commits.ts';
-import type { Consumers } from './consumers.ts';
-import type { LogStates } from './log-states.ts';
-import type { Producers } from './producers.ts';
+import { Consumers } from './consumers.ts';
+import { LogStates } from './log-states.ts';
+import { Producers } from './producers.ts';
 import { classicMembers } from './scripts/classic-members.ts';
 import { consumerMembers } from './scripts/consumer-members.ts';
 import { fencedProducers } from './scripts/fenced-producers.ts';
@@ -21,12 +24,12 @@ import { sequences } from './scripts/sequences.ts';
 import { topicChanges } from './scripts/topic-changes.ts';
 import { transactionSteps } from './scripts/transaction-steps.ts';
 import type { RoundSession } from './session.ts';
-import type { SmallPartitions } from './small-partitions.ts';
-import type { Topics } from './topics.ts';
+import { SmallPartitions } from './small-partitions.ts';
+import { Topics } from './topics.ts';
 import { Transactions } from './transactions.ts';
 
 /** What the clients know together. Each phase has a new `writer`, `views` and `served`. */
-export interface ClientState {
+export class ClientState {
   readonly states: LogStates;
   readonly small: SmallPartitions;
   readonly producers: Producers;
@@ -35,15 +38,23 @@ export interface ClientState {
   groups: { readonly busy: Group; readonly idle: Group } | undefined;
   /** The node that has acknowledged the last commit of the busy group. */
   coordinator: number | undefined;
-  hasProducers: boolean;
-  hasTransactions: boolean;
+  hasProducers = false;
+  hasTransactions = false;
   /** The node that has acknowledged a write. */
   writer: number | undefined;
   /** The partition as each node has described it. */
-  views: Map<number, PartitionView>;
-  highestEpoch: number;
+  views = new Map<number, PartitionView>();
+  highestEpoch = -1;
   /** The groups that a node which is not left out has served. */
-  served: Set<Group>;
+  served = new Set<Group>();
+
+  constructor(session: RoundSession) {
+    this.states = new LogStates(session);
+    this.small = new SmallPartitions(session);
+    this.producers = new Producers(session, this.states);
+    this.consumers = new Consumers(session, this.producers.bursts);
+    this.topics = new Topics(session);
+  }
 }
 
 /** What one kind of client does at each moment of a round. */
@@ -66,7 +77,10 @@ export interface RoundClient {
 
 type ClientKind = (session: RoundSession, state: ClientState) => RoundClient;
 
-/** More records in the metadata log than an election and the next changes add. */
+/**
+ * The partitions of a topic that add more records to the metadata log than an election and the next changes
+ * add.
+ */
 const manyPartitions = 60;
 
 /** Whether the attempt succeeds within a few seconds. */

@@ -1,4 +1,7 @@
-/** Lets all clients of client-table.ts act at each moment of a round. */
+/**
+ * Lets all clients of `client-table.ts` act at each moment of a round: before the fault, during it, during
+ * the recovery, and after it.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -9,46 +12,25 @@ import {
   durability,
   tryCreateTopic,
 } from '../../testkit/cluster/durable-topics.ts';
-import { type ClientState, clientTable, type RoundClient, scriptTable, works } from './client-table.ts';
-import { Consumers } from './consumers.ts';
-import { LogStates } from './log-states.ts';
-import { Producers } from './producers.ts';
+import { ClientState, clientTable, type RoundClient, scriptTable, works } from './client-table.ts';
 import type { WarmUps } from './scripts/script.ts';
 import { StaggeredClients } from './scripts/staggered-clients.ts';
 import { type RoundSession, secondTopicLimitBytes } from './session.ts';
-import { SmallPartitions } from './small-partitions.ts';
-import { oldSetting, Topics } from './topics.ts';
+import { oldSetting } from './topics.ts';
 
 /** A node that is down, or lacks the role, adds no load however often it is asked. */
 const intervalsAfterError = 10;
 
-export class Clients implements ClientState {
-  readonly states: LogStates;
-  readonly small: SmallPartitions;
-  readonly producers: Producers;
-  readonly consumers: Consumers;
-  readonly topics: Topics;
-  groups: ClientState['groups'];
-  coordinator: number | undefined;
-  hasProducers = false;
-  hasTransactions = false;
+export class Clients extends ClientState {
   staggered: readonly StaggeredClients[] = [];
-  writer: number | undefined;
-  views: ClientState['views'] = new Map();
-  highestEpoch = -1;
-  served: ClientState['served'] = new Set();
   readonly #session: RoundSession;
   readonly #all: readonly RoundClient[];
   readonly #warmUps: WarmUps;
 
-  constructor(session: RoundSession, warmUps: WarmUps = new Map()) {
+  constructor(session: RoundSession, warmUps: WarmUps) {
+    super(session);
     this.#warmUps = warmUps;
     this.#session = session;
-    this.states = new LogStates(session);
-    this.small = new SmallPartitions(session);
-    this.producers = new Producers(session, this.states);
-    this.consumers = new Consumers(session, this.producers.bursts);
-    this.topics = new Topics(session);
     this.#all = clientTable.map((kind) => kind(session, this));
   }
 
@@ -58,10 +40,9 @@ export class Clients implements ClientState {
   }
 
   /**
-   * Makes the state that grows old, with the features that work without a fault. With `withStates` it also
-   * creates the partitions of the states, and the small ones.
+   * Creates the topics, and the state that grows old, with the features that work without a fault.
    */
-  async begin(withStates?: { readonly hasFailover: boolean }): Promise<void> {
+  async begin(hasFailover: boolean): Promise<void> {
     const { partition, context, replicationFactor } = this.#session;
     const { brokers, topic: name } = partition;
     const { nodes } = context.cluster;
@@ -72,8 +53,8 @@ export class Clients implements ClientState {
     );
 
     this.#session.durableTopics.push(name);
-    if (withStates) await this.states.begin(withStates.hasFailover);
-    if (withStates?.hasFailover) await this.small.begin();
+    await this.states.begin(hasFailover);
+    if (hasFailover) await this.small.begin();
     for (const client of this.#all) await client.begin?.(leader);
     if (context.client.versions('ConsumerGroupHeartbeat'))
       this.#session.consumerSessionMs = await describedMs(
@@ -86,7 +67,7 @@ export class Clients implements ClientState {
     for (const node of nodes) await works(this.#session, async () => !(await this.topics.differenceAt(node)));
   }
 
-  /** Creates the second topic, and starts the stepping clients of each kind that the subject offers. */
+  /** Creates the second topic, and starts the scripted clients of each kind that the subject offers. */
   async #beginScripts(): Promise<void> {
     const session = this.#session;
     const { context, partition, replicationFactor, secondTopic: name } = session;

@@ -1,9 +1,9 @@
 /**
- * Decides what the groups of the workload commit in the rounds: one commits in every round, and one is left
- * untouched.
+ * The committed offsets in the rounds. One group commits in every round, and another is left untouched after
+ * its first commit, so that its offset becomes older than any snapshot.
  *
- * Shape   the journal judges the answers of a coordinator that goes on to acknowledge a commit. The untouched
- *         group never gets one, so its offset is compared here.
+ * The runner checks the offsets of a coordinator that goes on to acknowledge a commit. The untouched group
+ * never gets one, so its offset is compared here.
  */
 import { groupIdFor } from '../../driver/client/ids.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';

@@ -1,10 +1,13 @@
 /**
- * Compares the state of the stepping clients at each serving node, before the next fault can heal it.
+ * Compares the state of the scripted clients at each serving node after a round, before the next fault can
+ * heal it.
  *
- * Shape   no wrong answer delays the next fault. It counts at once if its node proves its role by
- *         acknowledging a write, and then repeats it. So does a fenced write that was accepted. Any other one
- *         is postponed, and counts if it outlasts a wait after the last fault. If it outlasts the usual lag
- *         and a later fault corrects it, it is undecided, and the next such answer is decided at once.
+ * A wrong answer may only be late: its node may lag, or may have lost its role without knowing. Waiting for
+ * that in each round would leave no time for faults. So a wrong answer counts at once only if its node proves
+ * its role by acknowledging a write, and then repeats the answer. So does a fenced write that was accepted.
+ *
+ * Any other wrong answer is postponed, and counts if it outlasts a wait after the last fault. If it outlasts
+ * the usual lag and a later fault corrects it, it is undecided, and the next such answer is decided at once.
  */
 import { show } from '../../driver/checks/values.ts';
 import { thresholds } from '../../driver/thresholds.ts';

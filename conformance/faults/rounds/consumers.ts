@@ -1,4 +1,7 @@
-/** The consumers of the first partition of the rounds, one at each node. The journal judges the responses. */
+/**
+ * The consumers of the first partition of the rounds, one at each node. They only read: the runner sees every
+ * response, and checks it against the acknowledged records.
+ */
 
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { contents } from '../../testkit/records/batches.ts';

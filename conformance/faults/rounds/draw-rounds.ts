@@ -87,8 +87,8 @@ export function outdatedLeader(draw: DrawRound, out: Round['out']): Round[] {
 }
 
 /**
- * A node that has recovered wrongly does no harm until the cluster depends on it, which independent draws
- * seldom arrange.
+ * Returns the round, or for some wipes and bursts two rounds, of which the second depends on the node that
+ * the first has left out.
  */
 export function withDependentRound(round: Round, random: (bound: number) => number): Round[] {
   const { how, hasBurst } = round;

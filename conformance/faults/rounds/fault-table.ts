@@ -1,5 +1,5 @@
 /**
- * The table of the faults of the rounds. A new fault is one entry here, and one value of `how` in round.ts.
+ * The table of the faults of the rounds. A new fault is one row here, and one value of `how` in `round.ts`.
  */
 import type { CaseContext } from '../../case.ts';
 import type { DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
@@ -15,7 +15,7 @@ export interface Roles {
   readonly controller: number | undefined;
 }
 
-/** What can be done to a subject. */
+/** The faults that a subject supports. */
 interface Abilities extends Pick<CaseContext, 'offers'>, Pick<LastingFaults, 'canCut' | 'hasLinks'> {
   /** Metadata has shown three replicas in sync, so one of them may lose data. */
   readonly showsReplicas: boolean;
@@ -37,7 +37,7 @@ export interface AfterFault {
 }
 
 interface Fault {
-  /** The round to play instead, if the subject does not offer this fault. */
+  /** Returns the round to run instead, if the subject does not offer this fault. */
   readonly otherwise?: (round: Round, subject: Abilities) => Round | false;
   /** The values with which every correct cluster survives it. They replace the drawn ones. */
   readonly fixed?: Partial<Round>;
@@ -137,7 +137,7 @@ export const faultTable: Readonly<Record<Round['how'], Fault>> = {
   },
 };
 
-/** The nearest round that the subject offers, and that every correct cluster survives. */
+/** Returns the nearest round that the subject offers, and that every correct cluster survives. */
 export function offeredRound(round: Round, subject: Abilities): Round {
   const { otherwise, fixed } = faultTable[round.how];
   const other = otherwise?.(round, subject);

@@ -1,4 +1,7 @@
-/** Decides which wrong answers remain after their questions were asked again. */
+/**
+ * Decides which wrong answers remain after their questions were asked again. A node that has gone silent, or
+ * another broker's right answer, must not clear one.
+ */
 import { type Answer, isRight } from './scripts/scripted-client.ts';
 
 /**
@@ -8,7 +11,7 @@ import { type Answer, isRight } from './scripts/scripted-client.ts';
 function remainderOf(wrong: Answer, answers: readonly Answer[]): Answer[] {
   const { client, question, node } = wrong;
   const repeated = answers.filter((each) => each.client === client && each.question.what === question.what);
-  // Its state may have expired, so the client has begun another cycle.
+  // Its state may have expired, so the client has begun its script again.
   if (repeated.length === 0) return [];
 
   const served = repeated.filter(

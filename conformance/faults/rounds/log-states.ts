@@ -1,10 +1,11 @@
 /**
- * The partitions of `states.ts` in the rounds: compacted, indexed, transactional, and with each minimum of
- * in-sync replicas.
+ * The partitions of `state-table.ts` in the rounds: compacted, indexed, transactional, and with each minimum
+ * of in-sync replicas.
  *
- * Shape   during the rounds the clients only write to them, and the journal judges. They are audited on a
- *         repaired cluster, on which a situation can also be played. A requirement that is violated before
- *         the first fault is reported once, and is not judged after it.
+ * An audit needs a stable leader. So during the rounds the clients only write to these partitions, and the
+ * runner checks the acknowledged records. They are audited on a repaired cluster, on which a situation can
+ * also run. A requirement that is violated before the first fault is reported once, and is not checked after
+ * it.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -22,7 +23,7 @@ import { isDurable, type State } from '../workload/state.ts';
 import { Workload } from '../workload/workload.ts';
 import type { RoundSession } from './session.ts';
 
-/** They fetch records at their own offsets and times. */
+/** The checks that fetch records by their own offsets and times. */
 const lookups = [singleBatches, timestampLookups];
 const questions: Questions = { lookups: { checks: [], open: () => ({ atLeader: lookups }) } };
 const firstRecords = 8;
@@ -33,7 +34,7 @@ export class LogStates {
   readonly #session: RoundSession;
   readonly #workload: Workload;
   readonly #wrongWithoutFault = new Set<string>();
-  #isJudging = false;
+  #checksCount = false;
 
   constructor(session: RoundSession) {
     this.#session = session;
@@ -85,11 +86,11 @@ export class LogStates {
     const workload = this.#workload;
     for (const log of workload.logs) log.wasAsked = false;
     const situation = new Situation(workload, { victim: workload.brokers.running[0]! });
-    await this.#judging(() => auditLogs(situation, workload.intact, lookups));
+    await this.#withChecks(() => auditLogs(situation, workload.intact, lookups));
   }
 
   /**
-   * Plays a situation on the repaired cluster, after an audit. Its victim is the leader of the first
+   * Runs a situation on the repaired cluster, after an audit. Its victim is the leader of the first
    * partition, which first gets the others too. Returns the nodes that it has killed.
    */
   async runSituation(definition: SituationDefinition, onVictim: (node: number) => void): Promise<number[]> {
@@ -101,7 +102,7 @@ export class LogStates {
     onVictim(victim);
     await moveLeaders(workload, () => victim);
     const situation = new Situation(workload, { victim });
-    await this.#judging(() => runSituation(situation, questions, definition));
+    await this.#withChecks(() => runSituation(situation, questions, definition));
     throwFirstEnding(workload);
     return [...situation.killed];
   }
@@ -119,10 +120,10 @@ export class LogStates {
   }
 
   /** Runs work whose checks count. */
-  async #judging(work: () => Promise<void>): Promise<void> {
-    this.#isJudging = true;
+  async #withChecks(work: () => Promise<void>): Promise<void> {
+    this.#checksCount = true;
     await work().finally(() => {
-      this.#isJudging = false;
+      this.#checksCount = false;
     });
   }
 
@@ -137,6 +138,6 @@ export class LogStates {
     if (phase === 0) {
       this.#wrongWithoutFault.add(requirement);
       this.#session.reportBeforeFaults(named, what, actual, expected, meaning);
-    } else if (this.#isJudging && !hasWrongData) context.advise(named, what, actual, expected, meaning);
+    } else if (this.#checksCount && !hasWrongData) context.advise(named, what, actual, expected, meaning);
   };
 }

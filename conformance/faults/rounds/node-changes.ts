@@ -2,8 +2,7 @@
  * Lets clients ask a node often just after it has changed, and seldom while it stays the same. Most wrong
  * answers come in the first moments after a start or an election.
  *
- * Shape   one client asks each node for Metadata all the time, and tells the others when they are needed.
- * Units   milliseconds.
+ * One client asks each node for Metadata all the time, and tells the others when they are needed.
  */
 import type { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
 

@@ -1,8 +1,6 @@
 /**
- * Keeps the wrong answers that a lag may still explain, so that the faults go on before they are decided.
- *
- * Shape   the clients of such a kind take no step, so their expected state stays the same.
- * Units   milliseconds.
+ * Keeps the wrong answers that a lag may still explain, so that the faults go on before they are decided. The
+ * clients of such a kind take no step meanwhile, so their expected state stays the same.
  */
 
 import type { Answer } from './scripts/scripted-client.ts';
@@ -11,9 +9,12 @@ import type { StaggeredClients } from './scripts/staggered-clients.ts';
 /** The wrong answers of one kind of client. */
 export interface Postponed {
   answers: readonly Answer[];
-  /** Absent while no node that has given one of them answers. A node that returns may lag anew. */
+  /**
+   * Since when they have been wrong. It is absent while no node that has given one of them answers. A node
+   * that returns may lag anew.
+   */
   sinceMs: number | undefined;
-  /** Present once they have outlasted the usual lag. */
+  /** Set once they have outlasted the usual lag. */
   lasting?: { readonly endNotice: (() => void) | undefined };
 }
 

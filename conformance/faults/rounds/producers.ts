@@ -1,8 +1,9 @@
 /**
- * Decides what the plain and idempotent producers of the workload send in the rounds. The journal judges the
- * responses.
+ * The plain and idempotent producers of the rounds. They only write: the runner sees every response, and
+ * checks that the acknowledged records stay.
  *
- * Shape   each idempotent producer writes one batch to a partition, and only sends that batch again.
+ * Each idempotent producer writes one batch to a partition, and then only sends that batch again. So its
+ * state grows old, and each new leader must still recognize the retry.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -20,10 +21,10 @@ import { type BatchOptions, nameOf, Writer } from '../workload/writers.ts';
 import type { LogStates } from './log-states.ts';
 import type { RoundSession } from './session.ts';
 
-/** No burst begins beyond these, because the journal keeps every record in memory. */
+/** No burst begins beyond these limits, because the runner keeps every record in memory. */
 const mostRecords = 100_000;
 const mostBursts = 16;
-/** Together they fill a small segment. */
+/** The batches for each state in a round, and their size. Together they fill a small segment. */
 const [batchesPerState, recordsPerBatch] = [3, 8];
 /** The two oldest and the three newest idempotent producers send their batches again in each round. */
 const retryingProducers = [0, 1, -3, -2, -1];
@@ -71,7 +72,7 @@ export class Producers {
     return errorCode === NONE;
   }
 
-  /** Whether the journal has room for another burst. */
+  /** Whether the runner has room for another burst. */
   get mayBurst(): boolean {
     return this.#writtenBursts < mostBursts && this.#session.log.sent.size <= mostRecords;
   }

@@ -1,10 +1,9 @@
 /**
- * Follows the progress of a cluster between faults: waits for it where it is required, and compares the
- * state.
+ * Follows the progress of a cluster between faults, so that the next round can begin as early as possible. It
+ * also repairs the cluster, and has the state compared at the end of a round.
  *
- * Shape   an ISR may refuse writes where a majority serves, and the reverse. So a write is required only
- *         after all faults have ended.
- * Units   milliseconds.
+ * A cluster with an ISR may refuse writes where one with majorities serves, and the reverse. So a round waits
+ * only about as long as a failover has taken, and a write is required only after all faults have ended.
  */
 import { thresholds } from '../../driver/thresholds.ts';
 import { promised } from '../../driver/waits.ts';
@@ -27,7 +26,7 @@ import { Stalls } from './stalls.ts';
 /** The repair must come before the start of a node times out. */
 const mostPatienceMs = 20_000;
 const leastPatienceMs = 4_000;
-/** For a controller to elect a replica whose broker has just registered. */
+/** The time that a controller needs to elect a replica whose broker has just registered. */
 const electionMs = 2_000;
 /** A node may lose its leadership right after a write, but not in more rounds in a row than this. */
 const mostUnreadRounds = 2;

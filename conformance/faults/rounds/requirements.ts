@@ -1,7 +1,10 @@
-/** The requirements that the rounds check, besides those of acknowledged data. */
+/**
+ * The requirements that the rounds check, besides those of acknowledged data. The same comparison belongs to
+ * one requirement after a failover, and to another after the restart of all nodes.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 
-/** These hold whatever faults came before. */
+/** The requirements that hold whatever faults came before. */
 const general = [
   'DRC-001',
   'GOF-004',
@@ -20,7 +23,7 @@ const general = [
   'TXN-014',
 ] as const;
 
-/** Those under which the questions count before the first fault, besides the general ones. */
+/** The requirements under which the questions count before the first fault, besides the general ones. */
 export const beforeFaults: readonly RequirementId[] = [
   'CFG-007',
   'GOF-005',

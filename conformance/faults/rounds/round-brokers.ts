@@ -1,9 +1,8 @@
 /**
  * Lets the clients of the workload take part in rounds of faults, in which no response is due.
  *
- * Shape   any number of clients may send at the same time. A client that would wait for a recovery gives up
- *         after a few attempts.
- * Errors  `GaveUp` in place of a timeout.
+ * Any number of clients may send at the same time. A client that would wait for a recovery gives up after a
+ * few attempts. `GaveUp` in place of a timeout.
  */
 import type { Awaited } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';

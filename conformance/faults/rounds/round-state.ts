@@ -1,3 +1,7 @@
+/**
+ * What the rounds on one set of topics share: the clients, the faults that last, and the cluster's progress.
+ * It also has the work before the first round and after the last one. `rounds.ts` runs a round with it.
+ */
 import { LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
 import type { WorkloadContext } from '../workload/context.ts';
 import { BoundaryActions } from './boundary-actions.ts';
@@ -42,7 +46,7 @@ export class RoundState {
    * left out.
    */
   async begin(hasFailover: boolean): Promise<void> {
-    await this.clients.begin({ hasFailover });
+    await this.clients.begin(hasFailover);
     const { leader, replicas } = await this.session.partition.untilLed();
     this.replicas = replicas;
     await this.progress.begin(leader, hasFailover);

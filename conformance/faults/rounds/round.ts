@@ -1,13 +1,13 @@
 /**
- * One round of faults, as data.
+ * One round of faults, as data. `rounds.ts` runs it.
  *
- * Shape   nodes are named by their roles, so that any part of a sequence is a sequence. The first value of a
- *         field is the simplest.
+ * A round names nodes by their roles, such as the leader, and never by their ids. So any part of a sequence
+ * is a sequence, which shrinking needs. The first value of each field is the simplest.
  */
 
 const times = <const Value>(count: number, value: Value): Value[] => Array(count).fill(value);
 
-/** A value that stands several times is drawn more often. */
+/** The values of each field of a round. A value that stands several times is drawn more often. */
 export const roundValues = {
   /** The node that is left out. Those of the round before return at the same moment. */
   out: [...times(6, 'leader'), 'controller', 'coordinator', 'next', 'last'],
@@ -18,7 +18,7 @@ export const roundValues = {
   ],
   /** The links of `cut-partly`. */
   links: ['one', 'incoming', 'outgoing'],
-  /** Of five nodes a second one is left out. */
+  /** Whether a second node is left out, in a cluster of five. */
   isPair: [false, true],
   /** Which of the other nodes are killed and started at once. */
   restart: [...times(4, 'none'), 'next', 'last', 'all', 'all'],
@@ -30,8 +30,8 @@ export const roundValues = {
   writes: [0, 1, 5, 60, 60, 60],
   otherWrites: [0, 0, 1, 5],
   /**
-   * On the links of the other nodes, until they acknowledge a write. It makes each step of their recovery
-   * last longer.
+   * The delay on the links of the other nodes, until they acknowledge a write. It makes each step of their
+   * recovery last longer.
    */
   delayMs: [0, 0, 0, 80],
   /**
@@ -42,7 +42,7 @@ export const roundValues = {
   hasBurst: [...times(6, false), true],
 } as const;
 
-/** All values of the fields, with those that only the fixed rounds below use. */
+/** All values of the fields, with those that only the fixed rounds of `draw-rounds.ts` use. */
 export const possibleValues = {
   ...roundValues,
   out: [...roundValues.out, 'not-controller'],
@@ -51,7 +51,7 @@ export const possibleValues = {
 
 export type Round = { readonly [Name in keyof typeof possibleValues]: (typeof possibleValues)[Name][number] };
 
-/** It limits the memory of the checker of acknowledged data. */
+/** The length of a sequence, which limits the memory of the checker of acknowledged data. */
 export const mostRounds = 100;
 
 /** The round with the first value of each field: it kills the leader. */

@@ -1,6 +1,6 @@
 /**
- * Draws the rounds for one subject: those of round.ts, and between them situations and those of
- * boundary-table.ts.
+ * Draws the long sequence of rounds for one subject: ordinary rounds, and between them situations and the
+ * faults of `boundary-table.ts` that the subject offers.
  */
 import { zookeeperService } from '../../driver/subject/boundary-faults.ts';
 import type { WorkloadContext } from '../workload/context.ts';
@@ -18,7 +18,7 @@ export type Random = (bound: number) => number;
 type Subject = Pick<WorkloadContext, 'cluster' | 'offers'>;
 
 export const boundaryTargets = ['leader', 'next', 'last'] as const;
-/** A multiple of the numbers of variants that the faults have. */
+/** The range of `choice`: a multiple of the numbers of variants that the faults have. */
 export const boundaryChoices = 120;
 
 /** One round at a boundary of a node, as data. */
@@ -31,14 +31,14 @@ export interface BoundaryRound {
 /** The situations that outlast the failover, and leave records to truncate. */
 export const roundSituations = ['isolated', 'truncated'] as const;
 
-/** One round that plays a situation, as data. */
+/** One round that runs a situation, as data. */
 export interface SituationRound {
   readonly situation: (typeof roundSituations)[number];
 }
 
 export type AnyRound = Round | BoundaryRound | SituationRound;
 
-/** A run has played the situations on new topics before, so here they wait until the state has grown old. */
+/** A run has had the situations on new topics before, so here they wait until the state has grown old. */
 const groupsPerSituation = 12;
 
 /** The rounds about controllers take long, so they follow the first election with an outdated log. */
@@ -55,7 +55,10 @@ function withSituations(groups: readonly Round[][]): (Round | SituationRound)[][
 /** A round at a boundary takes about as long as so many groups of other rounds. */
 export const groupsPerBoundary = 3;
 
-/** Yields all entries again and again, the early ones first. Each pass takes the next service and variant. */
+/**
+ * Yields all these faults again and again, the early ones first. Each pass takes the next service and
+ * variant.
+ */
 export function* boundaryRounds(
   names: readonly BoundaryName[],
   random: Random,
@@ -71,7 +74,7 @@ export function* boundaryRounds(
   }
 }
 
-/** Lists the entries of boundary-table.ts that a sequence has on this subject. */
+/** Lists the rows of boundary-table.ts that a sequence has on this subject. */
 export function boundariesOf(subject: Subject, hasFailover: boolean): BoundaryName[] {
   const names = offeredBoundaryRows(subject, hasFailover);
   const hasKinds = names.some((name) => boundaryRow(name).kind !== undefined);

@@ -1,5 +1,10 @@
 /**
- * What the clients of the rounds have in common: their partition, their connections, and where they report.
+ * What the clients of the rounds have in common: their partition, their connections, and the way in which
+ * they report a comparison.
+ *
+ * Many clients send at the same time, and none of them knows of the faults. So the session counts *phases*:
+ * each fault and each repair begins a new one, which ends the background tasks of the one before. Phase 0 is
+ * the time before the first fault.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -31,7 +36,7 @@ import { RoundBrokers } from './round-brokers.ts';
 import { StorageFailures } from './storage-failures.ts';
 
 export interface Comparison extends Meaning {
-  /** Absent if no node has answered. */
+  /** The node that has answered, if any has. */
   readonly node: number | undefined;
   readonly api: Api;
   readonly what: string;
@@ -58,7 +63,7 @@ export class RoundSession extends ConcurrentClient {
   readonly partition: Partition;
   /** What the producers have sent to that partition. */
   readonly log: KnownLog;
-  /** The clients of the workload send through these. */
+  /** The client through which the producers and groups of the workload send. */
   readonly brokers: RoundBrokers;
   readonly replicationFactor: number;
   /** The topic with a partition for each client that needs its own. */
@@ -67,7 +72,7 @@ export class RoundSession extends ConcurrentClient {
   /** Whether the subject accepts `max.message.bytes` for that topic. */
   secondTopicHasLimit = false;
   /**
-   * Earlier faults have hit this cluster, so that it may still be recovering before the first one of these.
+   * Whether earlier rounds have hit this cluster, so that it may still be recovering in phase 0.
    */
   readonly followsFaults: boolean;
   /** The topics with records that no fault may lose. */
@@ -76,7 +81,7 @@ export class RoundSession extends ConcurrentClient {
   keepsCoordinatedState = true;
   /** How often a node was stopped. */
   stops = 0;
-  /** Rises with each fault and each repair. */
+  /** The current phase. It rises with each fault and each repair. */
   phase = 0;
   readonly storage = new StorageFailures();
   readonly changes = new NodeChanges(this);
@@ -174,7 +179,7 @@ export class RoundSession extends ConcurrentClient {
     return new Partition(this.partition.brokers, this.secondTopic, this.secondTopicPartitions++);
   }
 
-  /** Makes the log in which producers note what they send to a partition. Only the journal judges it. */
+  /** Makes the log in which producers note what they send to a partition. Only the runner checks it. */
   newLog(partition: Partition, state: State): KnownLog {
     return new KnownLog(partition, state, [], { ...this.context, check: ignore, advise: ignore });
   }

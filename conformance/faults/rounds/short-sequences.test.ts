@@ -44,17 +44,17 @@ describe.each([1, 2, 3, 4, 5])('with the seed %i the short sequences', (seed) =>
   });
 
   test('have the early faults of services, and none twice, for a design without an ISR', () => {
-    const played = boundariesIn(
+    const injected = boundariesIn(
       drawAll({ hasIsr: false, linksCarryMetadata: false, kinds: ofServices }, seed),
     );
     const early = boundaryNames.filter((name) => boundaryRow(name).isEarly && ofServices.includes(name));
-    expect(played).toEqual(expect.arrayContaining(early));
-    expect(played).toHaveLength(new Set(played).size);
+    expect(injected).toEqual(expect.arrayContaining(early));
+    expect(injected).toHaveLength(new Set(injected).size);
   });
 
   test('interrupt the transfer to a lagging node on Raft', () => {
     const kinds = ofNodes.filter((kind) => kind !== 'torn-append');
-    const played = boundariesIn(drawAll({ hasIsr: false, linksCarryMetadata: true, kinds }, seed));
-    expect(played).toContain('kill-in-catch-up');
+    const injected = boundariesIn(drawAll({ hasIsr: false, linksCarryMetadata: true, kinds }, seed));
+    expect(injected).toContain('kill-in-catch-up');
   });
 });

@@ -1,8 +1,9 @@
 /**
- * Draws the short sequences of rounds that `--quick` plays in place of one long sequence.
+ * Draws the short sequences of rounds that `--quick` runs in place of one long sequence. `--select
+ * 'properties/fault-rounds[sequence=3]'` repeats one of them.
  *
- * Shape   no sequence depends on another, so each can have its own cluster and seed. Together they have every
- *         kind of fault of round.ts, whatever their seeds are. Each has its own share of boundary-table.ts.
+ * No sequence depends on another, so they can run at the same time on separate clusters. Together they have
+ * every kind of fault of `round.ts`, whatever their seeds are. Each has its own share of `boundary-table.ts`.
  */
 import type { WorkloadContext } from '../workload/context.ts';
 import { type BoundaryName, boundaryRow } from './boundary-table.ts';
@@ -46,13 +47,13 @@ export const shortSequences: readonly string[] = Array.from(
 );
 
 /**
- * The sequences that `--quick` plays on a broker with an ISR, where the steps and the aimed tests find the
- * bugs of the others: the faults at a boundary, and the two openings about controllers.
+ * The sequences that `--quick` runs on a broker with an ISR, where the situations and the fixed cases find
+ * the bugs of the others: the faults at a boundary, and the two openings about controllers.
  */
 export const sequencesWithIsr: readonly string[] = ['1', '5', '6'];
 
 /**
- * The least length of a sequence, in plain rounds. Without an ISR few of the aimed tests apply, and the
+ * The least length of a sequence, in plain rounds. Without an ISR few of the fixed cases apply, and the
  * rounds find most bugs.
  */
 const leastLength = { withIsr: 3, withoutIsr: 6 };
@@ -60,7 +61,7 @@ const leastLength = { withIsr: 3, withoutIsr: 6 };
 const lengthOf = (rounds: readonly AnyRound[]): number =>
   rounds.reduce((sum, round) => sum + ('fault' in round ? groupsPerBoundary : 1), 0);
 
-/** Returns the entries of boundary-table.ts that belong to the sequence with this index. */
+/** Returns the rows of boundary-table.ts that belong to the sequence with this index. */
 function shareOf(names: readonly BoundaryName[], index: number): BoundaryName[] {
   const early = names.filter((name) => boundaryRow(name).isEarly);
   const late = names.filter((name) => !early.includes(name));

@@ -3,7 +3,7 @@
  * One fault leaves some of them with a single replica in sync or without a leader, and the next fault meets
  * them in this state.
  *
- * Shape   each topic has as many partitions as the cluster has brokers. The journal judges their records.
+ * Each topic has as many partitions as the cluster has brokers. The runner checks their records.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';

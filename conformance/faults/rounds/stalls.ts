@@ -1,8 +1,9 @@
 /**
  * Waits for progress that a requirement promises, and decides when its absence is a failure.
  *
- * Shape   it applies driver/stall-rule.ts while the clients of the rounds go on.
- * Units   milliseconds. Only pauses count, so a busy machine gets more time.
+ * A busy machine can delay any progress. So only the time counts in which all running nodes answer
+ * ApiVersions promptly. That is the rule of `driver/stall-rule.ts`, applied while the clients of the rounds
+ * go on.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { grantedMsOf, moreTimeText } from '../../driver/stall-rule.ts';

@@ -1,8 +1,9 @@
 /**
- * The topics of the rounds. Two clients create each at the same time, at different nodes.
+ * The topics that the rounds create and delete, so that a controller has changes to lose. Two clients create
+ * each topic at the same time, at different nodes: if both succeed, the cluster has two controllers.
  *
- * Shape   a request without a final answer may take effect at any later time. So each attempt has a new name,
- *         and a topic is deleted only if both of its creations were answered.
+ * A request without a final answer may take effect at any later time. So each attempt has a new name, and a
+ * topic is deleted only if both of its creations were answered.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
@@ -18,12 +19,12 @@ export const oldSetting = { 'segment.bytes': '1048576' };
 
 export class Topics {
   readonly #session: RoundSession;
-  /** Those whose creation was acknowledged, each with the nodes that have described it. */
+  /** The topics whose creation was acknowledged, each with the nodes that have described it. */
   readonly #existing = new Map<string, { readonly nodes: Set<number>; id?: string | undefined }>();
   readonly #deletable: string[] = [];
-  /** Each with the node that has acknowledged its deletion. */
+  /** The deleted topics, each with the node that has acknowledged its deletion. */
   readonly #deleted: { readonly name: string; readonly node: number }[] = [];
-  /** As each node has described it before the first fault. */
+  /** The setting of the first topic, as each node has described it before the first fault. */
   readonly #settings = new Map<number, unknown>();
   #attempts = 0;
 

@@ -1,10 +1,10 @@
 /**
- * Decides what the transactional producers of the workload do in the rounds. One keeps each transaction open
- * during some faults, and another one makes short ones in between. The journal judges the outcomes.
+ * The transactions of the rounds. One producer keeps each transaction open during some faults, and another
+ * one makes short ones in between. The runner checks their outcomes in each Fetch.
  *
- * Shape   a transaction spans the first partition and the transactional states. On releases of Apache Kafka
- *         with FAULT-9 there is no second producer. With FAULT-14 the rounds wait for each marker, and the
- *         states get no transactions.
+ * A transaction spans the first partition and the transactional states. On releases of Apache Kafka with
+ * FAULT-9 there is no second producer. With FAULT-14 the rounds wait for each marker, and the states get no
+ * transactions.
  */
 import type { Logs } from '../workload/requests.ts';
 import type { Consumers } from './consumers.ts';
@@ -17,7 +17,10 @@ const shortSteps = 4;
 const shortAttempts = 6;
 /** So many of the last short transactions are fetched one by one. */
 const singleReads = 4;
-/** Above the usual interval of a sparse index, which limits the search for aborted transactions. */
+/**
+ * The size of a record. It exceeds the usual interval of a sparse index, which limits the search for aborted
+ * transactions.
+ */
 const paddingBytes = 4_200;
 const recordsPerState = 4;
 const markerMs = 10_000;

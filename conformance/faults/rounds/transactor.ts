@@ -1,4 +1,7 @@
-/** The transactional producer of the workload, for the rounds and the load of a soak. */
+/**
+ * The transactional producer for the rounds and for the load of a soak, in which a fault may come at any
+ * time. Unlike in a situation, it gives up a transaction after any error.
+ */
 import type { Check } from '../workload/context.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { TransactionalWriter } from '../workload/transactional-writer.ts';
@@ -8,7 +11,7 @@ const giveUpUnlessEqual: Check = (_requirement, what, actual, expected) => {
   if (actual !== expected) throw new GaveUp(what);
 };
 
-/** A transactional producer that judges no error, because any fault may abort its transaction. */
+/** A transactional producer that checks no error, because any fault may abort its transaction. */
 export class Transactor extends TransactionalWriter {
   #isBusy = false;
 

@@ -1,7 +1,6 @@
 /**
- * A burst of writes, after which a broker has taken a snapshot and closed its segments.
- *
- * Units   milliseconds and bytes.
+ * Writes a burst: so many records that a broker takes a snapshot and closes its segments. A node that has
+ * missed a burst cannot catch up from the log alone, and so uses code that is seldom run.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { WorkloadContext } from './context.ts';

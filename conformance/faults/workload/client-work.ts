@@ -1,6 +1,6 @@
 /**
- * What the clients do before a situation and while it is held, so that a broker has something to lose or to
- * miss.
+ * The work of the clients before and during a situation: transactions, commits, new segments, cleanings and
+ * deletions. It gives a broker something to lose, or to miss while it is away.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
@@ -10,7 +10,7 @@ import type { Logs } from './requests.ts';
 import { lower, type Workload } from './workload.ts';
 import { nameOf } from './writers.ts';
 
-/** max.message.bytes after a large batch. */
+/** The value to which max.message.bytes is lowered after a large batch. */
 export const loweredLimit = 2_048;
 /** The first cleaning removes aborted records, and a later one their markers. */
 const cleanings = 3;

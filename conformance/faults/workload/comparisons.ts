@@ -1,6 +1,6 @@
 /**
- * The kinds of checks that models and the workload make. A failure shows the nearest allowed value as the
- * expected one.
+ * The kinds of checks that models and the workload make, all built on a check for equality. A failure shows
+ * the nearest allowed value as the expected one.
  */
 import type { Quantity } from '../../driver/checks/meaning.ts';
 import type { Check, Checks } from './context.ts';

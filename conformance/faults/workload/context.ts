@@ -1,4 +1,8 @@
-/** Where the workload reports to. A case and a model each provide it. */
+/**
+ * What the workload needs from the test that runs it: a client, the cluster, and a place to report its
+ * checks. A case reports each failure at once, whereas a model first shrinks its scenario, so each has its
+ * own.
+ */
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
@@ -15,12 +19,13 @@ export type Check = (
 /** What the workload and the models use in place of `expect`. */
 export interface Checks {
   /**
-   * After a difference the state is unknown. It ends the play of a model, unless both are errors that refuse
-   * the request.
+   * Compares a value after whose difference the state is unknown. That ends the run of a scenario, unless
+   * both are errors that refuse the request.
    */
   readonly check: Check;
   /**
-   * For a SHOULD, or a response that changes nothing: the work goes on, so that it hides no other failure.
+   * Compares a value of a SHOULD, or of a response that changes nothing. The work goes on, so that it hides
+   * no other failure.
    */
   readonly advise: Check;
 }

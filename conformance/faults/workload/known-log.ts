@@ -1,9 +1,10 @@
 /**
  * What the clients of the workload know about one partition: the batches that they have sent, and the offsets
- * that they were told.
+ * that they were told. Each later response is compared with that, which shows lost, changed and repeated
+ * records.
  *
- * Shape   each record has a value of its own. Only idempotent producers send a batch again, so no value may
- *         be stored twice.
+ * Each record has a value of its own. Only idempotent producers send a batch again, so no value may be stored
+ * twice.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -20,7 +21,7 @@ import { afterMove, isAfterLoss, type Rules, undisturbed } from './rules.ts';
 import { isDurable, isTombstone, type State } from './state.ts';
 
 export interface Transaction {
-  /** It is `unknown` from the first EndTxn with a commit until its answer. */
+  /** The outcome is `unknown` from the first EndTxn with a commit until its answer. */
   outcome: 'open' | 'committed' | 'aborted' | 'unknown';
   /** For each of its partitions the end of the known records when it was added. */
   readonly addedAt: Map<KnownLog, bigint>;
@@ -56,14 +57,17 @@ export class KnownLog {
   readonly state: State;
   replicas: readonly number[];
   /**
-   * The highest that its producers use. Up to this one, transactional producers add their partitions
-   * themselves.
+   * The highest version of Produce that its producers use. Up to this one, transactional producers add their
+   * partitions themselves.
    */
   produceVersion = 11;
   wasReassigned = false;
   /** A move of one of its replicas to another log directory was cancelled. */
   hasCancelledMove = false;
-  /** It is newer than the metadata of some broker, which may still have a deleted topic of this name. */
+  /**
+   * Whether the partition is newer than the metadata of some broker, which may still have a deleted topic of
+   * this name.
+   */
   mayBeUnknown = false;
   /** From this offset on, a replica that is away may have other records than the leader. */
   divergesAt: bigint | undefined;
@@ -72,12 +76,12 @@ export class KnownLog {
   hasLoweredLimit = false;
   /** Whether a leader has been seen without a record that compaction or retention may remove. */
   wasCleaned = false;
-  /** It gets no further requests: a check of its records has failed, or it is gone. */
+  /**
+   * Whether the partition gets no further requests, because a check of its records has failed, or it is gone.
+   */
   isRetired = false;
-  /** It is retired only because it has refused a batch, so its records are still known. */
-  hasRefused = false;
   hasLostRecords = false;
-  /** It has not accepted a record since the last fault, and is only read for now. */
+  /** Whether the partition has accepted no record since the last fault, and is only read for now. */
   isStalled = false;
   /** The timestamps that leaders have given the records, by offset and value. */
   readonly appendTimes = new Map<string, bigint>();
@@ -146,7 +150,7 @@ export class KnownLog {
     }
   }
 
-  /** For `after` of a check that follows further requests. */
+  /** Returns the last requests, for a check that is made only after further ones. */
   readonly recentExchanges: WorkloadContext['recentExchanges'] = () => this.#context.recentExchanges();
 
   /** An offset from which a Fetch gets the last few records. */

@@ -1,8 +1,7 @@
 /**
  * Requests for several partitions of the workload at once, as real clients send them.
  *
- * Shape   each returns the rows of the response by their logs. A log without a row, or without a response, is
- *         absent.
+ * Each returns the rows of the response by their logs. A log without a row, or without a response, is absent.
  */
 
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';

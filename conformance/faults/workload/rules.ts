@@ -1,4 +1,8 @@
-/** The same check of the workload belongs to another requirement after a restart, and after an election. */
+/**
+ * Says which requirement each check of the workload belongs to. The clients make the same checks all the
+ * time, but a lost record violates one requirement without a fault, another after a restart, and a third
+ * after a failover.
+ */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { State } from './state.ts';
@@ -75,7 +79,10 @@ export const afterLoss = (keepsAcknowledged: RequirementId = 'GUA-014'): Rules =
 
 export const isAfterLoss = (rules: Rules): boolean => rules.keepsOpen === afterLoss().keepsOpen;
 
-/** Lost records and offsets are not among them, because they always count under the last fault. */
+/**
+ * The guarantees that belong to a feature. Lost records and offsets are not among them, because they always
+ * count under the last fault.
+ */
 const features: readonly Guarantee[] = [
   'continuesSequence',
   'knowsRetry',

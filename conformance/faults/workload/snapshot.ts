@@ -1,4 +1,7 @@
-/** Reads a whole partition from its leader. */
+/**
+ * Reads a whole partition from its leader. The audit checks the result against what the clients know, and
+ * other answers of the leader against the result.
+ */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import { batchesOf, type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
@@ -15,7 +18,7 @@ export interface Snapshot {
   readonly stable: bigint;
   readonly end: bigint;
   readonly batches: readonly ParsedBatch[];
-  /** From the log start offset on, without markers. */
+  /** The records from the log start offset on, without markers. */
   readonly records: readonly Content[];
 }
 

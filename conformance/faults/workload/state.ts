@@ -1,15 +1,18 @@
+/** The form of a state: one kind of partition that the workload uses. `state-table.ts` has the states. */
 import type { KnownBugId } from '../../driver/subject/known-bugs.ts';
 import type { Codec } from '../../wire/compression.ts';
 
 export type Configs = Readonly<Record<string, string>>;
 
-/** A row of `states.ts`: the settings of a topic, and how clients use its partitions. */
+/** A row of `state-table.ts`: the settings of a topic, and how clients use its partitions. */
 export interface State {
   readonly name: string;
   readonly replicas: 1 | 2 | 3;
   /** min.insync.replicas. */
   readonly minimum: 1 | 2 | 3;
-  /** The most that its producers use. Without the APIs for it they write plain batches. */
+  /**
+   * The most advanced kind of producer that writes to it. Without the APIs for it they write plain batches.
+   */
   readonly producers: 'plain' | 'idempotent' | 'transactional';
   /** What removes records. */
   readonly cleanup: 'nothing' | 'delete-records' | 'compaction' | 'retention';
@@ -19,7 +22,7 @@ export interface State {
   readonly unlessBug?: { readonly id: KnownBugId; readonly configs: Configs };
   /** The state is left out if the subject refuses one of these. */
   readonly requiredConfigs?: Configs;
-  /** That of every seventh batch. */
+  /** The codec of every seventh batch. */
   readonly codec?: Codec;
   /** By default timestamps are a few minutes in the future. */
   readonly timestamps?: 'old' | 'of-broker';
@@ -39,7 +42,7 @@ export interface State {
   readonly hasOnlyFullAcks?: boolean;
 }
 
-/** As the specification defines a durable topic. */
+/** Whether the state is that of a durable topic, as the specification defines it. */
 export const isDurable = ({ replicas, minimum }: State): boolean => replicas === 3 && minimum === 2;
 
 /** Whether the record with this value is sent as a tombstone, which has the value in a header. */

@@ -1,7 +1,9 @@
 /**
- * Creates a topic for each state. The cluster places the replicas, and the roles come from Metadata.
+ * Creates a topic for each state, with those of its settings that the subject accepts. The cluster places the
+ * replicas.
  *
- * Errors  the first state ends the case if the subject refuses it. Any other is left out.
+ * An unfinished broker refuses many settings, so a refused state is left out and reported as a gap. Only a
+ * refusal of the first state ends the case.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -30,7 +32,7 @@ export interface TopicShape {
   readonly replicationFactor: number;
 }
 
-/** They replace the defaults of the subject. */
+/** The settings of every topic, so that no check depends on the defaults of the subject. */
 const usualConfigs: Configs = {
   'cleanup.policy': 'delete',
   'retention.ms': '-1',

@@ -1,9 +1,9 @@
 /**
- * Partitions in several states, and the clients that use them. The cases `situations/*` and the mixed
- * models share it.
+ * The workload: partitions in several states, and the producers, transactions and groups that use them while
+ * faults are injected. The situations, the rounds and several models share it.
  *
- * Shape   a client that the subject does not serve is left out. So is a partition after a failed check of its
- *         records, and the others go on.
+ * One missing feature or one bug must not hide the others. So a client that the subject does not serve is
+ * left out. A partition is *retired* after a failed check of its records, and the others go on.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -44,13 +44,13 @@ export class Workload {
   group: Group | undefined;
   /** False once the subject has not moved any leader on request. */
   movesLeaders: boolean;
-  /** Each audit takes other samples of a log. */
+  /** The number of audits so far. It makes each audit take other samples of a log. */
   audits = 0;
   /** Questions about these requirements have been answered wrongly, and need no second wait. */
   readonly violated = new Set<string>();
   /** What has ended a part of the work, by the name of the part. */
   readonly endings = new Map<string, CaseEnded>();
-  /** The requirements of the checks since it was cleared. */
+  /** The requirements that have been checked since the current question began. */
   readonly compared = new Set<string>();
   isAfterKill = false;
   readonly #failedWithoutFault = new Set<string>();

@@ -2,9 +2,8 @@
  * The producers of the workload. They follow leaders and coordinators through any fault, and note in the logs
  * what they are told.
  *
- * Shape   an idempotent producer has one unacknowledged batch at most in each partition, and repeats it
- *         before it sends the next one.
- * Units   milliseconds.
+ * An idempotent producer has one unacknowledged batch at most in each partition, and repeats it before it
+ * sends the next one.
  */
 
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
@@ -312,13 +311,8 @@ export class Writer {
 
     const what = `the error of a Produce to ${log.name}`;
     if (errorCode === errorCodes.NONE) log.check(requirement, what, 'NONE', 'NONE');
-    else if (!mayBeForgotten || errorCode !== errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-      try {
-        this.refused(log.check, requirement, what, errorCode);
-      } finally {
-        log.hasRefused = log.isRetired;
-      }
-    }
+    else if (!mayBeForgotten || errorCode !== errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER)
+      this.refused(log.check, requirement, what, errorCode);
   }
 }
 

@@ -2,14 +2,12 @@
  * Sends the same generated steps to two subjects, and finds for each cause of a difference a few steps that
  * show it. A different default of a setting shows as a difference too.
  *
- * Shape   a difference counts once it has been repeated. No verdict is given: either subject may be right, or
- *         both.
+ * A difference counts once it has been repeated. No verdict is given: either subject may be right, or both.
  */
 import { chanceOf } from '../../driver/chance.ts';
 import { commonRange } from '../../driver/subject/ranges.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { drawSequence, requests } from '../../properties/models/requests.ts';
-import type { Lane } from '../../properties/requests/lanes.ts';
 import {
   type SharedSettings,
   sharedSettings,
@@ -17,31 +15,35 @@ import {
 } from '../../properties/requests/shared-settings.ts';
 import type { RequestStep } from '../../properties/requests/templates.ts';
 import { shrinkSteps } from '../../properties/scenarios/draw.ts';
+import type { ApiSet } from '../requests/api-sets.ts';
 import { type Difference, differencesOf, type Fate } from './differences.ts';
-import { byHarm, type Finding, findingOf, goneFinding } from './findings.ts';
 import { Recorder, type Recording } from './recorder.ts';
+import { byHarm, crashOf, type ReportedDifference, withSteps } from './reported-differences.ts';
 
 type Steps = readonly RequestStep[];
 
 interface Options {
-  /** Plays the steps on both subjects. */
+  /** Runs the steps on both subjects. */
   record(steps: Steps): Promise<readonly [Recording, Recording]>;
   isAccepted(difference: Difference): boolean;
-  /** After it no steps are played again. */
+  /** After it no steps are run again. */
   readonly interruption?: AbortSignal;
 }
 
-/** For each of the worst findings. */
+/** The attempts to shrink one of the worst differences. */
 const mostAttempts = 25;
-/** Of one sequence, each without the steps whose accepted differences have led to different states. */
+/**
+ * How often a sequence is repeated, each time without the steps whose accepted differences have led to
+ * different states.
+ */
 const mostReplays = 3;
 /** An API is hardly compared if fewer of its steps are. */
 const leastComparedShare = 0.25;
 
 export class Comparison {
-  /** Of the requests in the last play of each sequence. */
+  /** What has become of each request in the last run of each sequence. */
   readonly fates: Fate[] = [];
-  /** By cause. */
+  /** The causes of the accepted differences. */
   readonly accepted = new Set<string>();
   /** Why sequences have ended early. */
   readonly gaps = new Set<string>();
@@ -49,24 +51,24 @@ export class Comparison {
   /** A broker has ended, so that nothing more can be compared. */
   isOver = false;
   readonly #options: Options;
-  readonly #findings = new Map<string, Finding>();
+  readonly #differences = new Map<string, ReportedDifference>();
   /** The field of each cause that was seen. */
   readonly #seen = new Map<string, string>();
-  /** Each further request would take as long as the timeout. */
+  /** The APIs that have got no response. Each further request would take as long as the timeout. */
   readonly #hangingApis = new Set<string>();
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  /** The worst comes first. */
-  get findings(): Finding[] {
-    return byHarm([...this.#findings.values()]);
+  /** The differences that have been repeated, the worst first. */
+  get differences(): ReportedDifference[] {
+    return byHarm([...this.#differences.values()]);
   }
 
   /** The causes of differences that a second attempt did not show. */
   get unrepeated(): string[] {
-    return [...this.#seen.keys()].filter((cause) => !this.#findings.has(cause));
+    return [...this.#seen.keys()].filter((cause) => !this.#differences.has(cause));
   }
 
   /** Whether one of those is in the records of a Fetch. A loss often shows only once. */
@@ -95,7 +97,7 @@ export class Comparison {
   async add(drawn: Steps): Promise<void> {
     let steps = drawn.filter((step) => !this.#hangingApis.has(step.do));
     for (let replays = 0; ; replays++) {
-      const { found, fates, divergingSteps } = await this.#play(steps);
+      const { found, fates, divergingSteps } = await this.#compareOnce(steps);
       await this.#confirm(steps, found);
       const hidesRequests = divergingSteps.size > 0 && fates.some(({ fate }) => fate === 'skipped');
       if (!hidesRequests || replays === mostReplays || this.#hasEnded) return void this.fates.push(...fates);
@@ -107,26 +109,26 @@ export class Comparison {
     return this.isOver || this.#options.interruption?.aborted === true;
   }
 
-  async #confirm(steps: Steps, found: ReadonlyMap<string, Finding>): Promise<void> {
-    const fresh = [...found.values()].filter(({ cause }) => !this.#findings.has(cause));
+  async #confirm(steps: Steps, found: ReadonlyMap<string, ReportedDifference>): Promise<void> {
+    const fresh = [...found.values()].filter(({ cause }) => !this.#differences.has(cause));
     const length = Math.max(...fresh.map((each) => each.steps.length));
-    const again = fresh.length > 0 ? (await this.#play(steps.slice(0, length))).found : found;
-    for (const [cause, finding] of found) {
-      if (!this.#hasEnded) this.#seen.set(cause, finding.field);
-      const known = this.#findings.get(cause);
-      if (!known && again.get(cause)?.steps.length !== finding.steps.length) continue;
-      const [simpler] = known ? byHarm([known, { ...finding, sequences: known.sequences }]) : [finding];
-      this.#findings.set(cause, { ...simpler!, sequences: (known?.sequences ?? 0) + 1 });
-      if (finding.harm === 'ended') this.#hangingApis.add(finding.field);
+    const again = fresh.length > 0 ? (await this.#compareOnce(steps.slice(0, length))).found : found;
+    for (const [cause, reported] of found) {
+      if (!this.#hasEnded) this.#seen.set(cause, reported.field);
+      const known = this.#differences.get(cause);
+      if (!known && again.get(cause)?.steps.length !== reported.steps.length) continue;
+      const [simpler] = known ? byHarm([known, { ...reported, sequences: known.sequences }]) : [reported];
+      this.#differences.set(cause, { ...simpler!, sequences: (known?.sequences ?? 0) + 1 });
+      if (reported.harm === 'ended') this.#hangingApis.add(reported.field);
     }
   }
 
-  /** Gives the finding fewer and simpler steps. */
-  async shrink(first: Finding): Promise<void> {
+  /** Searches for fewer and simpler steps that show the same difference. */
+  async shrink(first: ReportedDifference): Promise<void> {
     if (first.harm === 'ended') return;
     let shortest = first;
     const stillDiffers = async (steps: readonly object[]): Promise<boolean> => {
-      const again = (await this.#play(steps as Steps)).found.get(first.cause);
+      const again = (await this.#compareOnce(steps as Steps)).found.get(first.cause);
       if (again) shortest = again;
       return again !== undefined;
     };
@@ -134,19 +136,19 @@ export class Comparison {
     await stillDiffers(first.steps.slice(-1));
     await shrinkSteps(requests, shortest.steps, stillDiffers, mostAttempts);
     const { harm, sequences, edges } = first;
-    this.#findings.set(first.cause, { ...shortest, harm, sequences, edges });
+    this.#differences.set(first.cause, { ...shortest, harm, sequences, edges });
   }
 
-  /** `found` has the simplest difference of each cause. */
-  async #play(
+  /** Runs the steps on both subjects once. `found` has the simplest difference of each cause. */
+  async #compareOnce(
     steps: Steps,
-  ): Promise<{ found: Map<string, Finding>; fates: Fate[]; divergingSteps: Set<number> }> {
-    const found = new Map<string, Finding>();
+  ): Promise<{ found: Map<string, ReportedDifference>; fates: Fate[]; divergingSteps: Set<number> }> {
+    const found = new Map<string, ReportedDifference>();
     if (this.#hasEnded) return { found, fates: [], divergingSteps: new Set() };
     const recordings = await this.#options.record(steps);
     for (const [at, { ending }] of recordings.entries()) {
-      const gone = ending?.isGone && goneFinding(steps, recordings[at]!, at);
-      if (gone) this.#findings.set(gone.cause, gone);
+      const gone = ending?.isGone && crashOf(steps, recordings[at]!, at);
+      if (gone) this.#differences.set(gone.cause, gone);
       if (ending)
         this.gaps.add(
           `A sequence ended early on the ${at === 0 ? 'first' : 'second'} subject: ${ending.why}.`,
@@ -158,23 +160,23 @@ export class Comparison {
     for (const difference of differences) {
       const { cause, trigger } = difference;
       if (trigger.edges.length < (found.get(cause)?.edges.length ?? Infinity))
-        found.set(cause, findingOf(difference, steps, recordings[0]));
+        found.set(cause, withSteps(difference, steps, recordings[0]));
     }
     return { found, ...rest };
   }
 }
 
-/** The sequences of all lanes in turn. */
+/** Yields drawn sequences, from each set of APIs in turn. */
 export async function* sequencesOf(
-  lanes: readonly Lane[],
+  apiSets: readonly ApiSet[],
   count: number,
   seed: number,
   settings?: SharedSettings,
 ): AsyncGenerator<Steps> {
   for (let round = 1; round <= count; round++)
-    for (const lane of lanes) {
-      const chance = chanceOf(seed, `${lane.name} ${round}`);
-      const steps = await drawSequence(lane, chance(2 ** 31));
+    for (const apiSet of apiSets) {
+      const chance = chanceOf(seed, `${apiSet.name} ${round}`);
+      const steps = await drawSequence(apiSet, chance(2 ** 31));
       yield settings ? steps.map((step) => withSharedSettings(step, settings, chance)) : steps;
     }
 }
@@ -190,7 +192,9 @@ export interface Recorders extends Pick<Options, 'record'> {
   busyWith(): (string | undefined)[];
 }
 
-/** Both subjects get the same names, and the versions that both have. */
+/**
+ * Runs the work with a recorder for each subject. Both get the same names, and the versions that both have.
+ */
 export async function withRecorders<Result>(
   sessions: readonly [Session, Session],
   prefix: string,

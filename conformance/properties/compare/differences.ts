@@ -1,8 +1,9 @@
 /**
- * The fields in which two recordings of the same steps differ.
+ * Finds the fields in which two subjects have answered the same steps differently, and says how much harm
+ * each difference does.
  *
- * Shape   once the subjects have different states of a topic, group or transaction, later requests that name
- *         it are not compared. An accepted value is no other state.
+ * Once the subjects have different states of a topic, group or transaction, later requests that name it are
+ * not compared. An accepted value is no other state.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { isWrite } from '../../properties/requests/descriptions.ts';
@@ -12,7 +13,7 @@ import { withEpochChanges } from './epochs.ts';
 import { type Normal, normalForm, type Struct, textOf } from './normal-form.ts';
 import type { Recording } from './recorder.ts';
 
-/** The worst comes first. */
+/** The kinds of harm, the worst first. */
 export const harms = {
   ended: 'a broker ends or hangs',
   refusal: 'only one accepts the request',
@@ -38,9 +39,9 @@ export interface Difference extends Unequal {
   /** The error message of each subject that has refused. */
   readonly messages: readonly (string | undefined)[];
   readonly exchange: Recorded;
-  /** Of a description, the request that it follows. Otherwise the exchange itself. */
+  /** For a description, the request that it follows. Otherwise the exchange itself. */
   readonly trigger: Recorded;
-  /** Those of the earlier requests that may have changed what it names or lists. */
+  /** The edge values of the earlier requests that may have changed what it names or lists. */
   readonly earlierEdges: readonly string[];
 }
 
@@ -149,8 +150,8 @@ const edgesBefore = (exchange: Recorded, unequal: Unequal, { exchanges }: Record
     .flatMap(({ edges }) => edges);
 
 /**
- * A response need not repeat what the request has twice, nor name a topic that the request has without
- * partitions.
+ * Whether a difference is only one of form. A response need not repeat what the request has twice, nor name a
+ * topic that the request has without partitions.
  */
 function isAboutForm({ entries, values }: Unequal, edges: readonly string[]): boolean {
   if (!values.includes('absent')) return false;
@@ -246,7 +247,7 @@ const unequalValues = (a: Normal, b: Normal, place: Omit<Unequal, 'values'>): Un
   values: [textOf(a), textOf(b)],
 });
 
-/** At least one subject has sent no response. */
+/** Describes the difference if at least one subject has sent no response. */
 function unequalOutcomes(a: Normal, b: Normal, api: string): Unequal {
   const values = [a, b].map((form) => (typeof form === 'string' ? form : errorOf(form))) as [string, string];
   const isRefusal = values.includes('NONE') || values.includes('an unreadable response');

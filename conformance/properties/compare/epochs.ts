@@ -2,8 +2,7 @@
  * Replaces the epochs in the responses of a recording by their changes, so that one unequal epoch does not
  * make all later ones differ.
  *
- * Shape   the first epoch of a group or a producer id stays a number. So do the negative ones, which are no
- *         epochs.
+ * The first epoch of a group or a producer id stays a number. So do the negative ones, which are no epochs.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';

@@ -2,8 +2,8 @@
  * Removes from a message what two correct brokers choose freely: ids, addresses, times, messages and the
  * order of lists.
  *
- * Shape   a list of entries becomes a map, by the fields that name an entry. Keep each rule narrow, because
- *         it can hide a bug.
+ * A list of entries becomes a map, by the fields that name an entry. Keep each rule narrow, because it can
+ * hide a bug.
  */
 import { whyFree } from '../../../spec/free-fields.ts';
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -47,7 +47,9 @@ const time: Rule = (value, { baseTimeMs }) => {
 
 const resourceTypes: Readonly<Record<number, string>> = { 2: 'topic', 4: 'broker', 32: 'group' };
 
-/** By the path of a field. The first row that fits counts; without a rule the field is left out. */
+/**
+ * The rule for each field, by its path. The first row that fits counts; without a rule the field is left out.
+ */
 const rules: readonly (readonly [path: RegExp, rule?: Rule])[] = [
   // What a subject offers, and how it is deployed.
   [/^ApiVersions\.(apiKeys|supportedFeatures|finalizedFeatures)$|\.observers$/],
@@ -94,7 +96,7 @@ function ruleAt(path: string): Rule | undefined {
   return ruleByPath.get(path);
 }
 
-/** The path of a whole message is its API. */
+/** Converts a part of a message into its normal form. The path of a whole message is its API. */
 export function normalForm(value: Value, path: string, naming: Naming): Normal {
   if (value === null && !path.endsWith('.rack')) return 'null';
   if (value instanceof Uint8Array && path.endsWith('.records')) return recordsIn(value, naming);
@@ -136,7 +138,7 @@ function keyOf(entry: Struct): string {
 /** These lists may have entries of other applications and sequences. */
 const listings =
   /^(Metadata\.topics|List(Groups|Transactions|ConfigResources|PartitionReassignments)\.\w+|DescribeLogDirs\.results\.topics|Describe(ClientQuotas|UserScramCredentials|DelegationToken)\.\w+)$/;
-/** Their lengths depend on the deployment. */
+/** The lists whose lengths depend on the deployment. */
 const deployed = /\.(brokers|currentVoters|nodes|listeners)$|^DescribeLogDirs\.results$/;
 
 const mentions = (value: Value, prefix: string): boolean =>
@@ -173,7 +175,7 @@ function merged(earlier: Struct, later: Struct): Struct {
 /** The only list whose order counts. */
 class Records extends Map<string, Normal> {}
 
-/** By offset, so that it does not matter how a broker divides records into batches. */
+/** Lists the records by offset, so that it does not matter how a broker divides records into batches. */
 const recordsIn = (bytes: Uint8Array, naming: Naming): Entries =>
   new Records(
     parseBatches(bytes, { tolerant: true }).flatMap((batch) =>
@@ -200,7 +202,7 @@ function recordText(batch: ParsedBatch, record: ParsedRecord, naming: Naming): s
     .join(' ');
 }
 
-/** Equal forms have equal texts. */
+/** Formats a normal form, so that equal forms have equal texts. */
 export function textOf(form: Normal): string {
   if (typeof form === 'string') return form;
   if (form instanceof Map) {
@@ -212,7 +214,10 @@ export function textOf(form: Normal): string {
     .join(', ')}}`;
 }
 
-/** A request in one line. Its lists stay as they are, and fields with their default value are left out. */
+/**
+ * Formats a request in one line. Its lists stay as they are, and fields with their default value are left
+ * out.
+ */
 export function requestText({ api, version, body }: Sent, naming: Naming): string {
   const structText = (fields: readonly Field[], struct: Tree, path: string): string => {
     const given = fields.filter(

@@ -1,8 +1,7 @@
 /**
  * Records sequences on one subject, each under its own prefix, and removes what they have made.
  *
- * Shape   after an interruption the current step ends, and the names are removed. Both together get
- *         `graceMs`.
+ * After an interruption the current step ends, and the names are removed. Both together get `graceMs`.
  */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -36,7 +35,10 @@ export interface Recording extends Naming {
 
 export const graceMs = 3_000;
 
-/** All its calls fail once the time after the interruption is over, also those that are waiting. */
+/**
+ * Wraps a subject so that all its calls fail once the time after the interruption is over, also those that
+ * are waiting.
+ */
 function cutOffAfter(interruption: AbortSignal, subject: Subject): Subject {
   const waiting = new Set<(error: CaseEnded) => void>();
   let ended: CaseEnded | undefined;
@@ -125,7 +127,7 @@ export class Recorder {
     try {
       await sender.send(step('Metadata', { topics: [] }));
       for (const next of steps) {
-        await sequence.play(next);
+        await sequence.run(next);
         if (sequence.hasHung || this.#interruption?.aborted) break;
       }
       return recording;

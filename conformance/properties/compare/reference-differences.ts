@@ -1,8 +1,8 @@
 /**
  * Where the reference answers otherwise than Apache Kafka, and why it may.
  *
- * Shape   a comparison with the reference accepts these, so that a broker that answers as Apache Kafka shows
- *         no difference.
+ * A comparison with the reference accepts these, so that a broker that answers as Apache Kafka shows no
+ * difference.
  */
 
 import { asList } from '../../driver/client/destinations.ts';
@@ -11,11 +11,11 @@ import { settingsIn } from '../../properties/requests/descriptions.ts';
 import type { Difference } from './differences.ts';
 
 interface KnownDifference {
-  /** Fits `field: value of Apache Kafka / value of the reference`. */
+  /** A pattern for `field: value of Apache Kafka / value of the reference`. */
   readonly shows: RegExp;
-  /** Fits an edge of the request. */
+  /** A pattern for an edge value of the request. */
   readonly edge?: RegExp;
-  /** Fits an edge of an earlier request for the same topic, group or transaction. */
+  /** A pattern for an edge value of an earlier request for the same topic, group or transaction. */
   readonly earlierEdge?: RegExp;
   readonly request?: (trigger: Difference['trigger']) => boolean;
   /** The first release without it. */

@@ -64,7 +64,7 @@ export async function flush(state: State): Promise<void> {
   if (await state.context.ask('log.flush', {})) state.flushed = state.batches.length;
 }
 
-/** Returns the number of batches. */
+/** Reads at an offset, checks the result against the model, and returns the number of batches. */
 export async function read(
   { context, batches }: State,
   offset: bigint,

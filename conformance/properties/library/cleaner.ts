@@ -1,27 +1,27 @@
 /**
- * A log with keys, tombstones and transactions is cleaned again and again. Each round begins with the batches
- * that the last one has left.
+ * A log with keys, tombstones and transactions is cleaned again and again. Each cleaning begins with the
+ * batches that the last one has left.
  */
 import { oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
-import { cleaningRequirements, expectRound, roundOf, situationsIn } from './cleaning-rules.ts';
+import { cleaningOf, cleaningRequirements, conditionsIn, expectCleaning } from './cleaning-rules.ts';
 import { anyProducer, DrawnLog, fileOf, logSteps, optionalParts, writing } from './drawn-log.ts';
 import { type LibraryModel, noFinalChecks } from './library-model.ts';
 
 const deleteRetentionMs = 1_000;
-/** More than the steps draw. */
+/** A number of keys that is higher than the steps draw. */
 const allKeys = 100;
 
 class CleanedLog extends DrawnLog {
   firstDirtyOffset = 0;
-  /** The time of each round, and the end of the records that it may have reached. */
-  rounds: { readonly nowMs: number; readonly reachedOffset: bigint }[] = [];
+  /** The time of each cleaning, and the end of the records that it may have reached. */
+  cleanings: { readonly nowMs: number; readonly reachedOffset: bigint }[] = [];
 
   /** Begins a new log at this offset, and forgets the earlier cleanings. */
   override restart(start: number): void {
     super.restart(start);
     this.firstDirtyOffset = start;
-    this.rounds = [];
+    this.cleanings = [];
   }
 }
 
@@ -29,7 +29,7 @@ const clean = stepKind(
   36,
   { mostKeys: oneOf(allKeys, allKeys, 2, 4), lagMs: oneOf(0, 0, 1_000) },
   async (log: CleanedLog, { mostKeys, lagMs }) => {
-    const { context, segments, rounds, nowMs } = log;
+    const { context, segments, cleanings, nowMs } = log;
     if (segments.length < 2)
       return context.skipStep('the log has no closed segment, which the step roll makes');
     const args = {
@@ -40,13 +40,13 @@ const clean = stepKind(
       minCompactionLagMs: String(lagMs),
       mostKeys,
     };
-    const round = roundOf(args, await context.call('log.compact', args));
-    const { after, reachedOffset, cleanedOffset } = round;
-    rounds.push({ nowMs, reachedOffset });
-    expectRound(context, round, ({ offset }) =>
-      rounds.some((each) => offset < each.reachedOffset && each.nowMs + deleteRetentionMs <= nowMs),
+    const cleaning = cleaningOf(args, await context.call('log.compact', args));
+    const { after, reachedOffset, cleanedOffset } = cleaning;
+    cleanings.push({ nowMs, reachedOffset });
+    expectCleaning(context, cleaning, ({ offset }) =>
+      cleanings.some((each) => offset < each.reachedOffset && each.nowMs + deleteRetentionMs <= nowMs),
     );
-    context.occurred(situationsIn(round));
+    context.occurred(conditionsIn(cleaning));
     log.firstDirtyOffset = Number(cleanedOffset);
     for (const segment of segments) segment.batches.length = 0;
     for (const batch of after)

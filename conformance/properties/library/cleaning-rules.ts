@@ -1,8 +1,8 @@
 /**
- * What the requirements demand of one round of the cleaner, for fixed examples and for generated ones.
+ * What the requirements demand of one cleaning, for fixed examples and for generated ones.
  *
- * Shape   a cleaner chooses where a full offset map ends the round, the base timestamp of a batch without a
- *         delete horizon, and what happens exactly at a horizon.
+ * A cleaner chooses where a full offset map ends the cleaning, the base timestamp of a batch without a delete
+ * horizon, and what happens exactly at a horizon.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type Compared, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
@@ -20,7 +20,7 @@ import { isAborted, transactionsIn } from './drawn-log.ts';
 import { without } from './lists.ts';
 import { bytesText, recordText } from './record-text.ts';
 
-export interface Round {
+export interface Cleaning {
   readonly segments: readonly (readonly ParsedBatch[])[];
   readonly before: readonly ParsedBatch[];
   readonly after: readonly ParsedBatch[];
@@ -66,20 +66,20 @@ const lastOfKeys = (rows: readonly ParsedRecord[]): ParsedRecord[] => [
 /** Returns the records whose key has a later record. */
 const overwritten = (rows: readonly ParsedRecord[]): ParsedRecord[] => without(rows, lastOfKeys(rows));
 
-/** Returns the records with a key in the part that the round has cleaned. */
-const cleanedRows = ({ before, cleanedOffset }: Round): ParsedRecord[] => rowsIn(before, cleanedOffset);
+/** Returns the records with a key in the part that the cleaning has cleaned. */
+const cleanedRows = ({ before, cleanedOffset }: Cleaning): ParsedRecord[] => rowsIn(before, cleanedOffset);
 
 const offsetsOf = (records: readonly ParsedRecord[]): bigint[] => records.map(({ offset }) => offset);
 const baseOffsetsOf = (batches: readonly ParsedBatch[]): bigint[] => batches.map((each) => each.baseOffset);
-/** Returns the base offsets of those batches that the round has removed. */
-const lostBatches = ({ after }: Round, batches: readonly ParsedBatch[]): bigint[] =>
+/** Returns the base offsets of those batches that the cleaning has removed. */
+const lostBatches = ({ after }: Cleaning, batches: readonly ParsedBatch[]): bigint[] =>
   without(baseOffsetsOf(batches), baseOffsetsOf(after));
-/** Returns the offsets of those records that the round has removed. */
-const missing = ({ after }: Round, records: readonly ParsedRecord[]): bigint[] =>
+/** Returns the offsets of those records that the cleaning has removed. */
+const missing = ({ after }: Cleaning, records: readonly ParsedRecord[]): bigint[] =>
   without(offsetsOf(records), offsetsOf(recordsOf(after)));
 /** Returns the offsets of those records that remain in the cleaned part. */
-const remaining = (round: Round, records: readonly ParsedRecord[]): bigint[] =>
-  without(offsetsOf(records), missing(round, records)).filter((offset) => offset < round.cleanedOffset);
+const remaining = (cleaning: Cleaning, records: readonly ParsedRecord[]): bigint[] =>
+  without(offsetsOf(records), missing(cleaning, records)).filter((offset) => offset < cleaning.cleanedOffset);
 
 /** Makes a failure mark the batch with this offset. */
 const marking = (offset: bigint | undefined, stated?: Meaning | Compared): Meaning => ({
@@ -91,12 +91,12 @@ const marking = (offset: bigint | undefined, stated?: Meaning | Compared): Meani
 const none = (offsets: readonly bigint[], stated?: Compared) =>
   [offsets, [], marking(offsets[0], stated)] as const;
 
-/** The horizon that the batch has, or else would get in this round. */
-const horizonOf = ({ nowMs, deleteRetentionMs }: Round, batch: ParsedBatch): bigint =>
+/** The horizon that the batch has, or else would get in this cleaning. */
+const horizonOf = ({ nowMs, deleteRetentionMs }: Cleaning, batch: ParsedBatch): bigint =>
   deleteHorizonMs(batch) ?? nowMs + deleteRetentionMs;
 
 /** Collects the facts of one cleaning from the arguments and the answer of `log.compact`. */
-export function roundOf(args: LibraryArgs<'log.compact'>, answer: LibraryOk<'log.compact'>): Round {
+export function cleaningOf(args: LibraryArgs<'log.compact'>, answer: LibraryOk<'log.compact'>): Cleaning {
   const segments = args.segments.map(({ log }) => parseBatches(Buffer.from(log, 'base64')));
   const starts = args.segments.map(({ baseOffset }) => BigInt(baseOffset));
   const before = segments.flat();
@@ -135,31 +135,32 @@ export function roundOf(args: LibraryArgs<'log.compact'>, answer: LibraryOk<'log
 }
 
 /** Counts the distinct keys from the first dirty offset up to `endOffset`. */
-const dirtyKeysBelow = ({ before, firstDirtyOffset }: Round, endOffset: bigint): number =>
+const dirtyKeysBelow = ({ before, firstDirtyOffset }: Cleaning, endOffset: bigint): number =>
   lastOfKeys(rowsIn(before, endOffset).filter(({ offset }) => offset >= firstDirtyOffset)).length;
 
 /** Whether the cleanable part has at least as many keys as the offset map holds. */
-const fillsMap = (round: Round): boolean => dirtyKeysBelow(round, round.uncleanableOffset) >= round.mostKeys;
+const fillsMap = (cleaning: Cleaning): boolean =>
+  dirtyKeysBelow(cleaning, cleaning.uncleanableOffset) >= cleaning.mostKeys;
 
 /** Whether the cleaner has ended, with room in its map, at a cleanable segment with a future timestamp. */
-function stopsAtFutureSegment(round: Round): boolean {
-  const { segments, cleanedOffset, wholeSegmentsOffset, nowMs } = round;
+function stopsAtFutureSegment(cleaning: Cleaning): boolean {
+  const { segments, cleanedOffset, wholeSegmentsOffset, nowMs } = cleaning;
   const next = segments.find((batches) => batches.some((batch) => lastOffset(batch) >= cleanedOffset)) ?? [];
   return (
-    round.lagMs === 0n &&
-    !fillsMap(round) &&
+    cleaning.lagMs === 0n &&
+    !fillsMap(cleaning) &&
     cleanedOffset < wholeSegmentsOffset &&
     next.some(({ maxTimestamp }) => maxTimestamp > nowMs)
   );
 }
 
-/** Checks how far the round has advanced the first dirty offset. */
-function expectProgress({ check, advise }: Comparisons, round: Round): void {
-  const { cleanedOffset, firstDirtyOffset, uncleanableOffset, wholeSegmentsOffset, mostKeys } = round;
+/** Checks how far the cleaning has advanced the first dirty offset. */
+function expectProgress({ check, advise }: Comparisons, cleaning: Cleaning): void {
+  const { cleanedOffset, firstDirtyOffset, uncleanableOffset, wholeSegmentsOffset, mostKeys } = cleaning;
   const what = 'the first dirty offset';
   const end = { field: `/firstDirtyOffset/${lower(cleanedOffset, uncleanableOffset)}` };
   check.atMost('CMP-003', what, cleanedOffset, uncleanableOffset, end);
-  if (stopsAtFutureSegment(round))
+  if (stopsAtFutureSegment(cleaning))
     check(
       'CMP-019',
       `${what}, as a lag of 0 protects no segment (CMP-003),`,
@@ -172,23 +173,23 @@ function expectProgress({ check, advise }: Comparisons, round: Round): void {
     'CMP-019',
     what,
     cleanedOffset,
-    fillsMap(round) ? firstDirtyOffset : wholeSegmentsOffset,
+    fillsMap(cleaning) ? firstDirtyOffset : wholeSegmentsOffset,
     end,
   );
   advise.atLeast('CMP-013', what, cleanedOffset, lower(firstDirtyOffset + 1n, wholeSegmentsOffset), end);
-  const keys = dirtyKeysBelow(round, cleanedOffset);
+  const keys = dirtyKeysBelow(cleaning, cleanedOffset);
   advise.atMost('CMP-013', 'the number of keys in one round', keys, mostKeys);
 }
 
-/** Checks that the round has kept every record and marker that it must keep. */
+/** Checks that the cleaning has kept every record and marker that it must keep. */
 function expectKept(
   { check }: Comparisons,
-  round: Round,
+  cleaning: Cleaning,
   mayExpire: (tombstone: ParsedRecord) => boolean,
 ): void {
-  const { before, after, uncleanableOffset, reachedOffset } = round;
+  const { before, after, uncleanableOffset, reachedOffset } = cleaning;
   const keeps = (requirement: RequirementId, what: string, records: readonly ParsedRecord[]): void =>
-    check(requirement, what, ...none(missing(round, records), 'lost-records'));
+    check(requirement, what, ...none(missing(cleaning, records), 'lost-records'));
   const offsets = offsetsOf(recordsOf(after));
   const kept = recordsOf(before).filter(({ offset }) => offsets.includes(offset));
   const [found, wanted] = [recordsOf(after).map(recordText), kept.map(recordText)];
@@ -202,7 +203,7 @@ function expectKept(
   const valuesIn = (batches: readonly ParsedBatch[]): ParsedRecord[] =>
     lastOfKeys(rowsIn(batches, uncleanableOffset)).filter((row) => !isTombstone(row));
   keeps('CMP-001', 'the offsets of last values that are missing', valuesIn(before));
-  const young = recordsOf(before.filter((batch) => horizonOf(round, batch) > round.nowMs));
+  const young = recordsOf(before.filter((batch) => horizonOf(cleaning, batch) > cleaning.nowMs));
   keeps(
     'CMP-004',
     'the offsets of recent tombstones that are missing',
@@ -211,25 +212,27 @@ function expectKept(
   const table = (batches: readonly ParsedBatch[]): string[] => valuesIn(batches).map(recordText).sort();
   check('CMP-006', 'the committed values by key', table(after), table(before), 'records');
   const needed = transactionsIn(before)
-    .filter(({ batches }) => lostBatches(round, batches).length < batches.length)
+    .filter(({ batches }) => lostBatches(cleaning, batches).length < batches.length)
     .flatMap(({ marker }) => marker?.records ?? []);
   check(
     'CMP-006',
     'the offsets of needed markers that are missing',
-    ...none(missing(round, needed), 'records'),
+    ...none(missing(cleaning, needed), 'records'),
   );
 }
 
-/** Checks that the round has removed what it should, such as overwritten records and expired tombstones. */
-function expectRemoved({ advise }: Comparisons, round: Round): void {
-  const { before, cleanedOffset, firstDirtyOffset, nowMs } = round;
+/**
+ * Checks that the cleaning has removed what it should, such as overwritten records and expired tombstones.
+ */
+function expectRemoved({ advise }: Comparisons, cleaning: Cleaning): void {
+  const { before, cleanedOffset, firstDirtyOffset, nowMs } = cleaning;
   const removes = (requirement: RequirementId, what: string, records: readonly ParsedRecord[]): void =>
-    advise(requirement, `the offsets of ${what} that remain`, ...none(remaining(round, records)));
-  removes('CMP-019', 'overwritten records', overwritten(cleanedRows(round)));
+    advise(requirement, `the offsets of ${what} that remain`, ...none(remaining(cleaning, records)));
+  removes('CMP-019', 'overwritten records', overwritten(cleanedRows(cleaning)));
   removes('CMP-006', 'aborted records', recordsOf(abortedIn(before)));
   removes('CMP-021', 'records without a key', recordsOf(before).filter(hasNoKey));
   if (cleanedOffset === firstDirtyOffset) return;
-  const expired = before.filter((batch) => horizonOf(round, batch) < nowMs);
+  const expired = before.filter((batch) => horizonOf(cleaning, batch) < nowMs);
   removes('CMP-005', 'expired tombstones', recordsOf(expired).filter(isTombstone));
   removes('CMP-032', 'expired markers', recordsOf(expired.filter(({ control }) => control)));
 }
@@ -252,8 +255,8 @@ const keptOf = (batch: ParsedBatch): object =>
   Object.fromEntries(keptFields.map((name) => [name, batch[name]]));
 
 /** Checks the header of a cleaned batch against the original, and its delete horizon. */
-function expectHeader({ check, advise }: Comparisons, round: Round, batch: ParsedBatch): void {
-  const { before, cleanedOffset, firstDirtyOffset } = round;
+function expectHeader({ check, advise }: Comparisons, cleaning: Cleaning, batch: ParsedBatch): void {
+  const { before, cleanedOffset, firstDirtyOffset } = cleaning;
   const { baseOffset, records, maxTimestamp, codec, control } = batch;
   const old = before.findLast((each) => each.baseOffset <= baseOffset) ?? before[0]!;
   const of = `of the batch at ${baseOffset}`;
@@ -291,19 +294,23 @@ function expectHeader({ check, advise }: Comparisons, round: Round, batch: Parse
       control ? 'CMP-032' : 'CMP-005',
       `the delete horizon ${of}`,
       deleteHorizonMs(batch) ?? 'none',
-      horizonOf(round, old),
+      horizonOf(cleaning, old),
       marking(baseOffset),
     );
 }
 
 /**
- * Checks that the round has kept the last batches, and markers before their horizon. A broker rebuilds the
+ * Checks that the cleaning has kept the last batches, and markers before their horizon. A broker rebuilds the
  * state of its producers, and a consumer finds its next offset, from these batches.
  */
-function expectLastBatches({ advise }: Comparisons, round: Round): void {
-  const { before, after, nowMs, cleanedOffset, reachedOffset } = round;
+function expectLastBatches({ advise }: Comparisons, cleaning: Cleaning): void {
+  const { before, after, nowMs, cleanedOffset, reachedOffset } = cleaning;
   const keeps = (requirement: RequirementId, what: string, batches: readonly ParsedBatch[]): void =>
-    advise(requirement, `the base offsets of ${what} that are missing`, ...none(lostBatches(round, batches)));
+    advise(
+      requirement,
+      `the base offsets of ${what} that are missing`,
+      ...none(lostBatches(cleaning, batches)),
+    );
   const newest = new Map(
     before.filter(({ producerId }) => producerId >= 0n).map((each) => [each.producerId, each]),
   );
@@ -331,59 +338,62 @@ function expectLastBatches({ advise }: Comparisons, round: Round): void {
     'the base offsets of empty batches with a codec or a base timestamp',
     ...none(baseOffsetsOf(malformed)),
   );
-  const markers = recordsOf(before.filter((batch) => batch.control && horizonOf(round, batch) > nowMs));
+  const markers = recordsOf(before.filter((batch) => batch.control && horizonOf(cleaning, batch) > nowMs));
   advise(
     'CMP-032',
     'the offsets of markers that are missing before their horizon',
-    ...none(missing(round, markers)),
+    ...none(missing(cleaning, markers)),
   );
 }
 
 /**
- * Checks one round of cleaning against all rules of compaction. `mayExpire` is for a cleaner that stores no
+ * Checks one cleaning against all rules of compaction. `mayExpire` is for a cleaner that stores no
  * horizon in its batches.
  */
-export function expectRound(
+export function expectCleaning(
   checks: Comparisons,
-  round: Round,
+  cleaning: Cleaning,
   mayExpire: (tombstone: ParsedRecord) => boolean = () => false,
 ): void {
-  checks.check('CMP-016', 'the invalid data', round.invalidData ?? 'none', 'none');
-  expectKept(checks, round, mayExpire);
-  expectProgress(checks, round);
-  for (const batch of round.after) expectHeader(checks, round, batch);
-  expectLastBatches(checks, round);
-  expectRemoved(checks, round);
+  checks.check('CMP-016', 'the invalid data', cleaning.invalidData ?? 'none', 'none');
+  expectKept(checks, cleaning, mayExpire);
+  expectProgress(checks, cleaning);
+  for (const batch of cleaning.after) expectHeader(checks, cleaning, batch);
+  expectLastBatches(checks, cleaning);
+  expectRemoved(checks, cleaning);
 }
 
-/** Returns the original batches of the part that the round has cleaned. */
-const cleanedIn = ({ before, cleanedOffset }: Round): ParsedBatch[] =>
+/** Returns the original batches of the part that the cleaning has cleaned. */
+const cleanedIn = ({ before, cleanedOffset }: Cleaning): ParsedBatch[] =>
   before.filter((batch) => lastOffset(batch) < cleanedOffset);
 /** Whether the last record of a key in the cleaned part is a tombstone. */
-const hasTombstone = (round: Round): boolean => lastOfKeys(cleanedRows(round)).some(isTombstone);
-/** Whether the round has removed any record. */
-const hasRemoved = ({ before, after }: Round): boolean => recordsOf(after).length < recordsOf(before).length;
+const hasTombstone = (cleaning: Cleaning): boolean => lastOfKeys(cleanedRows(cleaning)).some(isTombstone);
+/** Whether the cleaning has removed any record. */
+const hasRemoved = ({ before, after }: Cleaning): boolean =>
+  recordsOf(after).length < recordsOf(before).length;
 
-/** For each requirement, whether a round had the situation that it is about. */
-const situations: Partial<Record<RequirementId, (round: Round) => boolean>> = {
-  'CMP-001': (round) => cleanedRows(round).length > 0,
+/** For each requirement, whether a cleaning has met its condition. */
+const conditions: Partial<Record<RequirementId, (cleaning: Cleaning) => boolean>> = {
+  'CMP-001': (cleaning) => cleanedRows(cleaning).length > 0,
   'CMP-002': hasRemoved,
-  'CMP-003': (round) => recordsOf(round.before).some(({ offset }) => offset >= round.uncleanableOffset),
+  'CMP-003': (cleaning) =>
+    recordsOf(cleaning.before).some(({ offset }) => offset >= cleaning.uncleanableOffset),
   'CMP-004': hasTombstone,
   'CMP-005': hasTombstone,
-  'CMP-006': (round) => cleanedIn(round).some(({ transactional }) => transactional),
-  'CMP-007': (round) => cleanedIn(round).some(({ producerId, control }) => producerId >= 0n && !control),
+  'CMP-006': (cleaning) => cleanedIn(cleaning).some(({ transactional }) => transactional),
+  'CMP-007': (cleaning) =>
+    cleanedIn(cleaning).some(({ producerId, control }) => producerId >= 0n && !control),
   'CMP-008': ({ after }) => after.some(({ records }) => records.length === 0),
   'CMP-013': fillsMap,
   'CMP-016': hasRemoved,
-  'CMP-017': (round) => hasRemoved(round) && cleanedIn(round).some(({ codec }) => codec !== 'none'),
-  'CMP-019': (round) => overwritten(cleanedRows(round)).length > 0,
-  'CMP-021': (round) => recordsOf(cleanedIn(round)).some(hasNoKey),
-  'CMP-032': (round) => cleanedIn(round).some(({ control }) => control),
+  'CMP-017': (cleaning) => hasRemoved(cleaning) && cleanedIn(cleaning).some(({ codec }) => codec !== 'none'),
+  'CMP-019': (cleaning) => overwritten(cleanedRows(cleaning)).length > 0,
+  'CMP-021': (cleaning) => recordsOf(cleanedIn(cleaning)).some(hasNoKey),
+  'CMP-032': (cleaning) => cleanedIn(cleaning).some(({ control }) => control),
 };
 
-export const cleaningRequirements = Object.keys(situations) as RequirementId[];
+export const cleaningRequirements = Object.keys(conditions) as RequirementId[];
 
-/** Says for each requirement whether its condition has occurred in the round. */
-export const situationsIn = (round: Round): Record<string, boolean> =>
-  Object.fromEntries(Object.entries(situations).map(([id, occurs]) => [id, occurs(round)]));
+/** Says for each requirement whether its condition has occurred in the cleaning. */
+export const conditionsIn = (cleaning: Cleaning): Record<string, boolean> =>
+  Object.fromEntries(Object.entries(conditions).map(([id, occurs]) => [id, occurs(cleaning)]));

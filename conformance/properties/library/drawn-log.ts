@@ -2,8 +2,8 @@
  * The segments that the models of indexes, compaction, transactions and retention give to a library, and the
  * steps that write them.
  *
- * Units   offsets and milliseconds are numbers here, and strings in operations. So they stay below 2⁵³, and
- *         only the fixed examples have larger ones.
+ * Offsets and milliseconds are numbers here, and strings in operations. So they stay below 2⁵³, and only the
+ * fixed examples have larger ones.
  */
 import { controlTypeOf, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { buildBatch, type RecordSpec } from '../../wire/build-batch.ts';

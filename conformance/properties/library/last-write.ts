@@ -2,8 +2,8 @@
  * Finds the bytes that a library has appended for one batch, whatever the name and format of its files, and
  * tears them as a crash does.
  *
- * Shape   only a write that has done nothing but append is torn. After a rename or an update in place, the
- *         order of the library's steps decides what a crash can leave, and that order is unknown.
+ * Only a write that has done nothing but append is torn. After a rename or an update in place, the order of
+ * the library's steps decides what a crash can leave, and that order is unknown.
  */
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -65,7 +65,7 @@ export class LastWrite {
    */
   readonly #markSeconds = Math.floor(Date.now() / 1_000) - 1;
 
-  /** To be called after a flush, and before the write. */
+  /** Notes the present files. It must be called after a flush, and before the write. */
   constructor(directory: string) {
     this.#directory = directory;
     this.#before = unlessRemoved(() => {

@@ -148,7 +148,7 @@ const restart = stepKind(2, { broker: oneOf(...ids) }, async ({ brokers }: State
   brokers[broker - 1]!.epoch += 1;
 });
 
-/** Much has happened in the cluster, so that the next epochs cross a boundary. */
+/** Raises the epochs, as in an old cluster, so that the next ones cross a boundary. */
 const age = stepKind(3, { brokerEpoch: int64Boundary, epoch: int32Boundary }, async (state: State, step) => {
   for (const broker of state.brokers) broker.epoch = Math.max(broker.epoch, step.brokerEpoch - 1);
   state.controllerEpoch = Math.max(state.controllerEpoch, step.epoch - 1);
@@ -156,7 +156,7 @@ const age = stepKind(3, { brokerEpoch: int64Boundary, epoch: int32Boundary }, as
     state.partitions[at] = { ...old, leaderEpoch: Math.max(old.leaderEpoch, step.epoch - 2) };
 });
 
-/** A request about a topic of the same name, which the brokers have not deleted. */
+/** Sends a request about a topic of the same name, which the brokers have not deleted. */
 const otherTopic = stepKind(
   1,
   { leaderEpoch: oneOf(0, 99), requests },

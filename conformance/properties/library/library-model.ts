@@ -15,8 +15,8 @@ import {
 } from '../scenarios/model.ts';
 
 /**
- * The sets in a decision are in ascending order. The play ends if `call` gets an `error`. After `unsupported`
- * the steps are played again without `optional` parts.
+ * The sets in a decision are in ascending order. The run ends if `call` gets an `error`. After `unsupported`
+ * the steps are run again without `optional` parts.
  */
 export interface LibraryScenarioContext
   extends Comparisons,
@@ -32,13 +32,14 @@ export interface LibraryScenarioContext
   ): Promise<LibraryOk<Name> | undefined>;
   offers(operation: LibraryOperationName): boolean;
   /**
-   * For `conditional` requirements: whether the library has just handled the situation that each is about.
+   * For `conditional` requirements: whether the library has just met the condition of each.
    */
-  occurred(situations: Partial<Record<RequirementId, boolean>>): void;
-  /** Later requests have their numbers around this boundary. The model keeps its own. */
+  occurred(conditions: Partial<Record<RequirementId, boolean>>): void;
+  /** Moves the numbers in later requests near this boundary. The model keeps its own. */
   renumber(target: { readonly near: Magnitude; readonly place: number }): void;
   /**
-   * A new directory whose log has only this batch, if the library can open one. This may close the open log.
+   * Returns a new directory whose log has only this batch, if the library can open one. This may close the
+   * open log.
    */
   directoryWith(batch: ParsedBatch): Promise<string | undefined>;
 }
@@ -46,13 +47,13 @@ export interface LibraryScenarioContext
 export interface LibraryModel<State = unknown>
   extends AnyModel<State>,
     Pick<CaseFacts, 'why' | 'checks' | 'since' | 'until'> {
-  /** The library must offer all of them. */
+  /** The operations that the library must offer. */
   readonly operations: readonly LibraryOperationName[];
-  /** The library must offer at least one of them. */
+  /** The operations of which the library must offer at least one. */
   readonly anyOperations?: readonly LibraryOperationName[];
   /**
-   * Their checks also hold while nothing happens, so they are met only after `stage.occurred`. A violation
-   * always counts.
+   * The requirements whose checks also hold while nothing happens, so they are met only after
+   * `context.occurred`. A violation always counts.
    */
   readonly conditional: readonly RequirementId[];
   /** A failure lists its steps, because the last request has the state of only one of several nodes. */

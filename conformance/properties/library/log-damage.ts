@@ -74,7 +74,7 @@ export function fileEndingWith(directory: string, { bytes }: ParsedBatch): strin
 }
 
 interface Damage {
-  /** The step in a report. */
+  /** The text of the step in a report. */
   readonly event: string;
   readonly requirement: RequirementId;
   readonly losesBatch: boolean;

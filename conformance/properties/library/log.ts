@@ -35,7 +35,7 @@ const write = stepKind(
   async (state: State, step) => await append(state, step.records, step.valueBytes),
 );
 
-/** A batch that fills a segment by itself. */
+/** Appends a batch that fills a segment by itself. */
 const roll = stepKind(
   3,
   {},
@@ -143,7 +143,7 @@ function whyUndamaged(name: keyof typeof damages, file: string | undefined): str
   return `${found} (the step tear-write works with any format)`;
 }
 
-/** A crash during a write, in any format. The batch is complete if only bytes behind it are lost. */
+/** Imitates a crash during a write, in any format. The batch is complete if only bytes behind it are lost. */
 const tearWrite = stepKind(2, { bytes: between(1, 100) }, async (state: State, { bytes }) => {
   const { context } = state;
   await flush(state);

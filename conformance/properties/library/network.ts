@@ -1,4 +1,4 @@
-/** The messages between the nodes that a model plays. A message is the function that delivers it. */
+/** The messages between the nodes that a model simulates. A message is the function that delivers it. */
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../scenarios/model.ts';
 
@@ -6,7 +6,7 @@ import { type StepKind, stepKind } from '../scenarios/model.ts';
 export type Fate = 'sent' | 'delayed' | 'repeated' | 'dropped';
 
 export const fate = oneOf<Fate>('sent', 'sent', 'sent', 'sent', 'sent', 'delayed', 'repeated', 'dropped');
-/** For the rare messages on which most races depend. */
+/** The field for the rare messages on which most races depend. */
 export const riskyFate = oneOf<Fate>('sent', 'sent', 'sent', 'delayed', 'delayed', 'repeated', 'dropped');
 
 export class Network {

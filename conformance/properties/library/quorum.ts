@@ -2,8 +2,8 @@
  * The voters of a metadata quorum campaign, append and fetch, while votes and fetches are delayed, repeated
  * and dropped.
  *
- * Shape   a log is the epoch of each record. The library decides votes and commits; for one that it does not
- *         offer the model follows the rule.
+ * A log is the epoch of each record. The library decides votes and commits; for one that it does not offer
+ * the model follows the rule.
  */
 import { FENCED_LEADER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';
@@ -25,7 +25,7 @@ type Voted = LibraryOk<'quorum.vote'>;
 interface Leadership {
   readonly epoch: number;
   readonly startOffset: number;
-  /** As the library has returned it. */
+  /** The leader's state, as the library has returned it. */
   state: LibraryArgs<'quorum.commit'>['state'];
   readonly fetched: Map<number, number>;
 }

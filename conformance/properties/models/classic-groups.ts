@@ -140,7 +140,7 @@ async function verifyOffset({ context, group, topic, committed }: State, rule: R
   context.check(rule, 'the committed offset', committedOffset, committed);
 }
 
-/** While the members are joining, a broker may accept a commit or not. */
+/** Commits an offset. While the members are joining, a broker may accept that or not. */
 const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (state: State, step) => {
   const { context, group, topic } = state;
   const one = idle(state, step.member);
@@ -160,7 +160,8 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
 });
 
 /**
- * The last member stays, because a broker may wait for seconds before the first rebalance of an empty group.
+ * Lets a member leave. The last member stays, because a broker may wait for seconds before the first
+ * rebalance of an empty group.
  */
 const leave = stepKind(3, { member, version: between(0, 5) }, async (state: State, step) => {
   const { context, group } = state;

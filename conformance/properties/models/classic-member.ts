@@ -9,7 +9,7 @@ import type { Tree } from '../../wire/tree.ts';
 import type { Sent } from '../scenarios/concurrent-requests.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
 
-/** Longer than a scenario, so that no member is removed by a timer. */
+/** The session and rebalance timeouts. They outlast a scenario, so that no member is removed by a timer. */
 const timeoutMs = 300_000;
 
 /** The field of a request that gets a wrong value. */
@@ -19,9 +19,9 @@ export class ClassicMember {
   id = '';
   generation = -1;
   protocols: readonly string[];
-  /** That of its generation. */
+  /** The protocol of its generation. */
   protocol = '';
-  /** A part of its metadata. */
+  /** The topic in its metadata. */
   topic: string;
   assignment = '';
   /** Its JoinGroup or SyncGroup that the broker has not answered yet. */

@@ -1,7 +1,7 @@
 /**
  * A group with the classic protocol as a state machine, which checks each answer of a rebalance.
  *
- * Shape   a member that sends JoinGroup or SyncGroup waits until the model knows that its answer is due.
+ * A member that sends JoinGroup or SyncGroup waits until the model knows that its answer is due.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -23,7 +23,7 @@ export type Phase = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'St
 
 export class ClassicGroup {
   readonly id: string;
-  /** By their numbers in the steps. */
+  /** The members, by their numbers in the steps. */
   readonly members = new Map<number, ClassicMember>();
   phase: Phase = 'Empty';
   leader: ClassicMember | undefined;
@@ -40,7 +40,7 @@ export class ClassicGroup {
     return [...this.members.values()];
   }
 
-  /** Those of these protocols that all members support. */
+  /** Selects the protocols that all members support. */
   common(protocols: readonly string[]): string[] {
     return protocols.filter((name) => this.all.every((one) => one.protocols.includes(name)));
   }

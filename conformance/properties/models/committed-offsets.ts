@@ -1,7 +1,7 @@
 /**
  * Two groups without members commit, fetch and delete the offsets of two topics, in any versions.
  *
- * Shape   each topic has the partitions 0 and 1; partition 2 does not exist.
+ * Each topic has the partitions 0 and 1; partition 2 does not exist.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -213,7 +213,7 @@ async function acceptOneOf(
   if (match) offsets.set(key, match);
 }
 
-/** Of the commits on one connection the last counts; of those on several connections any. */
+/** Sends several commits at once. On one connection the last one counts, and on several connections any. */
 const commitTogether = stepKind(
   3,
   {
@@ -298,7 +298,10 @@ const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { 
   }
 });
 
-/** The offset of a commit without success is the new one or the one before; all others are as they were. */
+/**
+ * Interrupts a commit. Unless it succeeds, its offset may be the new one or the one before. All other offsets
+ * must stay.
+ */
 const duringCommit = interruptions('commit', { group, ...offset }, async (state: State, step, fault) => {
   const { context, groups, topics } = state;
   const { id, offsets } = groups[step.group]!;

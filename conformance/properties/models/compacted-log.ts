@@ -47,7 +47,10 @@ export function expectUnchanged(
   );
 }
 
-/** Comes before the check of last values, which would report the same as a loss. */
+/**
+ * Checks that no tombstone was removed early. It comes before the check of last values, which would report
+ * the same as a loss.
+ */
 export function expectTombstones(
   { check }: ScenarioContext,
   records: readonly Content[],

@@ -101,7 +101,7 @@ const end = stepKind(
   async ({ writers }: State, step) => await writers[step.producer]!.end(step.commit, step.version),
 );
 
-/** The cleaner may begin while transactions are open. */
+/** Closes the active segment, so that the cleaner may begin while transactions are open. */
 const roll = stepKind(4, { waitMs }, async (state: State, step) => {
   await state.table.closeSegment();
   await state.context.client.sleep(step.waitMs);

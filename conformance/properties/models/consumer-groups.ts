@@ -2,7 +2,7 @@
  * Three members of a group with the consumer protocol join, leave, change their topics and commit. As clients
  * do, they leave out what has not changed, and give up partitions later than they are told to.
  *
- * Shape   a partition is `<number of its topic>-<its number>`.
+ * A partition is `<number of its topic>-<its number>`.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -29,9 +29,9 @@ interface Member {
   readonly version: number;
   epoch: number;
   topics: readonly number[];
-  /** What the broker told it last. */
+  /** The partitions that the broker has last assigned to it. */
   assigned: readonly string[];
-  /** What it reads: that, and what it has not given up yet. */
+  /** The partitions that it reads: those, and the revoked ones that it has not given up yet. */
   owned: readonly string[];
 }
 
@@ -162,10 +162,10 @@ const beat = stepKind(20, { beats: listOf(recordOf({ member, says }), 1, 4) }, a
   }
 });
 
-/** Apache Kafka computes one assignment in a second at most. */
+/** Waits for a second, because Apache Kafka computes one assignment in a second at most. */
 const wait = stepKind(8, {}, async ({ context }: State) => await context.client.sleep(1_100));
 
-/** Each member says what stands at its place in the list. */
+/** Sends the heartbeats of all members at once. Each member says what stands at its place in the list. */
 const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State, step) => {
   const { context, members, groupId } = state;
   const all = [...members.values()];
@@ -177,7 +177,10 @@ const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State
     if (!coordinatorErrors.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
 });
 
-/** A request with an epoch that the member does not have yet, or of an unknown member, is refused. */
+/**
+ * Commits an offset. A request with an epoch that the member does not have yet, or of an unknown member, is
+ * refused.
+ */
 const commit = stepKind(
   4,
   { member, flaw: oneOf('none', 'later-epoch', 'unknown-member') },
@@ -262,8 +265,8 @@ async function settleGroup(state: State): Promise<void> {
 }
 
 /**
- * The others go on where they were, also in the middle of giving up partitions. A member that gets no answer
- * leaves.
+ * Interrupts a heartbeat. The other members go on where they were, also in the middle of giving up
+ * partitions. A member that gets no answer leaves.
  */
 const duringHeartbeat = interruptions('heartbeat', { member, says }, async (state: State, step, fault) => {
   const { context, groupId, members, topics } = state;

@@ -1,8 +1,6 @@
 /**
- * Takes the lead of a partition from a broker of three: by an election while the broker runs, or by killing
- * or pausing it.
- *
- * Shape   one broker at most is lost at a time, and all replicas are in sync before.
+ * Changes the leader of a partition for the models on three brokers: by an election while the broker runs, or
+ * by killing or pausing it. One broker at most is lost at a time, and all replicas are in sync before.
  */
 import { electPreferred, moveMs, reassign } from '../../faults/injection/moves.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';

@@ -52,7 +52,7 @@ function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Mo
   };
 }
 
-/** Makes a kind of step that plays one round of the series. */
+/** Makes a kind of step that runs one round of the series. */
 const roundKind = <Of extends Fields>(
   stepFields: Of,
   run: (rounds: RoundState, step: ValuesOf<Of>) => Promise<void>,

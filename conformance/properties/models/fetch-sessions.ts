@@ -2,7 +2,7 @@
  * A consumer adds, moves and forgets the three partitions of a topic in a fetch session, and lists only what
  * has changed.
  *
- * Units   a place in a partition is thousandths of its records; each batch has one record.
+ * A place in a partition is thousandths of its records; each batch has one record.
  */
 
 import type { Connection } from '../../driver/client/client.ts';
@@ -72,7 +72,7 @@ async function closeSession(state: State): Promise<void> {
   if (state.session.id !== 0) await fetchIn(state, -1);
 }
 
-/** Returns the size of the batch. */
+/** Appends a batch with one record, and returns its size. */
 async function append({ context: { client }, topic, logs }: State, at: number): Promise<number> {
   const bytes = batch(records(1, await wallClock(client)));
   await client.store(topic, at, bytes);
@@ -171,7 +171,10 @@ async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<
   for (const at of logs.keys()) expectPartition(state, at, answer);
 }
 
-/** The consumer has read the partition to its end, so that the new log start offset is the only news. */
+/**
+ * Deletes records after the consumer has read the partition to its end, so that the new log start offset is
+ * the only news.
+ */
 const deleteBehind = stepKind(2, { partition, place }, async (state: State, step) => {
   const list = [{ partition: step.partition, place: 1000, partitionMaxBytes: plentyBytes }] as const;
   await fetchNext(state, { list: [...list], forget: null });
@@ -199,7 +202,7 @@ const reopen = stepKind(
   },
 );
 
-/** Far longer than the runner waits for an answer. */
+/** The wait of a Fetch, which is far longer than the runner waits for an answer. */
 const maxWaitMs = 600_000;
 
 /** Another consumer waits at the end of all partitions for as many bytes as the writes bring together. */

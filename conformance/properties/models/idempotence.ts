@@ -65,7 +65,7 @@ const after = ({ epoch, sequence, values }: Batch): Position => ({
   sequence: sequence + values.length,
 });
 
-/** Epoch and sequence of the batch that the partition expects. */
+/** Returns the epoch and the sequence of the batch that the partition expects. */
 function nextOf(state: State, by: Writer): Position {
   const last = batchesOf(state, by).at(-1);
   return last ? after(last) : { epoch: state.producers[by.producer]!.producerEpoch, sequence: 0 };
@@ -155,7 +155,8 @@ const leaderFor = async ({ context, topic }: State, by: Writer): Promise<number>
   await context.client.leaderOf(topic, by.partition);
 
 /**
- * All batches are in flight together. After an error that clients retry, the rest is sent again one by one.
+ * Writes several batches that are in flight together. After an error that clients retry, the rest is sent
+ * again one by one.
  */
 const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
   const batches = await build(state, step, step.sizes);
@@ -168,7 +169,7 @@ const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
   }
 });
 
-/** A retry on a new connection meets its original. */
+/** Sends one batch on two connections at once, as when a retry meets its original. */
 const writeTwice = stepKind(3, { ...writer, size }, async (state: State, step) => {
   const [next] = (await build(state, step, [step.size])) as [Batch];
   const requests = await requestsFor(state, step, [next, next]);
@@ -266,7 +267,7 @@ async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> 
   await expectRefused(state, by, 'old-epoch');
 }
 
-/** The producer sends the batch again, answered or not, and it is stored once. */
+/** Interrupts a write. The producer sends the batch again, answered or not, and it must be stored once. */
 const duringWrite = interruptions('write', { ...writer, size }, async (state: State, step, fault) => {
   const { context, topic, partitions, producers } = state;
   const [next] = (await build(state, step, [step.size])) as [Batch];

@@ -85,7 +85,7 @@ async function describe(
 const noIds: readonly unknown[] = [undefined, 'AAAAAAAAAAAAAAAAAAAAAA'];
 
 /**
- * Removes the settings from the model that were found wrong. The play goes on with the same topic, so that a
+ * Removes the settings from the model that were found wrong. The run goes on with the same topic, so that a
  * wrong setting hides no lost record.
  */
 function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings): void {

@@ -2,9 +2,8 @@
  * Consumers of one group with the classic protocol: each does what a client would do next, and now and then
  * one leaves, crashes or hangs.
  *
- * Shape   timeouts decide who is in a generation, so the model predicts no answer. It checks that the
- *         consumers never contradict each other.
- * Units   milliseconds; offsets are bigint.
+ * Timeouts decide who is in a generation, so the model predicts no answer. It checks that the consumers never
+ * contradict each other. Offsets are bigint.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -26,7 +25,7 @@ const patienceMs = 20;
 /** Most rounds only look whether a response has come. */
 const mostRounds = 1_500;
 
-/** Longer than the others wait for a consumer that hangs. */
+/** The time for which a consumer hangs, which is longer than the others wait for it. */
 const hangsMs = 5_000;
 
 interface Consumer {

@@ -2,8 +2,8 @@
  * Producers write valid and damaged batches with any codec to one partition, and consumers read it by offset
  * and by time.
  *
- * Units   a place in the partition is thousandths of its records. An age is milliseconds before the newest
- *         time of the scenario.
+ * A place in the partition is thousandths of its records. An age is milliseconds before the newest time of
+ * the scenario.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -2,8 +2,8 @@
  * Two transactional producers and a group that commits offsets use three brokers, while their coordinators
  * and the leaders move and are lost.
  *
- * Shape   a cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right
- *         after one.
+ * A cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right after
+ * one.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -180,7 +180,10 @@ async function beginWork({ failover, group, commits, writers }: State, step: Fai
   await commits.send(connections);
 }
 
-/** The former coordinator goes on running, and a later step may give it the role again. */
+/**
+ * Moves a role to another broker by an election. The former coordinator goes on running, and a later step may
+ * give it the role again.
+ */
 const move = stepKind(5, { ...failing, follower: between(0, 1) }, async (state: State, step) => {
   const moved = await partitionFor(state, step);
   if (moved === undefined) return;

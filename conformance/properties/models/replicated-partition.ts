@@ -2,9 +2,8 @@
  * Producers write with acks=−1 to two partitions with three replicas, and consumers read from any broker,
  * while leaders move and brokers are lost. Everything that a client was told must stay true.
  *
- * Shape   it has the producers and the audit of `situations/*`. Unlike there, other steps are drawn while a
- *         broker is lost.
- * Units   a place in a partition is thousandths of its known records.
+ * It has the producers and the audit of `situations/*`. Unlike there, other steps are drawn while a broker is
+ * lost. A place in a partition is thousandths of its known records.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -172,8 +171,8 @@ async function regain(state: State): Promise<void> {
 }
 
 /**
- * The broker stays lost for the next steps. Records are on their way when it is killed, or wait in its
- * sockets while it is paused.
+ * Kills or pauses a broker, which stays away for the next steps. Records are on their way when it is killed,
+ * or wait in its sockets while it is paused.
  */
 const lose = stepKind(
   3,
@@ -204,7 +203,7 @@ const lose = stepKind(
   },
 );
 
-/** What the producers and the audit check besides. */
+/** The further requirements that the producers and the audit check. */
 const ofWorkload = ['GUA-003', 'PRD-007', 'FET-015', 'LOF-002', 'RET-005'] as const;
 
 export const replicatedPartition: Model<State> = {

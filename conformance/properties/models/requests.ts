@@ -1,14 +1,14 @@
 /**
- * Requests that are generated from the schemas, with the laws that need no second broker.
+ * The model that sends requests which are generated from the message schemas. It does not know which requests
+ * a broker accepts. It only checks that an accepted change shows afterwards, and a refused one does not.
  *
- * Shape   the model does not say which requests a broker accepts. `ktck compare` saves its steps as scenarios
- *         of this model.
+ * `ktck compare` saves its steps as scenarios of this model.
  */
 import { NONE, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import { hasError } from '../../driver/client/destinations.ts';
 import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
+import { type ApiSet, generatedApis } from '../requests/api-sets.ts';
 import { type Change, changesOf } from '../requests/changes.ts';
-import { generatedApis, type Lane } from '../requests/lanes.ts';
 import { MetadataBarrier } from '../requests/metadata-barrier.ts';
 import { removeAll } from '../requests/removal.ts';
 import { type Exchange, Sender } from '../requests/sender.ts';
@@ -17,7 +17,7 @@ import { type RequestStep, requestFields } from '../requests/templates.ts';
 import { drawSteps } from '../scenarios/draw.ts';
 import { type Model, type ScenarioContext, type StepKinds, stepKind } from '../scenarios/model.ts';
 import { servesStep } from '../scenarios/served-steps.ts';
-import { laws } from './administration/invariants.ts';
+import { invariants } from './administration/invariants.ts';
 
 interface State {
   readonly context: ScenarioContext;
@@ -55,7 +55,7 @@ async function perform(state: State, step: RequestStep): Promise<void> {
   const changes: Change[] = [];
   for (const change of changesOf(sender.resolve(step)!, sender))
     if (![undefined, change.value].includes(await change.read())) changes.push(change);
-  const exchange = (await sequence.play(step))!;
+  const exchange = (await sequence.run(step))!;
   for (const change of changes)
     if (isRefused(exchange)) await checkUnchanged(state, exchange, change);
     // A broker may correct an edge that it accepts.
@@ -81,7 +81,7 @@ async function checkDescribed(
   }
   const actual = await context.eventually(read, isFinal);
   if (actual === undefined) return;
-  context.check(laws.nothingElse, `${what}, which ${api} has changed,`, actual, value);
+  context.check(invariants.nothingElse, `${what}, which ${api} has changed,`, actual, value);
   effective.add(api);
 }
 
@@ -100,7 +100,7 @@ async function checkUnchanged(
   const actual = await read();
   if (actual === value || (actual !== undefined && effective.has(api)))
     context.check(
-      laws.refused,
+      invariants.refused,
       `whether a refused or validated ${api} has set ${what} to ${value}`,
       actual === value,
       false,
@@ -108,7 +108,7 @@ async function checkUnchanged(
 }
 
 /** Defines a kind of step for each generated API, with these counts. */
-const kindsFor = (counts: Readonly<Record<string, number>>, values?: Lane['values']): StepKinds<State> =>
+const kindsFor = (counts: Readonly<Record<string, number>>, values?: ApiSet['values']): StepKinds<State> =>
   Object.fromEntries(
     generatedApis.map((api) => [
       api,
@@ -123,7 +123,7 @@ const kindsFor = (counts: Readonly<Record<string, number>>, values?: Lane['value
 export const requests: Model<State> = {
   name: 'requests',
   why: 'In every version and with any values, a refused request changes nothing, and an accepted change is described.',
-  checks: [laws.nothingElse, laws.refused, 'RSP-001'],
+  checks: [invariants.nothingElse, invariants.refused, 'RSP-001'],
   apis: { Metadata: 4, CreateTopics: 0 },
   since: '2.4',
   limits: { attempts: 24, newStarts: 1, lastStepMs: 40_000 },
@@ -160,8 +160,8 @@ export const requests: Model<State> = {
 
 export const stepsPerSequence = 40;
 
-/** Draws the requests of one sequence for a lane. */
-export async function drawSequence({ apis, values }: Lane, seed: number): Promise<RequestStep[]> {
+/** Draws the requests of one sequence from a set of APIs. */
+export async function drawSequence({ apis, values }: ApiSet, seed: number): Promise<RequestStep[]> {
   const times = Math.ceil(stepsPerSequence / Object.values(apis).reduce((sum, count) => sum + count));
   const counts = Object.fromEntries(Object.entries(apis).map(([api, count]) => [api, count * times]));
   const steps = await drawSteps({ ...requests, steps: kindsFor(counts, values) }, seed, false);

@@ -1,8 +1,8 @@
 /**
  * Lets the rounds go on after a failure, with new topics and groups, so that a known bug hides no other one.
  *
- * Shape   the failure may have left the old topics with a single replica, so no later round destroys data. It
- *         may also explain a later timeout, which therefore only ends the series.
+ * The failure may have left the old topics with a single replica, so no later round destroys data. It may
+ * also explain a later timeout, which therefore only ends the series.
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -12,11 +12,11 @@ import { RoundSession } from '../../faults/rounds/session.ts';
 import { Violation } from '../scenarios/failure.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
 
-/** Each start leaves about twenty topics behind. */
+/** The limit for new starts, each of which leaves about twenty topics behind. */
 const mostNewStarts = { real: 8, virtual: 2 };
 
 export class RoundSeries {
-  /** Whether the remaining rounds cannot be played on this cluster. */
+  /** Whether the remaining rounds cannot be run on this cluster. */
   isOver = false;
   readonly #context: ScenarioContext;
   readonly #hasFailover: boolean;
@@ -36,7 +36,7 @@ export class RoundSeries {
     await this.#rounds.begin(this.#hasFailover);
   }
 
-  /** Plays one round, on new topics if the round before has failed. */
+  /** Runs one round, on new topics if the round before has failed. */
   async run(round: (rounds: RoundState) => Promise<void>): Promise<void> {
     await this.#attempt(async () => {
       if (this.#hasFailed) await this.#startAgain();
@@ -72,7 +72,7 @@ export class RoundSeries {
       const ending = error instanceof CaseEnded ? error.ending : undefined;
       const isTimeout =
         ending && ('awaited' in ending || ('cause' in ending && ending.cause === 'not-reached'));
-      // The stage has already recorded these failures.
+      // The context has already recorded these failures.
       if (error instanceof Violation || ending?.kind === 'stopped') this.#hasStalled = true;
       else if (isTimeout && this.#newStarts > 0)
         this.#giveUp('the cluster has not recovered from the failure');
@@ -103,7 +103,7 @@ export class RoundSeries {
     await this.begin();
   }
 
-  /** Makes rounds with names of their own, which know the time that is left and report to the stage. */
+  /** Makes rounds with names of their own, which know the time that is left and report to the context. */
   #newRounds(): RoundState {
     const context = this.#context;
     const { openEnded } = context;

@@ -2,8 +2,8 @@
  * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and
  * consumers read it anywhere.
  *
- * Shape   new replicas, a topic that is tiered again and damaged objects have fixed cases in `suites/tiered`.
- * Units   a place is thousandths of the records from the log start offset on.
+ * New replicas, a topic that is tiered again and damaged objects have fixed cases in `suites/tiered`. A place
+ * is thousandths of the records from the log start offset on.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -169,7 +169,7 @@ const fetch = stepKind(6, reading, async (state: TieredState, step) => {
     context.check('TIR-021.1', 'the log start offset', answer.logStartOffset, state.start);
 });
 
-/** Returns where a consumer goes on. */
+/** Checks a Fetch with read_committed, and returns the offset at which a consumer goes on. */
 async function checkCommitted(state: TieredState, from: bigint, options = {}): Promise<bigint> {
   const { context, topic } = state;
   const { errorCode, served, delivered, next } = await context.eventually(

@@ -1,9 +1,6 @@
 /**
  * An administrator creates, grows, configures and deletes two topics, also with validate_only and with
- * requests that are refused.
- *
- * Shape   brokers learn of a change with a delay, so the model waits for what it expects. After every request
- *         it compares both topics.
+ * requests that are refused. After every request the model compares both topics (`known-topics.ts`).
  */
 
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';

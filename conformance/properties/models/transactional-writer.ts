@@ -2,8 +2,8 @@
  * A transactional producer of a model. It adds its partitions itself and keeps its epoch, as clients do up to
  * the versions in `classic`.
  *
- * Errors  a coordinator that refuses a transaction which was open during a restart violates TXN-011. One that
- *         never completes a transaction violates TXN-005. Other refusals make the case inconclusive.
+ * A coordinator that refuses a transaction which was open during a restart violates TXN-011. One that never
+ * completes a transaction violates TXN-005. Other refusals make the case inconclusive.
  */
 
 import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
@@ -20,7 +20,7 @@ import type { ScenarioContext } from '../scenarios/model.ts';
 export const produceVersion = between(3, classic.Produce);
 export const endVersion = between(0, classic.EndTxn);
 
-/** Longer than any restart. */
+/** The transaction timeout, which outlasts any restart. */
 const transactionTimeoutMs = 600_000;
 
 export interface Transaction {
@@ -63,7 +63,7 @@ export class TransactionalWriter {
     return this.last?.result === 'open' ? this.last : undefined;
   }
 
-  /** The open transaction, or a new one. */
+  /** Returns the open transaction, or begins a new one. */
   begin(): Transaction {
     this.last = this.open ?? { result: 'open', partitions: new Set() };
     return this.last;
@@ -81,13 +81,13 @@ export class TransactionalWriter {
     this.begin().partitions.add(partition);
   }
 
-  /** A Produce request with the next sequence of the partition. */
+  /** Builds a Produce request with the next sequence of the partition. */
   produceRequest(partition: number, records: readonly RecordSpec[], wanted: number): Request<'Produce'> {
     const version = this.#context.version('Produce', wanted);
     return this.producer.produceRequest(this.#topic, records, { partition, version });
   }
 
-  /** Returns the base offset. */
+  /** Writes the records in the transaction, and returns their base offset. */
   async write(partition: number, records: readonly RecordSpec[], wanted: number): Promise<bigint> {
     await this.add(partition);
     const version = this.#context.version('Produce', wanted);

@@ -2,7 +2,7 @@
  * Two transactional producers and one without transactions write to two partitions, and send offsets of a
  * group. A READ_COMMITTED consumer reads from any record on.
  *
- * Units   a place in a partition is thousandths of its records.
+ * A place in a partition is thousandths of its records.
  */
 import {
   INVALID_PRODUCER_EPOCH,
@@ -197,7 +197,7 @@ const sendOffset = stepKind(
   },
 );
 
-/** With `repeats` the producer waits for the markers, and then tries the other result. */
+/** Ends a transaction. With `repeats` the producer waits for the markers, and then tries the other result. */
 const end = stepKind(
   8,
   { producer, commit, version: endVersion, repeats: oneOf(false, true) },
@@ -303,7 +303,7 @@ async function verifyDescription(
   check('TXN-017.1', 'its producer id and epoch', { producerId, producerEpoch }, identity, 'other');
 }
 
-/** Open transactions stay open, and the interrupted record is sent again. */
+/** Interrupts a write. Open transactions must stay open, and the interrupted record is sent again. */
 const duringWrite = interruptions('write', writing, async (state: State, step, fault) => {
   const { context, topic, writers, logs } = state;
   const writer = writers[step.producer]!;

@@ -12,9 +12,9 @@ export interface Change {
   readonly value: Value | undefined;
   /** Other requests lead to this value too, without naming it. */
   readonly mayBeDefault: boolean;
-  /** As `name=value`. A broker may ignore a setting, or limit its value. */
+  /** The setting that it changes, as `name=value`. A broker may ignore a setting, or limit its value. */
   readonly setting?: string;
-  /** `undefined` if the subject does not describe it. */
+  /** Reads the value; `undefined` if the subject does not describe it. */
   read(): Promise<Value | undefined>;
 }
 

@@ -5,7 +5,7 @@
 import type { RequestStep, Template } from './templates.ts';
 
 interface Fixture {
-  /** Follows the name in a report. */
+  /** Describes its state, after its name in a report. */
   readonly state: string;
   steps(name: string): readonly RequestStep[];
 }

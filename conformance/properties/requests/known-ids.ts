@@ -19,13 +19,13 @@ interface Member {
 }
 
 export class KnownIds {
-  /** The newest comes first. */
+  /** The ids that each topic has had, the newest first. */
   readonly topicIds = new Map<string, string[]>();
-  /** Of the topics that exist, by partition. */
+  /** The leaders of the topics that exist, by partition. */
   readonly leaders = new Map<string, Map<unknown, number>>();
   readonly members = new Map<string, Member>();
   readonly producers = new Map<string, { readonly id: bigint; readonly epoch: number }>();
-  /** By producer id, epoch, topic and partition. */
+  /** The next sequence number, by producer id, epoch, topic and partition. */
   readonly nextSequences = new Map<string, number>();
   /** For each id that the subject has chosen, a text that is the same on all subjects. */
   readonly labels = new Map<unknown, string>();

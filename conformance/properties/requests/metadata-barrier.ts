@@ -2,7 +2,7 @@
  * Waits until all brokers have applied the earlier changes of metadata: it changes a setting of an existing
  * spare topic, and waits until that shows.
  *
- * Shape   a subject on which the setting does not show gets a fixed pause.
+ * A subject on which the setting does not show gets a fixed pause.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';

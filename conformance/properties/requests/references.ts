@@ -2,7 +2,7 @@
  * The values of a template that depend on the subject or on other fields: `$member` is the member of the
  * group that the request names.
  *
- * Shape   a reference may have a distance, as in `$epoch-1`.
+ * A reference may have a distance, as in `$epoch-1`.
  */
 import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { type BatchSpec, buildBatch } from '../../wire/batch.ts';
@@ -120,7 +120,7 @@ export function referencedBy(reference: string, scope: Scope): Value {
 }
 
 interface BatchKind extends BatchSpec {
-  /** Of the records, after `baseTimeMs`. */
+  /** The timestamps of the records, counted from `baseTimeMs`. */
   readonly times?: readonly number[];
   readonly record?: NonNullable<BatchSpec['records']>[number];
   /** The distances from the current epoch and the next sequence number of the producer. */

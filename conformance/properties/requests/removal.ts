@@ -1,4 +1,7 @@
-/** Removes the topics, groups, tokens, fetch session and settings of a sequence. */
+/**
+ * Removes what a sequence of generated requests has left on a broker: its topics, groups, tokens, fetch
+ * session and settings.
+ */
 import { asList } from '../../driver/client/destinations.ts';
 import { deleteTopics, step } from './fixtures.ts';
 import type { Sender } from './sender.ts';

@@ -1,7 +1,7 @@
 /**
- * Makes of a template the request for one subject and version.
+ * Converts the template of a step into the request for one subject and version.
  *
- * Errors  throws if a template that was written by hand does not fit the schema.
+ * It throws if a template that was written by hand does not fit the schema.
  */
 import { encodeMessage } from '../../wire/codec.ts';
 import { type Field, messageOf, versionsOf } from '../../wire/schema.ts';
@@ -18,11 +18,11 @@ export interface Resolved {
   readonly body: Tree;
   /** The names of templates on which it depends. */
   readonly names: readonly string[];
-  /** Each as `field=value`. */
+  /** Its edge values, each as `field=value`. */
   readonly edges: readonly string[];
 }
 
-interface AdminState extends Scope {
+interface Resolution extends Scope {
   readonly edges: string[];
 }
 
@@ -33,12 +33,12 @@ export function resolve({ do: api, request }: RequestStep, version: number, cont
     if (name.startsWith('@')) names.add(name);
     return name;
   };
-  const walk: AdminState = { ...context, version, fields: {}, use, edges: [] };
-  const body = struct(messageOf(`${api}Request`).fields, request, [api], walk);
-  return { api, version, body, names: [...names], edges: walk.edges };
+  const scope: Resolution = { ...context, version, fields: {}, use, edges: [] };
+  const body = struct(messageOf(`${api}Request`).fields, request, [api], scope);
+  return { api, version, body, names: [...names], edges: scope.edges };
 }
 
-/** Why a saved step cannot be sent. */
+/** Says why a saved step cannot be sent, if it cannot. */
 export function errorInStep(step: RequestStep): string | undefined {
   const context = { known: new KnownIds(''), firstBroker: 0, replicas: 1, baseTimeMs: 0 };
   const { name, validVersions } = messageOf(`${step.do}Request`);
@@ -63,18 +63,18 @@ function firstValue(field: Field, path: readonly string[]): Part {
 const defaultsByPath = new Map<string, Template>();
 
 /** Resolves a struct of a template, and fills in the fields that it leaves out. */
-function struct(fields: readonly Field[], given: Template, path: readonly string[], outer: AdminState): Tree {
+function struct(fields: readonly Field[], given: Template, path: readonly string[], outer: Resolution): Tree {
   const defaults = defaultsByPath.getOrInsertComputed(path.join('.'), () =>
     Object.fromEntries(fields.map((field) => [field.key, firstValue(field, [...path, field.key])])),
   );
   const whole = { ...defaults, ...given };
   const unknown = Object.keys(whole)[fields.length];
   if (unknown !== undefined) throw new Error(`${path.join('.')} has no field ${unknown}`);
-  const walk = { ...outer, fields: { ...outer.fields, ...whole } };
+  const scope = { ...outer, fields: { ...outer.fields, ...whole } };
   const body = Object.fromEntries(
     fields
-      .filter(({ inVersion }) => inVersion(walk.version))
-      .map((field) => [field.key, part(field, whole[field.key]!, [...path, field.key], walk)]),
+      .filter(({ inVersion }) => inVersion(scope.version))
+      .map((field) => [field.key, part(field, whole[field.key]!, [...path, field.key], scope)]),
   );
   // Metadata and DeleteTopics take a name or an id.
   const isById = 'name' in body && 'topicId' in body && whole.topicId !== '$noId';
@@ -82,27 +82,27 @@ function struct(fields: readonly Field[], given: Template, path: readonly string
 }
 
 /** Resolves one field of a template, which may be a list. */
-function part(field: Field, given: Part, path: readonly string[], walk: AdminState): Value {
-  if (!field.isArray) return entry(field, given, path, walk);
-  if (given === null) return field.isNullable(walk.version) ? null : [];
+function part(field: Field, given: Part, path: readonly string[], scope: Resolution): Value {
+  if (!field.isArray) return entry(field, given, path, scope);
+  if (given === null) return field.isNullable(scope.version) ? null : [];
   if (!Array.isArray(given)) throw new Error(`${path.join('.')} must be a list`);
   const size = new Set(given.map(nameOf)).size < given.length ? 'twice' : given.length;
-  if (sizesAt(path).edges.includes(size)) walk.edges.push(`${field.key}=${size}`);
-  return given.map((each) => entry(field, each, path, walk));
+  if (sizesAt(path).edges.includes(size)) scope.edges.push(`${field.key}=${size}`);
+  return given.map((each) => entry(field, each, path, scope));
 }
 
 /** Resolves a single value of a template, and notes if it is an edge case. */
-function entry(field: Field, given: Part, path: readonly string[], walk: AdminState): Value {
-  if (field.fields) return given === null ? null : struct(field.fields, given as Template, path, walk);
-  if (valuesAt(path, field).edges.includes(given as Scalar)) walk.edges.push(`${field.key}=${given}`);
-  if (field.type === 'records') return batchOf(String(given), walk);
-  const value = typeof given === 'string' ? textValue(given, walk) : given;
+function entry(field: Field, given: Part, path: readonly string[], scope: Resolution): Value {
+  if (field.fields) return given === null ? null : struct(field.fields, given as Template, path, scope);
+  if (valuesAt(path, field).edges.includes(given as Scalar)) scope.edges.push(`${field.key}=${given}`);
+  if (field.type === 'records') return batchOf(String(given), scope);
+  const value = typeof given === 'string' ? textValue(given, scope) : given;
   if (field.type === 'int64') return BigInt(value as number);
   return field.type === 'bytes' && typeof value === 'string' ? utf8Bytes(value) : value;
 }
 
 /** Resolves a text: a `$` reference gets its value, and an `@` name the prefix of the case. */
-const textValue = (text: string, walk: AdminState): Value =>
+const textValue = (text: string, scope: Resolution): Value =>
   text.startsWith('$')
-    ? referencedBy(text, walk)
-    : text.replace(/@.*/, (name) => walk.known.prefix + walk.use(name).slice(1));
+    ? referencedBy(text, scope)
+    : text.replace(/@.*/, (name) => scope.known.prefix + scope.use(name).slice(1));

@@ -1,7 +1,7 @@
 /**
  * Sends one generated request to the broker that serves it, and learns the ids in its response.
  *
- * Errors  a request without a response has an `Outcome` that says why. Only a broker that has ended throws.
+ * A request without a response has an `Outcome` that says why. Only a broker that has ended throws.
  */
 import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, Reply } from '../../driver/client/client.ts';
@@ -32,7 +32,10 @@ export interface Exchange extends Resolved {
 }
 
 const busyErrors: ReadonlySet<unknown> = new Set([...startingCoordinatorErrors, CONCURRENT_TRANSACTIONS]);
-/** Repeating them is harmless, and the client of a case does not always do it. */
+/**
+ * The APIs that are repeated while the subject is busy. That is harmless, and the client of a case does not
+ * always do it.
+ */
 const repeatedApis = /^(FindCoordinator|InitProducerId|Add.*ToTxn|EndTxn)$/;
 const partitionLists = /^(topics|topicData|markers|dirs|partitions|partitionData|partitionIndexes)$/;
 /** Timestamps of records lie so far back that they cannot be taken for a time of the broker. */
@@ -46,7 +49,7 @@ export class Sender implements Context {
   readonly baseTimeMs: number;
   /** The request that was sent last. */
   last: Resolved | undefined;
-  /** For delegation tokens, which need a login. */
+  /** The client for delegation tokens, which need a login. */
   loggedIn: Client | undefined;
   readonly #isCluster: boolean;
 

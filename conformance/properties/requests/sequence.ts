@@ -1,10 +1,9 @@
 /**
- * Plays generated steps on one subject so that the responses do not depend on timing, and keeps the
+ * Runs generated steps on one subject so that the responses do not depend on timing, and keeps the
  * exchanges.
  *
- * Shape   a step first prepares the fixtures that it names. After a write it waits until the subject is at
- *         rest, and describes the state. A group has one member at a time, so that no JoinGroup or SyncGroup
- *         is held.
+ * A step first prepares the fixtures that it names. After a write it waits until the subject is at rest, and
+ * describes the state. A group has one member at a time, so that no JoinGroup or SyncGroup is held.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList, hasError } from '../../driver/client/destinations.ts';
@@ -25,7 +24,7 @@ import type { Exchange, Sender } from './sender.ts';
 import type { RequestStep } from './templates.ts';
 
 export interface Recorded extends Exchange {
-  /** The same on all subjects. */
+  /** Identifies the exchange, in the same way on all subjects. */
   readonly key: string;
   /** The index of its step. */
   readonly step: number;
@@ -62,8 +61,11 @@ export class Sequence {
     return this.exchanges.some(({ outcome }) => outcome === 'no response');
   }
 
-  /** Returns the exchange of the step itself, unless the subject lacks its API. */
-  async play(next: RequestStep): Promise<Recorded | undefined> {
+  /**
+   * Runs a step, and then describes what it has changed. Returns the exchange of the step itself, unless the
+   * subject lacks its API.
+   */
+  async run(next: RequestStep): Promise<Recorded | undefined> {
     const key = String(++this.at);
     const done = await this.#perform(next, { role: 'step', key });
     for (const description of done && !this.hasHung ? descriptionsAfter(done.api, done.names, done.body) : [])

@@ -2,8 +2,7 @@
  * Gives the drawn steps of a comparison the settings that both subjects describe, with values near those that
  * they have.
  *
- * Shape   names and values are written into the steps, so that a saved scenario does not depend on its
- *         subjects.
+ * Names and values are written into the steps, so that a saved scenario does not depend on its subjects.
  */
 import { configDefinition, parseChoices } from '../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';

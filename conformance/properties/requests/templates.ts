@@ -1,12 +1,12 @@
 /**
- * Draws requests by walking their schemas, and simplifies them.
+ * Draws requests from their schemas, and simplifies them.
  *
- * Shape   a template is a request with the values of values.ts, for any version and any subject.
+ * A template is a request with the values of values.ts, for any version and any subject.
  */
 import type { Arbitrary, Random, Stream, Value } from 'fast-check';
 import { type Field, messageOf, versionsOf } from '../../wire/schema.ts';
 import { type FastCheck, oneOf, type Field as StepField } from '../scenarios/fields.ts';
-import type { Lane } from './lanes.ts';
+import type { ApiSet } from './api-sets.ts';
 import { type Scalar, sizesAt, type Values, valuesAt } from './values.ts';
 
 export type Part = Scalar | Template | readonly Part[];
@@ -17,11 +17,14 @@ export interface Template {
 /** `do` names the API. Without a version it has the highest one. */
 export type RequestStep = { readonly do: string; readonly version?: number; readonly request: Template };
 
-/** Of the fields of a request. Most bugs that matter show with ordinary requests in an unusual order. */
+/**
+ * The share of a request's fields that get an edge value. Most bugs that matter show with ordinary requests
+ * in an unusual order.
+ */
 const edgePercents = [0, 0, 8, 8, 25];
 
 /** Draws the template of one request of this API. */
-function drawTemplate(api: string, random: Random, ofLane: Lane['values']): Template {
+function drawTemplate(api: string, random: Random, ofApiSet: ApiSet['values']): Template {
   const pick = <Item>(items: readonly Item[]): Item => items[random.nextInt(0, items.length - 1)]!;
   const edgePercent = pick(edgePercents);
   const choose = <Item>({ usual, edges }: Values<Item>): Item =>
@@ -33,7 +36,7 @@ function drawTemplate(api: string, random: Random, ofLane: Lane['values']): Temp
   function entry(field: Field, path: readonly string[]): Part {
     if (field.fields) return struct(field.fields, path);
     const { usual, edges } = valuesAt(path, field);
-    return choose({ usual: ofLane?.[`${api}.${field.key}`] ?? usual, edges });
+    return choose({ usual: ofApiSet?.[`${api}.${field.key}`] ?? usual, edges });
   }
 
   function part(field: Field, path: readonly string[]): Part {
@@ -73,10 +76,10 @@ function* simpler(part: Part): Generator<Part> {
 }
 
 /** Returns the fast-check arbitrary that draws and shrinks the templates of an API. */
-function templates(fc: FastCheck, api: string, ofLane: Lane['values']): Arbitrary<Template> {
+function templates(fc: FastCheck, api: string, ofApiSet: ApiSet['values']): Arbitrary<Template> {
   class Templates extends fc.Arbitrary<Template> {
     generate(random: Random): Value<Template> {
-      return new fc.Value(drawTemplate(api, random, ofLane), undefined);
+      return new fc.Value(drawTemplate(api, random, ofApiSet), undefined);
     }
     canShrinkWithoutContext(value: unknown): value is Template {
       return typeof value === 'object';
@@ -91,7 +94,7 @@ function templates(fc: FastCheck, api: string, ofLane: Lane['values']): Arbitrar
 /** The fields of a step. A third of the steps have the highest version. */
 export function requestFields(
   api: string,
-  ofLane?: Lane['values'],
+  ofApiSet?: ApiSet['values'],
 ): { version: StepField<number>; request: StepField<Template> } {
   return {
     version: {
@@ -101,6 +104,6 @@ export function requestFields(
         return oneOf(...all, ...Array<number>(all.length >> 1).fill(all[0]!)).arbitrary(fc);
       },
     },
-    request: { schema: { type: 'object' }, arbitrary: (fc) => templates(fc, api, ofLane) },
+    request: { schema: { type: 'object' }, arbitrary: (fc) => templates(fc, api, ofApiSet) },
   };
 }

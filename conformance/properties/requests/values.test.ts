@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { advertisedVersions } from '../../../spec/protocol/api-keys.ts';
 import { messageOf } from '../../wire/schema.ts';
 import { drawSequence } from '../models/requests.ts';
-import { generatedApis, lanes } from './lanes.ts';
+import { apiSets, generatedApis } from './api-sets.ts';
 import { errorInStep } from './resolve.ts';
 import { valuesAt } from './values.ts';
 
-test('each API of a broker is in a lane, except those of share and streams groups', () => {
+test('each API of a broker is in a set, except those of share and streams groups', () => {
   const served = [...advertisedVersions('4.3.1-kraft').values()].map(({ name }) => name);
   expect(new Set(generatedApis)).toEqual(new Set(served.filter((name) => !/Share|Streams/.test(name))));
 });
@@ -21,8 +21,8 @@ test('each field has values', () => {
   for (const api of generatedApis) visit(messageOf(`${api}Request`).fields, [api]);
 });
 
-test.each(lanes)('the steps of $name can be encoded in every version', async (lane) => {
-  expect((await drawSequence(lane, 1)).flatMap((step) => errorInStep(step) ?? [])).toEqual([]);
+test.each(apiSets)('the steps of $name can be encoded in every version', async (apiSet) => {
+  expect((await drawSequence(apiSet, 1)).flatMap((step) => errorInStep(step) ?? [])).toEqual([]);
 });
 
 test.each([

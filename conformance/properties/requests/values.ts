@@ -1,9 +1,10 @@
 /**
- * The values of each field of a generated request: those that clients usually send, and edges.
+ * The values of each field of a generated request: those that clients usually send, and *edge values*, which
+ * are unusual or invalid.
  *
- * Shape   a row applies to `field`, `parent.field` or `Api.field`; the most specific one counts. `@name` gets
- *         the prefix of the sequence, and `$name` is one of references.ts. A step that leaves out a field has
- *         its first value, so saved scenarios depend on that.
+ * A row applies to `field`, `parent.field` or `Api.field`; the most specific one counts. `@name` gets the
+ * prefix of the sequence, and `$name` is one of references.ts. A step that leaves out a field has its first
+ * value, so saved scenarios depend on that.
  */
 import { noNode } from '../../driver/security/foreign-changes.ts';
 import type { Field } from '../../wire/schema.ts';
@@ -21,7 +22,7 @@ const of = <Value = Scalar>(usual: readonly NoInfer<Value>[], ...edges: NoInfer<
   edges,
 });
 
-/** Longer than any sequence, so that no timer changes a response. */
+/** A timeout that outlasts any sequence, so that no timer changes a response. */
 const longMs = 600_000;
 
 const topics = ['@topic-plain', '@topic-plain', '@topic-empty', '@topic-compacted', '@topic-recreated'];

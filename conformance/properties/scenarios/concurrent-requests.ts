@@ -1,4 +1,7 @@
-/** Sends several requests before any of them is answered. */
+/**
+ * Sends several requests before any of them is answered, so that a model can check their order and their
+ * races.
+ */
 import type { Connection } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';

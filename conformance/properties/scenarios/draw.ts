@@ -1,7 +1,6 @@
 /**
- * Draws the steps of a scenario with fast-check, and shrinks those of a failure.
- *
- * Units   `budget` limits the number of attempts, each of which may use a real broker.
+ * Draws the steps of a scenario with fast-check, and shrinks those of a failure. Each attempt to shrink may
+ * use a real broker, so `budget` limits their number.
  */
 import { shrink } from '../shrink.ts';
 import type { FastCheck } from './fields.ts';

@@ -41,11 +41,11 @@ export class Violation extends Error {
 }
 
 export interface Failure {
-  /** Besides a violation: the broker has closed a connection, has not answered, or has ended. */
+  /** A violation, or else the broker has closed a connection, has not answered, or has ended. */
   readonly error: Violation | CaseEnded;
   /** The steps up to the one that failed, without those that were skipped. */
   readonly steps: readonly Step[];
-  /** The same for a report: only what has run. */
+  /** The same steps as a report shows them, with only what has run. */
   readonly shown: readonly Step[];
   /** The requests before the failure. */
   readonly after: RecentExchanges;
@@ -63,7 +63,7 @@ export function causeOf({ error }: Pick<Failure, 'error'>): string | undefined {
   return error.ending.kind === 'unexpected' ? error.ending.diagnosis : undefined;
 }
 
-/** After these a request may have had an effect, or its client must take another step. */
+/** The error codes after which a request may have had an effect, or its client must take another step. */
 const noRefusals: readonly unknown[] = [
   code.NONE,
   code.UNKNOWN_SERVER_ERROR,

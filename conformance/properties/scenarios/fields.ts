@@ -2,8 +2,8 @@
  * The values that a step can have. A field says both how its value is drawn and what a saved scenario may
  * contain.
  *
- * Shape   values are JSON. They refer to earlier steps relatively, never by a number that the subject
- *         returned, so that any part of a scenario is a scenario.
+ * Values are JSON. They refer to earlier steps relatively, never by a number that the subject returned, so
+ * that any part of a scenario is a scenario.
  */
 import type * as fastCheck from 'fast-check';
 
@@ -61,7 +61,7 @@ export function recordOf<Of extends Fields>(fields: Of): Field<ValuesOf<Of>> {
   };
 }
 
-/** The last item of each key. */
+/** Keeps the last item of each key. */
 export const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Item[] => [
   ...new Map(items.map((item) => [keyOf(item), item])).values(),
 ];

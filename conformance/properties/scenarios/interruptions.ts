@@ -1,8 +1,7 @@
 /**
  * Kills, stops or pauses a broker while requests are on their way to it or in its hands, and brings it back.
  *
- * Shape   a request with an answer must keep its effect. Nobody knows whether one without an answer has had
- *         it.
+ * A request with an answer must keep its effect. One without an answer may or may not have had it.
  */
 import type { Tree } from '../../wire/tree.ts';
 import { answersIfAny, type Request, sendInOrder } from './concurrent-requests.ts';

@@ -1,10 +1,6 @@
 /**
- * Makes cases of models: with drawn steps, with drawn steps and faults, and with the steps of a saved
- * scenario.
- *
- * Shape   each failure of a drawn scenario is shrunk on new topics, shown step by step, and kept as a file
- *         that `--cases` plays again.
- * Units   milliseconds of the subject's clock.
+ * Makes the cases of a model for brokers: with drawn steps, with drawn steps and faults, and with the steps
+ * of a saved scenario. It sets the limits within which `scenario.ts` runs and shrinks them.
  */
 
 import { splitClause } from '../../../spec/requirements/clauses.ts';
@@ -21,7 +17,7 @@ const mostAttempts = 150;
  * limit. `length=whole` lifts this.
  */
 const lastStepMs = 100_000;
-/** On a real clock: the verdict is known by then. */
+/** The time for shrinking on a real clock. It is short, because the verdict is known by then. */
 const shrinkingMs = 15_000;
 
 /** Derives the definition of a case from a model, except its id and its code. */
@@ -42,7 +38,7 @@ export function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition,
   };
 }
 
-/** Defines the case that plays drawn scenarios of a model without faults, one for each history. */
+/** Defines the case that runs drawn scenarios of a model without faults, one for each history. */
 export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   ...factsOf(model, false),
   id: `properties/${model.name}`,
@@ -58,7 +54,7 @@ const withoutFurtherRuns = (model: Model): Model =>
     : model;
 
 /**
- * Defines the case that plays a model with faults. It has one scenario, because each needs a cluster of its
+ * Defines the case that runs a model with faults. It has one scenario, because each needs a cluster of its
  * own.
  */
 export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
@@ -68,7 +64,7 @@ export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   run: async (context) => await drawAndRun(context, withoutFurtherRuns(model), true),
 });
 
-/** Defines the case that plays these steps, as far as the subject allows them. */
+/** Defines the case that runs these steps, as far as the subject allows them. */
 export const savedCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
   ...factsOf(model, hasFaults(model, steps)),
   id,
@@ -76,15 +72,15 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
   run: async (context) => await runOnce(targetOf(context, model), steps),
 });
 
-/** Defines the case that plays a user's saved scenario, and passes only if it has performed every step. */
+/** Defines the case that runs a user's saved scenario, and passes only if it has performed every step. */
 export const writtenCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
   ...savedCase(id, model, steps),
   run: async (context) => await runWritten(targetOf(context, model), steps),
 });
 
 /**
- * Returns what plays the steps of a model in a case. A whole sequence has the time limit of a case for each
- * step.
+ * Returns the target that runs the steps of a model in a case. A whole sequence has the time limit of a case
+ * for each step.
  */
 export function targetOf(context: CaseContext, model: Model, isWhole = true): ScenarioTarget {
   let flushes: boolean | undefined;

@@ -1,9 +1,10 @@
 /**
- * A model: what a client may expect of one mechanism after any sequence of requests.
+ * The form of a model: what a client may expect of one mechanism after any sequence of requests.
+ * `scenario.ts` explains how it is run.
  *
- * Shape   `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers
- *         with the state through `stage.check`, and changes the state. A step that the state does not
- *         allow does nothing, and one that the subject does not allow calls `stage.skipStep`.
+ * `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers with
+ * the state through `context.check`, and changes the state. A step that the state does not allow does
+ * nothing, and one that the subject does not allow calls `context.skipStep`.
  */
 
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
@@ -15,8 +16,8 @@ import type { WorkloadContext } from '../../faults/workload/context.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
 /**
- * The context of one play on a broker. A model uses its steps in place of `random`, which is not saved with a
- * scenario. Say in the last argument of a check what it compares: the play then goes on after a refusal with
+ * The context of one run on a broker. A model uses its steps in place of `random`, which is not saved with a
+ * scenario. Say in the last argument of a check what it compares: the run then goes on after a refusal with
  * another `error`, and a loss is not shrunk to a milder failure.
  */
 export interface ScenarioContext extends CaseContext, Comparisons, Pick<WorkloadContext, 'eventually'> {
@@ -30,7 +31,7 @@ export interface ScenarioContext extends CaseContext, Comparisons, Pick<Workload
     expected: unknown,
     meaning?: Meaning | Compared,
   ): Promise<void>;
-  /** A report shows the current step as the requests of all such calls, or not at all if they name none. */
+  /** Makes a report show these requests in place of the current step. Without any, the step is not shown. */
   showAs(...sent: readonly Step[]): void;
   /**
    * Says that the current step cannot be performed. A saved scenario then does not pass, and that of a
@@ -65,9 +66,9 @@ export interface Model<State = unknown>
   /** Steps that stop, kill or pause a broker, and the requirements that only they check. */
   readonly faults?: Pick<CaseDefinition, 'checks' | 'optionalConfig'> & {
     readonly steps: StepKinds<State>;
-    /** Its topics have `stage.durable`. If the subject refuses that, each kill becomes a clean stop. */
+    /** Its topics have `context.durable`. If the subject refuses that, each kill becomes a clean stop. */
     readonly needsFlush?: boolean;
-    /** For long faults: the short form of the case ends before a further one than so many. */
+    /** The number of faults that the short form of the case keeps, for a model whose faults take long. */
     readonly inShortForm?: number;
   };
   /**
@@ -76,7 +77,7 @@ export interface Model<State = unknown>
    */
   readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };
   /**
-   * For a model whose failures outlast its topics: `ktck fuzz` shrinks them after the round, with a new
+   * For a model whose failures outlast its topics: `ktck fuzz` shrinks them after its run, with a new
    * cluster for each attempt.
    */
   readonly attemptsOnNewClusters?: number;
@@ -86,17 +87,17 @@ export interface Model<State = unknown>
    */
   readonly mayViolate?: CaseDefinition['checks'];
   begin(context: ScenarioContext): Promise<State>;
-  /** @internal Whether the remaining steps cannot be played. */
+  /** @internal Whether the remaining steps cannot be run. */
   isOver?(state: State): boolean;
   /** The checks after the last step. */
   end(state: State): Promise<void>;
   /** Brings back the brokers that a failed scenario has left stopped or paused. */
   restore?(state: State): Promise<void>;
-  /** Deletes the topics of a play, unless the final read of the runner needs them. */
+  /** Deletes the topics of a run, unless the final read of the runner needs them. */
   discard?(state: State): Promise<unknown>;
 }
 
-/** What is needed to draw, play, shrink and save steps, on a broker or on a library. */
+/** What is needed to draw, run, shrink and save steps, on a broker or on a library. */
 export type AnyModel<State = unknown> = Pick<
   Model<State>,
   'name' | 'steps' | 'faults' | 'limits' | 'isOver' | 'end' | 'restore' | 'discard'

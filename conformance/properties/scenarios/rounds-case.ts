@@ -1,3 +1,7 @@
+/**
+ * Makes the case of a model whose steps are rounds of faults. On a real cluster nobody knows in advance how
+ * long a round takes, so the case draws many, and decides before each one whether there is time for it.
+ */
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { drawSequence } from '../../faults/rounds/sequence.ts';
 import { drawShortSequence, shortSequences } from '../../faults/rounds/short-sequences.ts';
@@ -6,8 +10,8 @@ import { factsOf, targetOf } from './model-case.ts';
 import { runOnce } from './scenario.ts';
 
 /**
- * Without `--budget`, by the number of brokers: the real time for rounds of faults, and their number in a
- * simulation.
+ * The real time for the rounds without `--budget`, and their number in a simulation, by the number of
+ * brokers.
  */
 const roundLimits: Readonly<Record<number, { readonly ms: number; readonly simulated: number }>> = {
   1: { ms: 20_000, simulated: 4 },
@@ -15,13 +19,13 @@ const roundLimits: Readonly<Record<number, { readonly ms: number; readonly simul
   5: { ms: 45_000, simulated: 8 },
 };
 const roundsInShortForm = 4;
-/** Enough for a final read to see an error twice, however quick the rounds are. */
+/** The time for the final read. It is enough to see an error twice, however quick the rounds are. */
 const finalReadMs = 2_000;
 /** The most time that slow rounds leave for their end, which needs no failover. */
 const lastRepairMs = 15_000;
 
 /**
- * Defines the case that plays as many rounds of faults as there is time for. On three brokers the parameter
+ * Defines the case that runs as many rounds of faults as there is time for. On three brokers the parameter
  * `sequence` selects one of the short sequences instead.
  */
 export const roundsCase = (model: Model): CaseDefinition => ({
@@ -61,7 +65,7 @@ function medianInterval(timesMs: readonly number[]): number {
 }
 
 /**
- * Plays rounds for as long as there is time. The saved scenario ends with the first round that has shown
+ * Runs rounds for as long as there is time. The saved scenario ends with the first round that has shown
  * wrong data.
  */
 async function runRounds(context: CaseContext, model: Model): Promise<void> {
@@ -74,12 +78,14 @@ async function runRounds(context: CaseContext, model: Model): Promise<void> {
   const timesMs: number[] = [];
   let hasEnded = false;
   let hasWrongData = false;
-  let earlierFindings: number | undefined;
+  let earlierViolations: number | undefined;
+
+  // Before each round: have the rounds reached their usual length, or the end of the budget?
   const isOver = async (): Promise<boolean> => {
     const finished = timesMs.push((await client.now()).monotonicMs) - 1;
-    const findings = openEnded?.findings() ?? 0;
-    earlierFindings ??= findings;
-    hasWrongData = findings > earlierFindings;
+    const violations = openEnded?.findings() ?? 0;
+    earlierViolations ??= violations;
+    hasWrongData = violations > earlierViolations;
     if (openEnded?.mustEnd(hasWrongData)) return true;
 
     const isSimulated = client.clock === 'virtual';
@@ -99,6 +105,9 @@ async function runRounds(context: CaseContext, model: Model): Promise<void> {
     }
     return axis.sequence === undefined && hasUsualLength;
   };
+
+  // The runner learns how far the rounds have come, so that it can go on after a crash, and save the
+  // scenario.
   const beforeStep = (index: number): void => {
     if (index > 0) evidence('rounds');
     if (!openEnded) return;
@@ -110,6 +119,7 @@ async function runRounds(context: CaseContext, model: Model): Promise<void> {
     hasEnded = await isOver();
     return hasEnded;
   };
+
   // A crash while the clients make their first state costs only the first round.
   if (openEnded && steps.length > 1) openEnded.nextRound = firstRound + 1;
   await runOnce(targetOf(context, model), steps, { isOver: noteEnd, beforeStep });

@@ -1,8 +1,7 @@
 /**
- * Plays the steps of a scenario on a subject, until an answer leaves the state of the model unknown.
+ * Performs one run of a scenario: its steps in order, until an answer leaves the state of the model unknown.
  *
- * Shape   `attempt` is part of all names, so that each attempt has new topics, groups and transactional ids.
- * Units   waits count answered requests, not time, so that a busy machine gets more of it.
+ * Its waits count answered requests, not time, so that a busy machine gets more of it.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -29,11 +28,14 @@ export interface RunRequest<Of extends AnyModel = Model> {
   readonly number: number;
   /** Waits only briefly for what a broker may do with a delay. */
   readonly isImpatient?: boolean;
-  /** Asked before each step; the remaining steps are left out, and the last checks are made. */
+  /**
+   * Whether the time is up, which is asked before each step. The remaining steps are left out, and the last
+   * checks are made.
+   */
   readonly isTimeUp?: () => Promise<boolean>;
-  /** The same for steps that need not all be played. */
+  /** Like `isTimeUp`, for steps that need not all be run, so that no gap is reported. */
   readonly isOver?: () => Promise<boolean>;
-  /** Gets each failure at once, so that it counts however the play ends. */
+  /** Gets each failure at once, so that it counts however the run ends. */
   readonly onFailure?: (failure: Failure) => void;
   /** Called before each step with its index, and before the last checks with the number of steps. */
   readonly beforeStep?: (index: number) => void | Promise<void>;
@@ -46,15 +48,15 @@ export interface RunResult {
   readonly hasTimedOut?: boolean;
   /** The requirement of each check that held. */
   readonly held: readonly RequirementId[];
-  /** The first of each cause. */
+  /** The first failure of each cause. */
   readonly failures: readonly Failure[];
-  /** The steps that a failure has left unplayed, if the subject can go on. */
+  /** The steps that a failure has left over, if the subject can go on. */
   readonly rest: readonly Step[];
 }
 
 const timeoutsMs = { patient: 60_000, impatient: 4_000 };
 
-/** Begins a model, and plays the steps of one scenario on it. */
+/** Begins a model, and runs the steps of one scenario on it. */
 export const runSteps = async (context: CaseContext, run: RunRequest): Promise<RunResult> =>
   await runStepsFrom(
     context,
@@ -62,7 +64,7 @@ export const runSteps = async (context: CaseContext, run: RunRequest): Promise<R
     async (observer) => await run.model.begin(scenarioContextOf(context, run, observer)),
   );
 
-/** Plays the steps from the state that `begin` makes. */
+/** Runs the steps from the state that `begin` makes. */
 export async function runStepsFrom(
   context: Pick<CaseContext, 'recentExchanges' | 'noteGap'>,
   run: RunRequest<AnyModel>,
@@ -77,6 +79,7 @@ export async function runStepsFrom(
   const skipped = new Map<number, { readonly why: string; readonly instead: readonly Step[] }>();
   let state: unknown;
   let hasTimedOut = false;
+
   const note = (error: Failure['error']): void => {
     if (failures.some((each) => causeOf(each) === causeOf({ error }))) return;
     const isDoubtful = hasTimedOut && run.isImpatient === true;
@@ -101,9 +104,11 @@ export async function runStepsFrom(
   const skipStep: ScenarioContext['skipStep'] = (why, ...instead) =>
     void skipped.set(begun - 1, { why, instead });
   const missStep = (why: string): void => skipStep(why, ...steps.slice(begun - 1, begun));
+  const advise = comparing(note, holds);
+
   try {
-    const advise = comparing(note, holds);
     state = await begin({ check, advise, timedOut, showAs: shown.replace, skipStep, missStep });
+
     for (const step of steps) {
       if ((await run.isOver?.()) || model.isOver?.(state)) break;
       if (await run.isTimeUp?.()) {
@@ -116,6 +121,7 @@ export async function runStepsFrom(
       await kinds[step.do]!.perform(state, step as never);
       run.afterStep?.(begun - 1, skipped.get(begun - 1)?.why);
     }
+
     await beforeStep?.(begun);
     shown.end();
     await model.end(state);
@@ -133,7 +139,7 @@ export async function runStepsFrom(
   }
 }
 
-/** Says how much of a scenario was played, as in `31 of 63 steps with 8 of 11 faults`. */
+/** Says how much of a scenario was run, as in `31 of 63 steps with 8 of 11 faults`. */
 function shareText(model: AnyModel, some: readonly Step[], all: readonly Step[]): string {
   const faultsIn = (steps: readonly Step[]): number =>
     steps.filter((step) => hasFaults(model, [step])).length;
@@ -141,14 +147,14 @@ function shareText(model: AnyModel, some: readonly Step[], all: readonly Step[])
   return `${some.length} of ${all.length} steps${faults}`;
 }
 
-/** Where a stage reports to its play. */
+/** The callbacks through which the context of a model reports to its run. */
 interface RunObserver extends Checks, Pick<ScenarioContext, 'showAs' | 'skipStep'> {
   timedOut(): void;
-  /** The current step has run, but has not brought its situation about. */
+  /** Says that the current step has run, but that its event has not happened. */
   missStep(why: string): void;
 }
 
-/** Builds the stage through which a model sends requests, waits and checks during one play. */
+/** Builds the context through which a model sends requests, waits and checks during one run. */
 function scenarioContextOf(context: CaseContext, run: RunRequest, observer: RunObserver): ScenarioContext {
   const { check, advise, timedOut, showAs, skipStep, missStep } = observer;
   const { client, topicName } = context;

@@ -58,7 +58,7 @@ export async function runDrawnScenario(target: ScenarioTarget, plan: ScenarioPla
   }
 }
 
-/** A model, and the subject on which it is played. */
+/** A model, and the subject on which it is run. */
 export interface ScenarioTarget {
   readonly context: { readonly expect: Expect } & Pick<CaseContext, 'enforces' | 'keepScenario'> &
     Partial<Pick<CaseContext, 'atTimeLimit'>>;
@@ -66,7 +66,7 @@ export interface ScenarioTarget {
   readonly hasRealClock?: boolean;
   /** No failure is shrunk, so each becomes a check when it is seen. */
   readonly reportsAtOnce?: boolean;
-  /** Each attempt has new topics, or a new directory. */
+  /** Performs one run, on new topics or in a new directory. */
   run(how: Omit<RunRequest, 'model'>): Promise<RunResult>;
   /** Called before the failure is reported, which may be long after it was seen. */
   beforeCheck?(failure: Failure): void;

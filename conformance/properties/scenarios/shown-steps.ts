@@ -1,12 +1,12 @@
 /**
- * The steps of a play as a report shows them: as they were drawn, unless the model says what they have sent.
+ * The steps of a run as a report shows them: as they were drawn, unless the model says what they have sent.
  */
 import type { Step } from './model.ts';
 
 export class ShownSteps {
   readonly #steps: Step[] = [];
   /**
-   * What `replace` does. The requests before the first step are the same in every play, and a fault is shown
+   * What `replace` does. The requests before the first step are the same in every run, and a fault is shown
    * as it was drawn.
    */
   #mode: 'ignore' | 'replace' | 'add' = 'ignore';
@@ -16,7 +16,7 @@ export class ShownSteps {
   }
 
   /**
-   * Adds the step that is about to be played. The requests that it shows replace it, unless it is a fault.
+   * Adds the step that is about to be run. The requests that it shows replace it, unless it is a fault.
    */
   begin(step: Step, isFault: boolean): void {
     this.#steps.push(step);

@@ -1,4 +1,4 @@
-/** The steps of a play that could not be performed, and what follows for written and for drawn scenarios. */
+/** The steps of a run that could not be performed, and what follows for written and for drawn scenarios. */
 import { CaseEnded } from '../../driver/endings.ts';
 import { type Step, stepsText } from './model.ts';
 
@@ -6,7 +6,7 @@ export interface SkippedStep {
   /** Its index in the scenario. */
   readonly at: number;
   readonly step: Step;
-  /** A clause, as in `the library does not offer log.truncate`. */
+  /** The reason as a clause, as in `the library does not offer log.truncate`. */
   readonly why: string;
 }
 

@@ -1,4 +1,7 @@
-/** The cycle of a member of a group with the classic protocol. */
+/**
+ * The script of a member of a group with the classic protocol: it joins, rebalances, meets a second member,
+ * and leaves. A new coordinator must know its generation, its assignment and its timeouts.
+ */
 import {
   MEMBER_ID_REQUIRED,
   NONE,
@@ -17,7 +20,7 @@ import {
   type ScriptStep,
 } from './script.ts';
 
-/** The longest that all known brokers accept. */
+/** The longest session timeout that all known brokers accept. */
 const sessionTimeoutMs = 300_000;
 /** Heartbeats do not extend it, so it outlasts a whole sequence of rounds. */
 const rebalanceTimeoutMs = 3_600_000;
@@ -239,8 +242,5 @@ export const classicMembers: ScriptKind = {
   name: 'members of groups',
   needs: 'commits',
   apis: { JoinGroup: 7, SyncGroup: 5, Heartbeat: 4 },
-  newClient:
-    ({ session, newName }) =>
-    () =>
-      new Membership(session, newName()),
+  newClient: (session, newName) => () => new Membership(session, newName()),
 };

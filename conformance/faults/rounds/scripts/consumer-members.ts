@@ -1,4 +1,7 @@
-/** The cycle of a member of a group with the consumer protocol (KIP-848): it joins, and leaves. */
+/**
+ * The script of a member of a group with the consumer protocol (KIP-848): it joins, and leaves. A new
+ * coordinator must accept its heartbeats in between.
+ */
 import { FENCED_MEMBER_EPOCH, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import { digest } from '../../../driver/chance.ts';
 import type { Request, RequestOf } from '../../../wire/messages.ts';
@@ -12,12 +15,12 @@ const assumption = `, whose session timeout is assumed to be ${defaultSessionMs 
 
 class ConsumerMembership implements Script {
   readonly steps: readonly ScriptStep[];
-  /** Well below the session timeout, which a client cannot choose. */
+  /** It lies well below the session timeout, which a client cannot choose. */
   readonly expiresAfterMs: number;
   readonly #session: RoundSession;
   readonly #at: { readonly keyType: 'group'; readonly key: string };
   #memberId: string;
-  /** Positive while it is a member. */
+  /** The member epoch, which is positive while it is a member. */
   #epoch = 0;
   /** The heartbeats since the last answered one. Each may have raised the epoch. */
   #openHeartbeats = 0;
@@ -84,8 +87,5 @@ export const consumerMembers: ScriptKind = {
   name: 'members with the consumer protocol',
   needs: 'commits',
   apis: { ConsumerGroupHeartbeat: 1 },
-  newClient:
-    ({ session, newName }) =>
-    () =>
-      new ConsumerMembership(session, newName()),
+  newClient: (session, newName) => () => new ConsumerMembership(session, newName()),
 };

@@ -1,7 +1,8 @@
 /**
- * The cycle of a transactional id whose first producer is fenced, and then tries to get a new epoch.
+ * The script of a transactional id whose first producer is fenced. That producer then tries to get a new
+ * epoch after each fault, which no coordinator may allow.
  *
- * Shape   it has no transactions, because Apache Kafka aborts an open one before it compares the epoch.
+ * It has no transactions, because Apache Kafka aborts an open one before it compares the epoch.
  */
 import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
 import type { RoundSession } from '../session.ts';
@@ -44,8 +45,5 @@ export const fencedProducers: ScriptKind = {
   name: 'fenced producers',
   needs: 'transactions',
   clients: 1,
-  newClient:
-    ({ session, newName }) =>
-    () =>
-      fencedProducer(session, newName()),
+  newClient: (session, newName) => () => fencedProducer(session, newName()),
 };

@@ -1,4 +1,7 @@
-/** The cycles of a log: batches of mixed sizes, its limit for their size, and its start offset. */
+/**
+ * Three scripts about the state of a log that a new leader must have: batches of mixed sizes, the limit for
+ * their size, and the log start offset.
+ */
 import { batchesOf, type Partition, producedRow } from '../../../testkit/cluster/partition-requests.ts';
 import { batch, contents } from '../../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../../wire/batch.ts';
@@ -57,7 +60,7 @@ function questionsAbout(at: Partition, offset: bigint, { value, timestamp }: Rec
 }
 
 /**
- * Makes a cycle that appends batches of several sizes, and asks for the last record by offset and by time.
+ * Makes a script that appends batches of several sizes, and asks for the last record by offset and by time.
  */
 function mixedBatches(session: RoundSession): Script {
   const { partition } = session;
@@ -83,8 +86,8 @@ function mixedBatches(session: RoundSession): Script {
 }
 
 /**
- * Makes a cycle that writes a record, and asks that a batch above max.message.bytes is refused. So it tests a
- * setting without DescribeConfigs.
+ * Makes a script that writes a record, and asks that a batch above max.message.bytes is refused. So it tests
+ * a setting without DescribeConfigs.
  */
 function oversizedBatch(session: RoundSession, at: Partition): Script {
   let questions: Question[] = [];
@@ -100,7 +103,7 @@ function oversizedBatch(session: RoundSession, at: Partition): Script {
 }
 
 /**
- * Makes a cycle that deletes all records before a new one, and asks for the log start. A kill may bring
+ * Makes a script that deletes all records before a new one, and asks for the log start. A kill may bring
  * deleted records back (DRC-002).
  */
 function deletedRecords(session: RoundSession, at: Partition): Script {
@@ -157,7 +160,7 @@ function deletedRecords(session: RoundSession, at: Partition): Script {
 
 const onOwnPartition =
   (newScript: (session: RoundSession, partition: Partition) => Script): ScriptKind['newClient'] =>
-  ({ session }) => {
+  (session) => {
     const partition = session.newPartition();
     return () => newScript(session, partition);
   };
@@ -165,10 +168,7 @@ const onOwnPartition =
 export const batches: ScriptKind = {
   name: 'batches of mixed sizes',
   clients: 2,
-  newClient:
-    ({ session }) =>
-    () =>
-      mixedBatches(session),
+  newClient: (session) => () => mixedBatches(session),
 };
 
 export const sizeLimits: ScriptKind = {

@@ -1,4 +1,7 @@
-/** The cycle of the committed and deleted offsets of a group. */
+/**
+ * The script of a group that commits and deletes offsets. A new coordinator must have each commit, and must
+ * not bring back a deleted offset.
+ */
 import { commitRequest, offsetFetchRequest } from '../../../testkit/groups/commits.ts';
 import type { RoundSession } from '../session.ts';
 import { type Question, question, type Script, type ScriptKind, type ScriptStep } from './script.ts';
@@ -11,7 +14,7 @@ class Offsets implements Script {
   readonly steps: readonly ScriptStep[];
   readonly #session: RoundSession;
   readonly #at: { readonly keyType: 'group'; readonly key: string };
-  /** By partition; −1 after a deletion. */
+  /** The expected offset of each partition; −1 after a deletion. */
   readonly #offsets = new Map<number, number>();
   #commits = 0;
   #deletedBy: Question['requirement'] = 'GOF-012';
@@ -100,8 +103,5 @@ class Offsets implements Script {
 export const offsets: ScriptKind = {
   name: 'changes of committed offsets',
   needs: 'commits',
-  newClient:
-    ({ session, newName }) =>
-    () =>
-      new Offsets(session, newName()),
+  newClient: (session, newName) => () => new Offsets(session, newName()),
 };

@@ -1,8 +1,10 @@
 /**
- * Sends the writes by which a node proves that it has a role. They change nothing that a question asks for.
+ * A node with a wrong answer may have lost its role without knowing it, which is no bug. A node that still
+ * gets a write replicated has the role. This file sends such writes, which change nothing that a question
+ * asks for.
  *
- * Shape   a coordinator gets a write for another group or transactional id of its own, because the state of
- *         the one in question may be wrong.
+ * A coordinator gets a write for another group or transactional id of its own, because the state of the one
+ * in question may be wrong.
  */
 import { thresholds } from '../../../driver/thresholds.ts';
 import { commitRequest, offsetsOf } from '../../../testkit/groups/commits.ts';

@@ -1,4 +1,8 @@
-/** Finds out which nodes have a role, as the nodes say at one moment. It asks for each role once. */
+/**
+ * Finds the nodes to which a step or a question must go. After a fault the nodes may disagree about a leader
+ * or coordinator, so it asks them all, and returns each node that is named. One `Routes` asks for each role
+ * once.
+ */
 import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import { topicNamed } from '../../../testkit/cluster/metadata.ts';

@@ -1,9 +1,10 @@
 /**
- * The form of a client that takes one step in each round, and knows after each step what the cluster must
- * answer.
+ * A *script* is the list of requests that one client sends, one step in each round: for example join a group,
+ * rebalance, and leave. After each step it has *questions*: requests that change nothing, and whose right
+ * answer it knows. They show whether the state has survived the fault in between.
  *
- * Shape   a step without a clear success may take effect at any later time. Its client then begins a new
- *         cycle, with new names or a new epoch, so a cycle never has to consider a late request.
+ * A step without a clear success may take effect at any later time. Its client then begins the script again,
+ * with new names or a new epoch, so a script never has to consider a late request.
  */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
@@ -32,7 +33,7 @@ export interface Question<Name extends Api = Api> {
   readonly requirement: RequirementId;
   /** The requirement that applies before the first fault, if it is another one. */
   readonly withoutFault?: RequirementId;
-  /** A noun phrase that is the same for all clients. */
+  /** What it asks about, as a noun phrase that is the same for all clients. */
   readonly what: string;
   readonly at: Role;
   readonly request: Request<Name>;
@@ -68,14 +69,8 @@ export interface Script {
   readonly expiresAfterMs?: number;
 }
 
-interface ClientContext {
-  readonly session: RoundSession;
-  /** Returns a name for a topic, a group or a transactional id that was not used before. */
-  newName(): string;
-}
-
 export interface ScriptKind {
-  /** A plural noun, for the result of a case that has left the kind out. */
+  /** The name of its clients, as a plural noun, for the result of a case that has left the kind out. */
   readonly name: string;
   /** The feature that must have worked before the first fault. */
   readonly needs?: 'commits' | 'producers' | 'transactions';
@@ -84,8 +79,8 @@ export interface ScriptKind {
   readonly knownBug?: `FAULT-${number}`;
   /** The number of clients that go on stepping. By default each step has one. */
   readonly clients?: number;
-  /** Makes a client, as the function that begins its next cycle. */
-  newClient(context: ClientContext): () => Script;
+  /** Makes a client, as the function that begins its script. `newName` returns an unused name. */
+  newClient(session: RoundSession, newName: () => string): () => Script;
 }
 
 /** What a script has shown when it ran without a fault. It outlives a new start of the rounds. */

@@ -1,4 +1,7 @@
-/** One client that goes through its cycles. Its steps and its questions never overlap. */
+/**
+ * One client that goes through its script again and again (`script.ts`). Its steps and its questions never
+ * overlap, because the right answers are unknown during a step.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { UNKNOWN_SERVER_ERROR } from '../../../../spec/protocol/generated/error-codes.ts';
 import { protocolRetriableErrors } from '../../../driver/client/retriable-errors.ts';
@@ -13,7 +16,7 @@ import type { Question, Script, ScriptStep } from './script.ts';
 export interface Answer {
   readonly client: ScriptedClient;
   readonly question: Question;
-  /** Absent if no node has served the question. */
+  /** The node that has served the question, if any has. */
   readonly node?: number;
   readonly actual?: unknown;
   /** At most a brief lag explains a wrong answer: every serving node names this one for the role. */
@@ -35,7 +38,7 @@ export const isAcceptedFencedWrite = ({ question, actual }: Answer): boolean =>
   question.isFencedWrite === true && actual === 'accepted';
 
 export class ScriptedClient {
-  /** The number of steps of its cycle that it has taken, and the number that it should have. */
+  /** The number of steps of its script that it has taken, and the number that it should have. */
   taken = 0;
   due = 0;
   /** The rounds in a row after which no node has served one of its questions. */

@@ -1,4 +1,7 @@
-/** The cycle of an idempotent producer: it gets its id, writes in sequence, and raises its epoch. */
+/**
+ * The script of an idempotent producer: it gets its id, writes in sequence, and raises its epoch. A new
+ * leader must recognize its retry, and refuse a gap or an earlier epoch.
+ */
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import { producedRow } from '../../../testkit/cluster/partition-requests.ts';
 import { batch } from '../../../testkit/records/batches.ts';
@@ -14,7 +17,7 @@ import {
   type ScriptStep,
 } from './script.ts';
 
-/** No batch of a cycle reaches it. */
+/** A sequence number that no batch of the script reaches. */
 const distantSequence = 100;
 
 class Sequences implements Script {
@@ -100,8 +103,5 @@ class Sequences implements Script {
 export const sequences: ScriptKind = {
   name: 'sequences of idempotent producers',
   needs: 'producers',
-  newClient:
-    ({ session }) =>
-    () =>
-      new Sequences(session),
+  newClient: (session) => () => new Sequences(session),
 };

@@ -1,8 +1,8 @@
 /**
- * The clients of one kind, each at another step of the cycle, so that every state meets every fault.
+ * The clients of one kind, each at another step of their script, so that every state meets every fault.
  *
- * Shape   one client first goes through a whole cycle without a fault. An answer that is wrong even then
- *         is reported, and its question is not asked after faults.
+ * As a warm-up, one client first goes through the whole script without a fault. An answer that is wrong even
+ * then is reported, and its question is not asked after faults.
  */
 import { endingOf } from '../../../driver/endings.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
@@ -17,7 +17,7 @@ import {
   ScriptedClient,
 } from './scripted-client.ts';
 
-/** A simulation spends its time on requests, and not on failovers. */
+/** The clients in a simulation are few, because it spends its time on requests, and not on failovers. */
 const simulatedClients = 2;
 
 export class StaggeredClients {
@@ -31,7 +31,7 @@ export class StaggeredClients {
 
   constructor(session: RoundSession, kind: ScriptKind, warmUps: WarmUps) {
     this.kind = kind;
-    // Only the first trial is kept. A later one may fail because the cluster is still recovering.
+    // Only the first warm-up is kept. A later one may fail because the cluster is still recovering.
     this.#warmUp = structuredClone(warmUps.get(kind)) ?? { hasFailed: false, skipped: new Set() };
     if (!warmUps.has(kind)) warmUps.set(kind, this.#warmUp);
     this.#session = session;
@@ -53,8 +53,8 @@ export class StaggeredClients {
   }
 
   /**
-   * Tries a whole cycle, and brings the other clients to their steps. It does not wait again for what has
-   * failed in the first trial.
+   * Tries the whole script, and brings the other clients to their steps. It does not wait again for what has
+   * failed in the first warm-up.
    */
   async begin(): Promise<void> {
     if (this.#warmUp.hasFailed) return;
@@ -77,7 +77,10 @@ export class StaggeredClients {
     return (await Promise.all(clients.map((client) => client.ask(routes, this.#warmUp.skipped)))).flat();
   }
 
-  /** Lets each client take its next step. One whose cycle has failed returns to its place in a new one. */
+  /**
+   * Lets each client take its next step. One whose step has failed begins the script again, and returns to
+   * its place.
+   */
   async advance(routes: Routes, answers: readonly Answer[]): Promise<void> {
     for (const client of this.#all) {
       const isUnserved = answers.some((each) => each.client === client && each.node === undefined);
@@ -99,14 +102,14 @@ export class StaggeredClients {
         named.name = session.newName();
         return named.name;
       };
-      return this.kind.newClient({ session, newName });
+      return this.kind.newClient(session, newName);
     });
     client.due = due;
     return client;
   }
 
   /**
-   * Takes the client through one cycle, and returns whether all steps succeed. Questions that get wrong
+   * Takes the client through its script once, and returns whether all steps succeed. Questions that get wrong
    * answers are skipped from then on.
    */
   async #tryScript(client: ScriptedClient): Promise<boolean> {
@@ -148,7 +151,7 @@ export class StaggeredClients {
     return [...accepted, ...wrong];
   }
 
-  /** Reports an answer of the trial. One that no node has served is no wrong answer. */
+  /** Reports an answer of the warm-up. One that no node has served is no wrong answer. */
   #report(answer: Answer): void {
     const { question, node, actual, isFinal, after = [] } = answer;
     const { withoutFault = question.requirement, what, expected, request } = question;

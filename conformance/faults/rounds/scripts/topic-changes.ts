@@ -1,4 +1,7 @@
-/** The cycle of a topic: it is created, gets another partition and other settings, and is deleted. */
+/**
+ * The script of a topic: it is created, gets another partition and other settings, and is deleted. Each
+ * broker must come to describe the last state, whichever changes it has missed.
+ */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../../spec/protocol/generated/error-codes.ts';
 import { aTopic } from '../../../testkit/admin/topics.ts';
 import { topicNamed } from '../../../testkit/cluster/metadata.ts';
@@ -14,7 +17,7 @@ const operations = { set: 0, delete: 1 } as const;
 const ofEachBroker = { requirement: 'GUA-010', at: 'broker', mayLag: true } as const;
 
 interface TopicState {
-  /** 0 after its deletion. */
+  /** The number of partitions; 0 after the deletion. */
   readonly partitions?: number;
   readonly value?: string | undefined;
 }
@@ -124,8 +127,5 @@ class TopicChanges implements Script {
 
 export const topicChanges: ScriptKind = {
   name: 'changes of topics',
-  newClient:
-    ({ session, newName }) =>
-    () =>
-      new TopicChanges(session, newName()),
+  newClient: (session, newName) => () => new TopicChanges(session, newName()),
 };

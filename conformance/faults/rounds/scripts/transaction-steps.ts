@@ -1,9 +1,10 @@
 /**
- * The cycle of a transactional producer: one transaction in a new epoch, with one record and one offset.
+ * The script of a transactional producer: one transaction in a new epoch, with one record and one offset.
+ * Each of its requests is a step, so a fault comes between any two of them.
  *
- * Shape   each producer has its own partition, so that the last stable offset shows its markers. A failover
- *         may abort an open transaction (GUA-035), and a restart may not. The checker of acknowledged data
- *         compares the outcomes in each Fetch.
+ * Each producer has its own partition, so that the last stable offset shows its markers. A failover may abort
+ * an open transaction (GUA-035), and a restart may not. The checker of acknowledged data compares the
+ * outcomes in each Fetch.
  */
 import {
   CONCURRENT_TRANSACTIONS,
@@ -242,5 +243,5 @@ export const transactionSteps: ScriptKind = {
   needs: 'transactions',
   // Any of its transactions may end, or time out, while the partition has no leader.
   knownBug: 'FAULT-14',
-  newClient: ({ session, newName }) => new TransactionSteps(session, newName()).nextScript,
+  newClient: (session, newName) => new TransactionSteps(session, newName()).nextScript,
 };

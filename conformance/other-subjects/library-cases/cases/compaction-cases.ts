@@ -4,10 +4,10 @@
 
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import {
+  cleaningOf,
   cleaningRequirements,
-  expectRound,
-  roundOf,
-  situationsIn,
+  conditionsIn,
+  expectCleaning,
 } from '../../../properties/library/cleaning-rules.ts';
 import { buildBatch, parseBatches } from '../../../wire/batch.ts';
 import { hexToBase64 } from '../../../wire/bytes.ts';
@@ -91,8 +91,8 @@ async function cleanAll({ call, expect, example, axis }: LibraryContext): Promis
   await forAllMagnitudes('log.compact', examples, async ({ name, args }, suffix) => {
     const title = `the example "${name}"${suffix}`;
     return await example('CMP-019', title, async () => {
-      const round = roundOf(args, await call('log.compact', args));
-      expectRound(fixedChecks(expect, `after ${title}`, situationsIn(round)), round);
+      const round = cleaningOf(args, await call('log.compact', args));
+      expectCleaning(fixedChecks(expect, `after ${title}`, conditionsIn(round)), round);
     });
   });
 }

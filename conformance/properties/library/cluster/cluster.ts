@@ -34,7 +34,7 @@ const alterPartition = recordOf({ request: riskyFate, response: riskyFate });
 const brokerOf = ({ brokers, controller }: FakeCluster, which: number | 'leader'): Broker =>
   brokers[(which === 'leader' ? controller.partition.leader : which) - 1] ?? brokers[0]!;
 
-/** Leader 0 is the latest one. */
+/** Appends a record at a broker that believes that it leads. Leader 0 is the latest one. */
 const produce = step(40, { leader: oneOf(0, 0, 1), acks: oneOf(1, 1, -1) }, async (cluster, values) => {
   await cluster.append(nth(cluster.leaders, values.leader), values.acks);
 });
@@ -46,7 +46,9 @@ const fetch = step(
     await cluster.fetch(brokerOf(cluster, values.broker), values.records, values, values.alterPartition),
 );
 
-/** Without it a drawn cluster is rarely healthy enough to commit a record. */
+/**
+ * Lets the followers catch up. Without this step a drawn cluster is rarely healthy enough to commit a record.
+ */
 const catchUp = step(24, { unfences: oneOf(true, true, false), alterPartition }, async (cluster, values) => {
   const { brokers, controller } = cluster;
   for (const each of brokers.filter(({ id }) => values.unfences && controller.stateOf(id) === 'FENCED'))
@@ -210,7 +212,7 @@ const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, conte
   });
 });
 
-/** Much has happened in the cluster, so that the next epochs cross a boundary. */
+/** Raises the epochs, as in an old cluster, so that the next ones cross a boundary. */
 const age = step(6, { brokerEpoch: int64Boundary, epoch: int32Boundary }, async (cluster, values) => {
   cluster.controller.skipTo(values.brokerEpoch - 50, values.epoch - 3);
   cluster.learnAll();

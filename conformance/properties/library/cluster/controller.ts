@@ -1,8 +1,8 @@
 /**
- * The controller of the played cluster. It asks the library for each decision, checks it, and keeps the
+ * The controller of the fake cluster. It asks the library for each decision, checks it, and keeps the
  * returned state.
  *
- * Shape   a decision that the library does not offer is made by the plainest rule, and is not checked.
+ * A decision that the library does not offer is made by the plainest rule, and is not checked.
  */
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
@@ -172,7 +172,10 @@ export class Controller {
     this.#accept(change);
   }
 
-  /** Returns the broker epoch if this process is registered for the first time. */
+  /**
+   * Registers a broker's process, and checks the decision. Returns the broker epoch if this process is
+   * registered for the first time.
+   */
   async register(
     brokerId: number,
     incarnationId: string,

@@ -133,7 +133,7 @@ function expectEpochs({ check, advise }: Comparisons, change: Change): void {
 }
 
 /** Records which conditions of the requirements this change has exercised. */
-function noteSituations({ occurred }: LibraryScenarioContext, change: Change): void {
+function noteConditions({ occurred }: LibraryScenarioContext, change: Change): void {
   const { before, after } = change;
   const { replicas } = after.partition;
   const isElected = hasNewLeader(change);
@@ -163,7 +163,7 @@ export function expectChange(checks: LibraryScenarioContext, change: Change): vo
   expectLeader(checks, change);
   expectIsr(checks, change);
   expectEpochs(checks, change);
-  noteSituations(checks, change);
+  noteConditions(checks, change);
   const { length } = partition.isr;
   if (!settings.keepsEligibleLeaders) {
     advise.atLeast('ELE-004', 'the size of the ISR', length, 1);

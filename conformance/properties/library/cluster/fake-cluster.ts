@@ -2,9 +2,9 @@
  * Four brokers with one partition, and the messages between them and their controller. The log start offset
  * of every replica is 0.
  *
- * Shape   a broker acts on the metadata that it has last learned, so a replaced leader goes on until it
- *         learns of its successor. `leader.replicate` has no event for new metadata: a leader that learns any
- *         begins a new leader epoch, as in ZooKeeper mode.
+ * A broker acts on the metadata that it has last learned, so a replaced leader goes on until it learns of its
+ * successor. `leader.replicate` has no event for new metadata: a leader that learns any begins a new leader
+ * epoch, as in ZooKeeper mode.
  */
 import { REQUEST_TIMED_OUT } from '../../../../spec/protocol/generated/error-codes.ts';
 import { expectCommitted, type LibraryScenarioContext } from '../library-model.ts';
@@ -102,11 +102,11 @@ export class FakeCluster {
       this.learn(broker);
   }
 
-  /** Plays an event at a leader, and sends the AlterPartition that it causes. */
+  /** Gives an event to a leader, and sends the AlterPartition that it causes. */
   async lead(broker: Broker, event: LeaderEvent, fates: Fates): Promise<Outcome> {
     const leadership = broker.leadership!;
     const open = leadership.proposal;
-    const outcome = await leadership.play(event);
+    const outcome = await leadership.apply(event);
     this.verify();
     const isNew = outcome.proposedIsr !== null && (open === undefined || event.event === 'answer');
     // A repeated proposal is refused again, and would be repeated for ever.
@@ -147,7 +147,7 @@ export class FakeCluster {
     let isAbandoned = false;
     leadership.timeOut = async () => {
       isAbandoned = true;
-      await leadership.play({ event: 'answer', errorCode: REQUEST_TIMED_OUT });
+      await leadership.apply({ event: 'answer', errorCode: REQUEST_TIMED_OUT });
       await this.#send(broker, leadership, input, { ...reliable, request: 'delayed' });
     };
 

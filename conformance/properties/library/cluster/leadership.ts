@@ -2,9 +2,8 @@
  * One broker as the leader in one epoch. `leader.replicate` keeps no state, so each event is sent with all
  * earlier ones.
  *
- * Shape   the model notes what the leader has been told, which limits its answers. A library without the
- *         operation answers at these limits.
- * Units   milliseconds since the epoch began.
+ * The model notes what the leader has been told, which limits its answers. A library without the operation
+ * answers at these limits. Times are in milliseconds since the epoch began.
  */
 import { isDeepStrictEqual } from 'node:util';
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
@@ -22,7 +21,7 @@ export type Outcome = LibraryOk<'leader.replicate'>['response'][number];
 export const lagMs = 10_000;
 
 interface Follower {
-  /** −1 before its first Fetch. */
+  /** Its fetch offset; −1 before its first Fetch. */
   offset: number;
   brokerEpoch: string;
   /**
@@ -105,7 +104,7 @@ export class Leadership {
   }
 
   /** Gives the leader one more event, checks its decision, and returns the outcome. */
-  async play(event: LeaderEvent): Promise<Outcome> {
+  async apply(event: LeaderEvent): Promise<Outcome> {
     const { ask, check } = this.#context;
     this.#events.push(event);
     const demands = this.#note(event);
@@ -118,7 +117,7 @@ export class Leadership {
     const outcome = answer?.response.at(-1) ?? this.#byRule(event, demands);
     if (answer) this.#expectResponse(event, demands, outcome);
     if (answer) this.#expectProposal(event, demands, outcome);
-    if (answer) this.#noteSituations(event, demands, outcome);
+    if (answer) this.#noteConditions(event, demands, outcome);
     if (outcome.proposedIsr) {
       this.proposal = ascending(outcome.proposedIsr);
       this.#joining = [...this.#joining, ...outcome.proposedIsr];
@@ -255,7 +254,7 @@ export class Leadership {
   }
 
   /** Records which conditions of the requirements this event has exercised. */
-  #noteSituations(event: LeaderEvent, { fetcher }: Demands, outcome: Outcome): void {
+  #noteConditions(event: LeaderEvent, { fetcher }: Demands, outcome: Outcome): void {
     const before = this.#log.highWatermark;
     const hasAdvanced = Number(outcome.highWatermark) > before;
     const proposed = outcome.proposedIsr ?? this.isr;

@@ -1,5 +1,5 @@
 /**
- * The log of a replica in the played cluster, and what a follower does with a Fetch response. Epoch and
+ * The log of a replica in the fake cluster, and what a follower does with a Fetch response. Epoch and
  * offset identify a record.
  */
 import type { LibraryArgs } from '../../../driver/library/operations.ts';

@@ -1,8 +1,9 @@
 /**
- * The state of an operator's walk, and the way in which it sends requests.
+ * What the model `administration` expects of the cluster, and the way in which it sends requests.
  *
- * Shape   the walk expects no error code: a request is accepted, refused, or has an unknown result, and the
- *         state follows that. What a request with an unknown result has named is not judged any more.
+ * The model expects no error code, because brokers may refuse different requests. A request is accepted,
+ * refused, or has an unknown result, and the state follows that. What a request with an unknown result has
+ * named is not checked any more.
  */
 
 import { errorRow } from '../../../../spec/protocol/errors.ts';
@@ -30,7 +31,7 @@ export type Manner = 'once' | 'twice' | 'validated' | 'refused';
 /** Whether a request that is sent in this manner must be accepted. */
 export const isValid = (manner: Manner): boolean => manner === 'once' || manner === 'twice';
 
-/** Shorter than the wait for a response. */
+/** The timeout in a request, which is shorter than the wait for its response. */
 export const timeoutMs = 5_000;
 
 export interface Log {
@@ -55,13 +56,13 @@ export interface Topic {
   /** Whether its first clients have come. */
   isUsed: boolean;
   mayHaveOpenTransaction: boolean;
-  /** It has got a reassignment since the walk last saw all moves ended. */
+  /** It has got a reassignment since the model last saw all moves ended. */
   mayBeMoving?: boolean;
-  /** It gets no further records, because a newer one would keep its segment. */
+  /** Whether the topic gets no further records, because a newer one would keep its segment. */
   isSealed?: boolean;
 }
 
-/** A name, and what has happened under it. */
+/** A topic name, with the topic that has it now and the settings of the earlier ones. */
 export interface Slot {
   readonly name: string;
   readonly label: string;
@@ -79,16 +80,16 @@ export class AdminState {
   readonly replicationFactor: number;
   /** The topics that the steps name. */
   readonly slots: Slot[];
-  /** No request changes their settings, partitions or records. */
+  /** The topics that no step names. No request may change their settings, partitions or records. */
   readonly bystanders: Slot[] = [];
   readonly defaults = new Resource('broker', '', 'all brokers');
   readonly ofBrokers: ReadonlyMap<number, Resource>;
   readonly ofGroup: Resource;
   /** The settings of a topic that has none of its own. */
   topicDefaults: Values = new Map();
-  /** Every topic gets these. */
+  /** The settings that every topic gets. */
   neededSettings: Readonly<Record<string, string>> = {};
-  /** Those that the subject has shown at the beginning. */
+  /** The effects of settings that the subject has shown at the beginning. */
   effects: readonly Effect[] = [];
   /** The quotas, credentials and ACLs, by the name of their row; `undefined` where they are unknown. */
   readonly entries = new Map<string, number | null | undefined>();

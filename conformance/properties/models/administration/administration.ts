@@ -1,8 +1,9 @@
 /**
- * A walk of what operators do: administrative requests in any order, with writes and faults between them.
+ * The model of an operator's work: administrative requests in any order, with writes and faults between them.
+ * A request must change what it names and nothing else (`invariants.ts`).
  *
- * Shape   `administration` has three brokers, `administration-on-one-broker` any number. Changes of brokers
- *         and of the whole cluster count as faults, because they need a cluster of their own.
+ * `administration` has three brokers, `administration-on-one-broker` any number. Changes of brokers and of
+ * the whole cluster count as faults, because they need a cluster of their own.
  */
 import { promised } from '../../../driver/waits.ts';
 import { frequentWork } from '../../../faults/situation-cases.ts';
@@ -18,7 +19,7 @@ import type { Model, ScenarioContext } from '../../scenarios/model.ts';
 import { AdminState, type Topic, timeoutMs } from './admin-state.ts';
 import { effects, probe } from './effects.ts';
 import { clusterFaultSteps, repair, restartSteps } from './faults.ts';
-import { checkInvariants, describe, laws } from './invariants.ts';
+import { checkInvariants, describe, invariants } from './invariants.ts';
 import { directorySteps, replicaSteps } from './move-steps.ts';
 import { nextRecord, tryWrite } from './records.ts';
 import { Resource, type Values } from './resource.ts';
@@ -97,7 +98,7 @@ async function learnDefaults(admin: AdminState): Promise<void> {
   admin.topicDefaults = anyTopic.initial;
 }
 
-/** Prepares a walk: learns the subject's defaults, and creates the topics and clients. */
+/** Prepares a scenario: learns the subject's defaults, and creates the topics and clients. */
 async function begin(
   context: ScenarioContext,
   replicationFactor: number,
@@ -173,7 +174,7 @@ const common = {
   },
 } satisfies Partial<Model<AdminState>>;
 
-const checks = [...Object.values(laws), 'CFG-038'] as const;
+const checks = [...Object.values(invariants), 'CFG-038'] as const;
 
 export const administration: Model<AdminState> = {
   ...common,

@@ -1,7 +1,7 @@
 /**
- * The producers and the group that use the topics of a walk.
+ * The producers and the group that use the topics of the model `administration`.
  *
- * Shape   a client that the subject does not serve is left out, and the result says so.
+ * A client that the subject does not serve is left out, and the result says so.
  */
 
 import { NONE } from '../../../../spec/protocol/generated/error-codes.ts';
@@ -17,7 +17,7 @@ import type { ScenarioContext } from '../../scenarios/model.ts';
 import { showSent } from './sent-step.ts';
 
 export class DataClients {
-  /** It writes the first batch of every partition, always with sequence 0. */
+  /** The idempotent producer that writes the first batch of every partition, always with sequence 0. */
   producer: ProducerId | undefined;
   group: Coordinator | undefined;
   /** The committed offset of partition 0 by topic, where it is known. */
@@ -71,8 +71,8 @@ export class DataClients {
   }
 
   /**
-   * Returns whether it has come that far. Transactions that end have one producer id, and each open one has
-   * its own.
+   * Writes a record in a transaction, ends it as `end` says, and returns whether that has succeeded.
+   * Transactions that end have one producer id, and each open one has its own.
    */
   async transact(partition: Partition, value: string, end: 'commit' | 'abort' | 'open'): Promise<boolean> {
     if (!this.#hasTransactions) return false;

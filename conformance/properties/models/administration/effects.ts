@@ -1,6 +1,6 @@
 /**
- * What shows at once whether a topic setting is in effect, whatever DescribeConfigs says. Each probe is one
- * Produce with acks=1.
+ * The probes that show at once whether a topic setting is in effect, whatever DescribeConfigs says. Each
+ * probe is one Produce with acks=1.
  */
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import { isRetriable } from '../../../driver/client/retriable-errors.ts';

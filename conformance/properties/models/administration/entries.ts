@@ -2,7 +2,7 @@
  * The requests about quotas, credentials and ACLs, which each set one number, and those that every cluster
  * refuses.
  *
- * Shape   a null removes the entry. They name a client, user or node that does not exist.
+ * A null removes the entry. All requests name a client, user or node that does not exist.
  */
 import { configDefinitions } from '../../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../../spec/protocol/releases.ts';
@@ -14,11 +14,11 @@ import type { Api, RequestOf } from '../../../wire/messages.ts';
 import { type AdminState, isValid, type Manner, type Outcome, timeoutMs } from './admin-state.ts';
 
 export interface Entry {
-  /** Those that change it, and the one that describes it. */
+  /** The APIs that change the entry, and the one that describes it. */
   readonly apis: readonly Api[];
   readonly values: readonly number[];
   send(admin: AdminState, value: number | null, manner: Manner): Promise<Outcome>;
-  /** `undefined` without a response. */
+  /** Reads the entry at a broker; `undefined` without a response. */
   read(admin: AdminState, node: number): Promise<number | null | undefined>;
 }
 
@@ -101,7 +101,7 @@ const acl: Entry = {
 /** Reduces every invalid manner of sending to `refused`. */
 export const asFlaw = (manner: Manner): Manner => (isValid(manner) ? manner : 'refused');
 
-/** By what a message calls them. */
+/** All entries, by their names in messages. */
 export const entries: Readonly<Record<string, Entry>> = {
   ...Object.fromEntries([...quotasOf('quotaUser', 'client-id'), ...quotasOf('quotaIp', 'ip')]),
   'the iterations of a SCRAM credential': credential,

@@ -1,8 +1,8 @@
 /**
- * The faults between the steps of a walk.
+ * The faults between the administrative requests of a scenario.
  *
- * Shape   one at a time, and only after all replicas have caught up with the last one. A lost broker stays
- *         away until `repair` or the next fault.
+ * They come one at a time, and only after all replicas have caught up with the last one. A lost broker stays
+ * away until `repair` or the next fault.
  */
 import { isListed, viewOf } from '../../../testkit/cluster/durable-topics.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';

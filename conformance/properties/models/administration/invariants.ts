@@ -1,8 +1,10 @@
 /**
- * Compares the cluster with the state of the walk.
+ * Compares the cluster with what the model `administration` expects. A refused request changes nothing, an
+ * accepted one changes only what it names, a new topic inherits nothing from a deleted one, and all moves
+ * end.
  *
- * Shape   each comparison returns its first difference, and is repeated until there is none, because brokers
- *         apply changes with a delay. While a broker is away, only what the others describe is compared.
+ * Each comparison returns its first difference, and is repeated until there is none, because brokers apply
+ * changes with a delay. While a broker is away, only what the others describe is compared.
  */
 
 import { errorName } from '../../../../spec/protocol/errors.ts';
@@ -21,7 +23,7 @@ import { nextRecord, readAll, tryWrite } from './records.ts';
 import type { Resource, Values } from './resource.ts';
 import { topicSettingOf } from './setting-values.ts';
 
-export const laws = {
+export const invariants = {
   refused: 'GUA-090',
   nothingElse: 'GUA-091',
   successor: 'GUA-092',
@@ -32,7 +34,7 @@ type Difference = Parameters<Check>;
 
 const stall = { consequence: 'stall' } as const;
 
-/** A law holds only after the subject has accepted a request that exercises it. */
+/** An invariant counts as checked only after the subject has accepted a request that exercises it. */
 const changes: readonly Api[] = [
   'AlterConfigs',
   'IncrementalAlterConfigs',
@@ -41,17 +43,18 @@ const changes: readonly Api[] = [
 ];
 const moves: readonly Api[] = ['AlterPartitionReassignments', 'AlterReplicaLogDirs'];
 
-/** Begins all that is due after the last steps, and checks every law. */
+/** Begins all that is due after the last steps, and checks every invariant. */
 export async function checkInvariants(admin: AdminState): Promise<void> {
   const { brokers, context } = admin;
   for (const node of brokers.running) await untilNone(admin, async () => await describedAt(admin, node));
   if (admin.brokers.isWhole) await checkUse(admin);
-  const hold = (law: RequirementId): void => context.check(law, 'the cluster', 'as expected', 'as expected');
+  const hold = (invariant: RequirementId): void =>
+    context.check(invariant, 'the cluster', 'as expected', 'as expected');
   const hasAccepted = (apis: readonly Api[]): boolean => apis.some((api) => admin.succeeded.get(api));
-  if (hasAccepted(changes)) hold(laws.nothingElse);
-  if (hasAccepted(changes) && admin.refused.size > 0) hold(laws.refused);
-  if (admin.topics.some(({ isSuccessor, isUsed }) => isSuccessor && isUsed)) hold(laws.successor);
-  if (hasAccepted(moves) && admin.brokers.isWhole) hold(laws.converges);
+  if (hasAccepted(changes)) hold(invariants.nothingElse);
+  if (hasAccepted(changes) && admin.refused.size > 0) hold(invariants.refused);
+  if (admin.topics.some(({ isSuccessor, isUsed }) => isSuccessor && isUsed)) hold(invariants.successor);
+  if (hasAccepted(moves) && admin.brokers.isWhole) hold(invariants.converges);
 }
 
 /**
@@ -81,9 +84,9 @@ async function untilNone(
   if (difference) context.check(...difference);
 }
 
-/** The law that a wrong value breaks. */
-const lawOf = ({ refused }: AdminState, what: string, actual: unknown): RequirementId =>
-  refused.has(`${what}=${actual}`) ? laws.refused : laws.nothingElse;
+/** Returns the invariant that a wrong value breaks. */
+const invariantOf = ({ refused }: AdminState, what: string, actual: unknown): RequirementId =>
+  refused.has(`${what}=${actual}`) ? invariants.refused : invariants.nothingElse;
 
 /**
  * Names a setting in a check. A refused default shows in the topics, so these texts do not name a resource.
@@ -134,7 +137,7 @@ async function describedAt(admin: AdminState, node: number): Promise<Difference 
   for (const slot of [...admin.bystanders, ...admin.slots]) {
     const actual = (await viewOf(admin.brokers, slot.name, node))?.partitions.length ?? noResponse;
     const [what, expected] = [partitionsText(slot), slot.topic?.logs.length ?? 0];
-    if (actual !== expected) return [lawOf(admin, what, actual), `${what} ${at}`, actual, expected];
+    if (actual !== expected) return [invariantOf(admin, what, actual), `${what} ${at}`, actual, expected];
   }
   const resources = [
     ...admin.topics.map(({ settings }) => settings),
@@ -143,7 +146,7 @@ async function describedAt(admin: AdminState, node: number): Promise<Difference 
   ].filter(({ initial }) => initial.size > 0);
   const described = resources.length > 0 ? await describe(admin, node, resources) : [];
   if (described === undefined)
-    return [laws.nothingElse, `the settings ${at}`, noResponse, 'a response', stall];
+    return [invariants.nothingElse, `the settings ${at}`, noResponse, 'a response', stall];
   for (const [index, resource] of resources.entries())
     for (const name of resource.initial.keys()) {
       const [what, actual, expected] = [
@@ -155,14 +158,21 @@ async function describedAt(admin: AdminState, node: number): Promise<Difference 
       const isInherited = admin.slots.some(
         ({ topic, ofDeleted }) => topic?.settings === resource && ofDeleted.has(`${name}=${actual}`),
       );
-      const law =
-        actual === resource.initial.get(name) ? laws.nothingElse : lawOf(admin, settingText(name), actual);
-      return [isInherited && law !== laws.refused ? 'CFG-038' : law, `${what} ${at}`, actual, expected];
+      const invariant =
+        actual === resource.initial.get(name)
+          ? invariants.nothingElse
+          : invariantOf(admin, settingText(name), actual);
+      return [
+        isInherited && invariant !== invariants.refused ? 'CFG-038' : invariant,
+        `${what} ${at}`,
+        actual,
+        expected,
+      ];
     }
   for (const [what, expected] of admin.entries) {
     const actual = expected === undefined ? undefined : await entries[what]!.read(admin, node);
     if (actual !== expected)
-      return [lawOf(admin, what, actual), `${what} ${at}`, actual ?? noResponse, expected];
+      return [invariantOf(admin, what, actual), `${what} ${at}`, actual ?? noResponse, expected];
   }
   return undefined;
 }
@@ -176,16 +186,17 @@ async function unfinishedMove(admin: AdminState): Promise<Difference | undefined
       for (const { partition, target } of logs) {
         const { leader = -1, replicas = [], isr = [] } = view?.partitions[partition.index] ?? {};
         const where = `partition ${partition.index} of ${settings.label} at broker ${node}`;
-        if (leader < 0) return [laws.converges, `whether ${where} has a leader`, false, true, stall];
+        if (leader < 0) return [invariants.converges, `whether ${where} has a leader`, false, true, stall];
         if (target && replicas.toSorted().join() !== target.toSorted().join())
-          return [laws.converges, `the replicas of ${where}`, replicas, target, stall];
+          return [invariants.converges, `the replicas of ${where}`, replicas, target, stall];
         const behind = replicas.filter((id) => !isr.includes(id) && !brokers.hasIncompleteIsr);
         if (behind.length > 0)
-          return [laws.converges, `the replicas of ${where} that are not in sync`, behind, [], stall];
+          return [invariants.converges, `the replicas of ${where} that are not in sync`, behind, [], stall];
       }
     }
     const listed = admin.hasMoved ? await movesListedAt(admin, node) : [];
-    if (listed.length > 0) return [laws.converges, `the moves that broker ${node} lists`, listed, [], stall];
+    if (listed.length > 0)
+      return [invariants.converges, `the moves that broker ${node} lists`, listed, [], stall];
   }
   for (const topic of admin.topics) {
     topic.mayBeMoving = false;
@@ -221,10 +232,10 @@ async function wrongOffset(admin: AdminState): Promise<Difference | undefined> {
     const [what, expected] = [offsetText(slot), clients.offsets.get(slot.name)];
     if (slot.topic === undefined || expected === undefined) continue;
     const actual = await committedOffset(clients.group!, slot.topic.logs[0]!.partition);
-    if (actual === undefined) return [laws.nothingElse, what, noResponse, expected, stall];
+    if (actual === undefined) return [invariants.nothingElse, what, noResponse, expected, stall];
     const isInherited = slot.topic.isSuccessor && !slot.topic.isUsed;
     if (actual !== expected)
-      return [isInherited ? laws.successor : lawOf(admin, what, actual), what, actual, expected];
+      return [isInherited ? invariants.successor : invariantOf(admin, what, actual), what, actual, expected];
   }
   return undefined;
 }
@@ -253,7 +264,7 @@ async function write({ brokers, clients, context }: AdminState, topic: Topic, lo
   if (actual === NONE) return;
   const what = `the error of a Produce to partition ${log.partition.index} of ${topic.settings.label}`;
   const error = actual === undefined ? noResponse : (errorName(actual) ?? actual);
-  context.check(isInherited ? laws.successor : laws.converges, what, error, 'NONE', stall);
+  context.check(isInherited ? invariants.successor : invariants.converges, what, error, 'NONE', stall);
 }
 
 /**
@@ -277,12 +288,12 @@ async function wrongRecords(admin: AdminState): Promise<Difference | undefined> 
       const where = `partition ${log.partition.index} of ${settings.label}`;
       const read = await readAll(log, mayHaveOpenTransaction ? 0 : 1);
       if (read === undefined || isRetriable(read.errorCode))
-        return [laws.converges, `the records of ${where}`, noResponse, 'a response', stall];
+        return [invariants.converges, `the records of ${where}`, noResponse, 'a response', stall];
       const values = read.records.map(({ value }) => value ?? '');
       const foreign = values.filter((value) => !value.startsWith(prefix));
       if (foreign.length > 0 && isSuccessor)
         return [
-          laws.successor,
+          invariants.successor,
           `the records of ${where} that were sent to the deleted topic`,
           foreign,
           [],
@@ -292,11 +303,11 @@ async function wrongRecords(admin: AdminState): Promise<Difference | undefined> 
         .filter(({ offset, value }) => (offset >= log.start || log.start === 0n) && !values.includes(value))
         .map(({ value }) => value);
       const what = `the acknowledged records that a consumer does not get from ${where}`;
-      const law =
+      const invariant =
         isSuccessor && !log.wasRead
-          ? laws.successor
-          : lawOf(admin, `the records of ${settings.label}`, 'deleted');
-      if (missing.length > 0) return [law, what, missing, [], 'lost-records'];
+          ? invariants.successor
+          : invariantOf(admin, `the records of ${settings.label}`, 'deleted');
+      if (missing.length > 0) return [invariant, what, missing, [], 'lost-records'];
       log.wasRead = true;
     }
   return undefined;
@@ -312,8 +323,13 @@ async function wrongEffect(admin: AdminState): Promise<Difference | undefined> {
       if (actual === expected) continue;
       const topic = `${settings.label}, with ${effect.setting}=${value},`;
       if (actual === undefined)
-        return [laws.nothingElse, `whether ${topic} ${effect.what}`, noResponse, expected];
-      return [laws.nothingElse, `whether ${topic} ${actual ? effect.what : effect.otherwise}`, true, false];
+        return [invariants.nothingElse, `whether ${topic} ${effect.what}`, noResponse, expected];
+      return [
+        invariants.nothingElse,
+        `whether ${topic} ${actual ? effect.what : effect.otherwise}`,
+        true,
+        false,
+      ];
     }
   return undefined;
 }

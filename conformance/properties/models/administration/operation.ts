@@ -14,7 +14,7 @@ const common = {
   waits: oneOf(true, false, false),
 };
 
-/** Defines a step that sends an administrative request, once or twice, and may then check the laws. */
+/** Defines a step that sends an administrative request, once or twice, and may then check the invariants. */
 export function operation<Of extends Fields>(
   api: Api,
   count: number,

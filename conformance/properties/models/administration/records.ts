@@ -1,4 +1,4 @@
-/** Writes and reads the records of a walk. */
+/** Writes and reads the records of the model `administration`, which show whether its topics still work. */
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../../spec/protocol/generated/error-codes.ts';
 import { batchesOf, type Partition, succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { batch, type Content, contents } from '../../../testkit/records/batches.ts';
@@ -6,7 +6,7 @@ import { isCommitted } from '../../../testkit/records/read-committed.ts';
 import { type BatchSpec, lastOffset, type RecordSpec } from '../../../wire/batch.ts';
 import type { Log, Topic } from './admin-state.ts';
 
-/** A write that waits for a lost replica must not hold up the walk. */
+/** A write that waits for a lost replica must not hold up the scenario. */
 const writeTimeoutMs = 1_000;
 
 /** Builds the next record of a topic. Each value is new, and is also the key, so that compaction keeps it. */
@@ -34,7 +34,7 @@ export async function tryWrite(
 const earliestOffset = async (partition: Partition): Promise<bigint> =>
   succeeded(await partition.atLeader(async (leader) => await partition.listEarliest(leader)))?.offset ?? -1n;
 
-/** What a consumer gets from `start` on. `undefined` while the partition has no leader. */
+/** Reads what a consumer gets from `start` on; `undefined` while the partition has no leader. */
 export async function readAll(
   { partition, start }: Log,
   isolationLevel: number,

@@ -8,12 +8,12 @@ const resourceTypes: Readonly<Record<Scope, number>> = { topic: 2, broker: 4, gr
 export class Resource {
   readonly scope: Scope;
   readonly name: string;
-  /** For messages. */
+  /** Its name in messages. */
   readonly label: string;
   /** The values without any change. Only these settings are changed and compared. */
   initial: Values = new Map();
   readonly own = new Map<string, string>();
-  /** The settings that the walk needs, and never deletes. */
+  /** The settings that the model needs, and never deletes. */
   readonly needed = new Set<string>();
   /** A request without a result may still change these at any time. */
   readonly unknown = new Set<string>();

@@ -1,6 +1,6 @@
 /**
- * A request of the walk as a step of a report: its values without their nesting, and without those that say
- * nothing.
+ * Shows an administrative request in a report as it was sent, which says more than the drawn step. It
+ * flattens the fields, and leaves out those that say nothing.
  */
 import type { ScenarioContext } from '../../scenarios/model.ts';
 

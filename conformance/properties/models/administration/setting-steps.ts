@@ -113,7 +113,7 @@ export const topicSettingSteps: StepKinds<AdminState> = changing(
   ({ slots }, target) => slots[target % slots.length]!.topic?.settings,
 );
 
-/** They change what all cases on a cluster would share. */
+/** The steps that change what all cases on a cluster would share. */
 export const clusterSettingSteps: StepKinds<AdminState> = {
   ...changing('defaults', [4, 1], changesOf(defaultsWithEffect), ({ defaults }) => defaults),
   ...changing(

@@ -2,8 +2,8 @@
  * The dynamic settings of both releases, and for each of them two values that keep all records and all
  * clients working.
  *
- * Shape   values follow from the type and default in spec/protocol/configs.ts. The two tables below are the
- *         exceptions.
+ * Values follow from the type and default in spec/protocol/configs.ts. The two tables below are the
+ * exceptions.
  */
 import { type ConfigDefinition, configDefinitions, parseChoices } from '../../../../spec/protocol/configs.ts';
 import { specifiedReleases } from '../../../../spec/protocol/releases.ts';
@@ -30,8 +30,8 @@ export const topicSettingOf: ReadonlyMap<string, string> = new Map(
 );
 
 /**
- * Another value would permit a loss, stop writes, fill the disk, or change other settings. They are set to
- * the value that they have.
+ * The settings for which another value would permit a loss, stop writes, fill the disk, or change other
+ * settings. They are set to the value that they have.
  */
 const constant: ReadonlySet<string> = new Set([
   'min.insync.replicas',
@@ -52,15 +52,15 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
   'follower.replication.throttled.replicas': ['*', '0:0'],
 };
 
-/** In place of "no limit": 23 days, or 2 GB. */
+/** The value in place of "no limit": 23 days, or 2 GB. */
 const large = 2_000_000_000n;
 const largest = [2n ** 31n - 1n, 2n ** 63n - 1n];
 
-/** Whether the walk must leave this setting at its initial value. */
+/** Whether the model must leave this setting at its initial value. */
 export const isConstant = (name: string): boolean => constant.has(topicSettingOf.get(name) ?? name);
 
 /**
- * Chooses a value of a setting that does not disturb the walk. `initial` is the value before the walk.
+ * Chooses a value of a setting that does not disturb the clients. `initial` is the value before the scenario.
  * Without a result the setting can only be deleted.
  */
 export function harmlessValue(

@@ -20,10 +20,10 @@ const preparation = {
   delayMs: delayField,
 };
 
-/** Only the questions. */
+/** A situation without a fault, which only asks the questions. */
 export const noSituation: SituationDefinition = { needs: [], inject: async () => undefined };
 
-/** Plays a fault with its questions on the leader of a log, unless the options name another broker. */
+/** Runs a situation with its questions on the leader of a log, unless the options name another broker. */
 export async function runAtLeader(
   workload: Workload,
   definition: SituationDefinition,
@@ -48,7 +48,7 @@ export async function runAtLeader(
 const isOffered = ({ context }: Workload, { needs }: SituationDefinition): boolean =>
   needs.every((need) => context.offers(need) || (need === 'partition' && context.offers('isolate')));
 
-/** Defines the step that plays this fault, if the subject offers it. */
+/** Defines the step that injects this fault, if the subject offers it. */
 const fault = (count: number, definition: SituationDefinition): StepKind<Workload> =>
   stepKind(count, preparation, async (workload: Workload, step) => {
     if (isOffered(workload, definition)) await runAtLeader(workload, definition, step);

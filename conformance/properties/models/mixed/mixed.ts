@@ -1,8 +1,8 @@
 /**
- * Random steps of all clients on a few states, with situations between them: bugs live where two features
- * meet.
+ * Random steps of all clients on a few states, with situations between them. Many bugs need two features
+ * together, such as transactions and compaction.
  *
- * Shape   `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
+ * `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
  */
 
 import { moveLeaders, toNext } from '../../../faults/injection/moves.ts';

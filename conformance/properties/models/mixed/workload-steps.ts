@@ -1,3 +1,7 @@
+/**
+ * The steps of the mixed models that inject no fault: writes, retries, transactions, reads, deletions and
+ * commits.
+ */
 import { ofWaitingFetch, readDuring } from '../../../faults/questions/open-requests.ts';
 import { deleteRecords } from '../../../faults/workload/client-work.ts';
 import type { Workload } from '../../../faults/workload/workload.ts';
@@ -11,7 +15,10 @@ const lastingLog = between(0, 2);
 const producer = between(0, 1);
 const size = between(1, 4);
 
-/** Says that the current step cannot be performed. The judge of a model's workload is its stage. */
+/**
+ * Says that the current step cannot be performed. In a model, the context of the workload is that of the
+ * scenario.
+ */
 export const skipStep = ({ context }: Workload, why: string): void =>
   (context as ScenarioContext).skipStep(why);
 
@@ -39,7 +46,10 @@ const endTransaction = stepKind(
   },
 );
 
-/** The reader must not get a record of any of them. */
+/**
+ * Aborts several transactions in a row, while a read_committed Fetch waits. It must get none of their
+ * records.
+ */
 const quickAborts = stepKind(
   1,
   { log: lastingLog, count: between(1, 6) },
@@ -77,7 +87,7 @@ const waitingRead = stepKind(2, { log: logField, producer }, async (workload: Wo
     });
 });
 
-/** At any broker, from a place in thousandths of the known records. */
+/** Fetches at any broker, from a place in thousandths of the known records. */
 const read = stepKind(
   4,
   { log: logField, broker: between(0, 2), place: between(0, 999), isolationLevel: between(0, 1) },

@@ -1,28 +1,28 @@
 /** A difference with the steps that show it, and the order in which a person should read them. */
-import { fixtures } from '../../properties/requests/fixtures.ts';
-import type { RequestStep } from '../../properties/requests/templates.ts';
+import { fixtures } from '../requests/fixtures.ts';
+import type { RequestStep } from '../requests/templates.ts';
 import { type Difference, harms } from './differences.ts';
 import { requestText } from './normal-form.ts';
 import type { Recording } from './recorder.ts';
 
-export interface Finding
+export interface ReportedDifference
   extends Pick<Difference, 'cause' | 'field' | 'entries' | 'values' | 'messages' | 'harm'> {
   readonly steps: readonly RequestStep[];
-  /** Of the last step. */
+  /** The edge values in the last step. */
   readonly edges: readonly string[];
   /** The state of each fixture. */
   readonly given: readonly string[];
-  /** The responses to the last one differ. */
+  /** The requests as text. The responses to the last one differ. */
   readonly requests: readonly string[];
   /** The number of sequences with this cause. */
   readonly sequences: number;
 }
 
-export function findingOf(
+export function withSteps(
   { exchange, trigger, ...difference }: Difference,
   steps: readonly RequestStep[],
   recording: Recording,
-): Finding {
+): ReportedDifference {
   const earlier = recording.exchanges.slice(0, recording.exchanges.indexOf(exchange));
   const shown = earlier.filter(
     ({ role, fixture }) => role === 'step' || (role === 'fixture' && fixture === exchange.fixture),
@@ -40,17 +40,17 @@ export function findingOf(
   };
 }
 
-/** For a recording that has ended with its broker; `subject` is 0 or 1. */
-export function goneFinding(
+/** Reports the crash that has ended a recording as a difference; `subject` is 0 or 1. */
+export function crashOf(
   steps: readonly RequestStep[],
   recording: Recording,
   subject: number,
-): Finding | undefined {
+): ReportedDifference | undefined {
   const { request, step, why } = recording.ending!;
   if (!request) return undefined;
   const exchange = { ...request, step, key: '', role: 'step', outcome: 'no response' } as const;
   const values = subject === 0 ? ([why, '-'] as const) : (['-', why] as const);
-  return findingOf(
+  return withSteps(
     {
       cause: request.api,
       field: request.api,
@@ -77,7 +77,7 @@ const ofMalformedRequest = /^(INVALID_REQUEST|UNSUPPORTED_\w+)$/;
  * Ordinary requests come before those with edges, and producers and consumers before tools. The second
  * subject is the standard: a client notices a wrong refusal sooner than a missing one.
  */
-const rankOf = ({ harm, edges, field, values, sequences, steps }: Finding): number[] => [
+const rankOf = ({ harm, edges, field, values, sequences, steps }: ReportedDifference): number[] => [
   Number(harm !== 'ended'),
   Number(harm === 'error'),
   Number(harm === 'setting'),
@@ -90,8 +90,8 @@ const rankOf = ({ harm, edges, field, values, sequences, steps }: Finding): numb
   steps.length,
 ];
 
-const byRank = (findings: readonly Finding[]): Finding[] =>
-  findings.toSorted((a, b) => {
+const byRank = (differences: readonly ReportedDifference[]): ReportedDifference[] =>
+  differences.toSorted((a, b) => {
     const other = rankOf(b);
     return (
       rankOf(a)
@@ -101,11 +101,11 @@ const byRank = (findings: readonly Finding[]): Finding[] =>
   });
 
 /**
- * Versions of an API can have one field at different paths. Only the first of those keeps its rank, and only
- * the first wrong setting.
+ * Sorts the differences by their harm. Versions of an API can have one field at different paths. Only the
+ * first of those keeps its rank, and only the first wrong setting.
  */
-export function byHarm(findings: readonly Finding[]): Finding[] {
-  const ranked = byRank(findings);
+export function byHarm(differences: readonly ReportedDifference[]): ReportedDifference[] {
+  const ranked = byRank(differences);
   const keys = ranked.map(({ cause }) => cause.replace(/\.[\w.]+\./, '.').replace(/(?<=\.value): .*/, ''));
   const firsts = ranked.filter((_, at) => keys.indexOf(keys[at]!) === at);
   return [...new Set([...firsts, ...ranked])];

@@ -1,14 +1,17 @@
-/** The sets of related APIs from which the steps of a sequence are drawn. */
+/**
+ * The sets of related APIs from which the steps of a sequence are drawn. Requests of one set work on the same
+ * topics or groups, and so reach states that unrelated requests would not.
+ */
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';
 import type { Scalar } from './values.ts';
 
-export interface Lane {
+export interface ApiSet {
   readonly name: string;
   /** How often each API is drawn, relative to the others. */
   readonly apis: Readonly<Partial<Record<ApiName, number>>>;
-  /** By `Api.field`, in place of the usual values. */
+  /** The values to draw, by `Api.field`, in place of the usual values. */
   readonly values?: Readonly<Record<string, readonly Scalar[]>>;
-  /** It changes more than what has the prefix of the sequence. */
+  /** Whether its requests change more than what has the prefix of the sequence. */
   readonly needsOwnCluster?: boolean;
 }
 
@@ -25,7 +28,7 @@ const transactions = {
   EndTxn: 3,
 };
 
-export const lanes: readonly Lane[] = [
+export const apiSets: readonly ApiSet[] = [
   {
     name: 'topics',
     apis: {
@@ -121,4 +124,6 @@ export const lanes: readonly Lane[] = [
   },
 ];
 
-export const generatedApis: readonly string[] = [...new Set(lanes.flatMap(({ apis }) => Object.keys(apis)))];
+export const generatedApis: readonly string[] = [
+  ...new Set(apiSets.flatMap(({ apis }) => Object.keys(apis))),
+];
