@@ -1,5 +1,6 @@
 /**
- * Checks one partition at its leader against everything that its clients have sent and were told.
+ * The audit: reads one partition from its leader, and checks it against everything that its clients have sent
+ * and were told. It finds the records that a fault has lost, changed or repeated.
  *
  * The high watermark and the last stable offset may come to their values with a delay. Retention, compaction
  * and elections go on during an audit, so an answer that does not fit the log counts only if the log is the
@@ -20,7 +21,7 @@ import { type Comparison, type Derivation, derivedAnswers, requirementOf } from 
 
 /** After this time a write decides whether records are lost, or whether the high watermark is late. */
 const quietMs = 2_000;
-/** Enough for the followers of a new leader to fetch from it. */
+/** The time in which the followers of a new leader fetch from it. */
 const catchUpMs = 600;
 
 /**

@@ -2,7 +2,7 @@
  * Lets the clients of the workload take part in rounds of faults, in which no response is due.
  *
  * Any number of clients may send at the same time. A client that would wait for a recovery gives up after a
- * few attempts. `GaveUp` in place of a timeout.
+ * few attempts. It then gets `GaveUp` in place of a timeout.
  */
 import type { Awaited } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
@@ -12,7 +12,10 @@ import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { WorkloadContext } from '../workload/context.ts';
 
-/** Enough for a coordinator that is still writing the markers of the last transaction. */
+/**
+ * The attempts of a wait. They suffice for a coordinator that is still writing the markers of the last
+ * transaction.
+ */
 const mostAttempts = 4;
 /** How much longer a client waits for a response than the timeout in its request. */
 const graceMs = 1_000;

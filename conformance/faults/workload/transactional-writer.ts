@@ -1,4 +1,7 @@
-/** The transactional producers of the workload. */
+/**
+ * The transactional producers of the workload. They keep transactions open during faults, and note each
+ * outcome, so that the audit knows which records a consumer may get.
+ */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -17,7 +20,7 @@ import { type Logs, partitionIndexesOf } from './requests.ts';
 import type { Rules } from './rules.ts';
 import { type BatchOptions, nameOf, Writer } from './writers.ts';
 
-/** Longer than a scenario, so that no transaction ends by itself. */
+/** The transaction timeout. It outlasts a scenario, so that no transaction ends by itself. */
 const timeoutMs = 600_000;
 
 /** A lost request of this producer has taken effect late, and has ended its transaction or its epoch. */

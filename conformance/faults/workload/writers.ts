@@ -35,7 +35,7 @@ import { isTombstone } from './state.ts';
  * Timestamps are later than those of markers, which would otherwise be the answer to most lookups by time.
  */
 const aheadMs = 600_000n;
-/** Longer than tombstones are kept, and shorter than the state of a producer. */
+/** The age of old records: longer than tombstones are kept, and shorter than the state of a producer. */
 const ageMs = 28_800_000n;
 const keys = 5;
 
@@ -274,7 +274,7 @@ export class Writer {
       const own = new Map([...batches].filter(([log]) => views.get(log)?.leader === node));
       const errors = await this.send(node, own, timeoutMs);
       this.hasLostRequest ||= errors.size < own.size;
-      // With all brokers back, a timeout is no failover. The driver waits for these partitions at its end.
+      // With all brokers back, a timeout is no failover. `awaitStalled` waits for these partitions later.
       for (const log of this.brokers.lastReturn && !this.transaction ? own.keys() : [])
         log.isStalled = (errors.get(log) ?? errorCodes.REQUEST_TIMED_OUT) === errorCodes.REQUEST_TIMED_OUT;
       stored.push(...logsWhere(errors, (errorCode) => errorCode === errorCodes.NONE));
