@@ -2,7 +2,7 @@
 import { digest } from '../../conformance/driver/chance.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { EarlyFailures } from '../../conformance/reports/early-failures.ts';
-import { failedCases } from '../../conformance/reports/failed-cases.ts';
+import { failedCases } from '../../conformance/reports/open-entries.ts';
 import { Progress } from '../../conformance/reports/progress.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';

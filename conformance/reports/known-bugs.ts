@@ -5,10 +5,10 @@ import type { CaseResult, KnownBug } from '../judging/result.ts';
 import { bugsMatching, bugsShownBy } from '../judging/verdict/known-bugs.ts';
 import { withProblems } from '../judging/verdict/problems/problems.ts';
 
-/** The requirements that the fault violates. */
+/** Returns the requirements that the bug violates. */
 export const violatedBy = ({ failures }: KnownBug): string[] => [...new Set(failures.map(({ req }) => req))];
 
-/** The faults that explain these results, each once. */
+/** Returns the known bugs that explain these results, each once. */
 export const knownBugsIn = (results: readonly CaseResult[]): KnownBug[] => [
   ...new Map(
     results

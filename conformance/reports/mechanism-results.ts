@@ -23,7 +23,6 @@ export interface MechanismResult {
   readonly text: string;
 }
 
-/** Whether the subject of the report is a library. */
 export const isOfLibrary = ({ header }: Report): boolean => header.subject.kind === 'library';
 
 /** Returns the titles of the offered mechanisms that a case uses. */

@@ -8,7 +8,7 @@ import { featureOf } from '../../spec/features/index.ts';
 import { isIntermittent } from '../judging/attempts.ts';
 import type { ClientCell, Report } from '../judging/report.ts';
 import type { CaseResult } from '../judging/result.ts';
-import { nameOf } from '../judging/result.ts';
+import { nameOf, testsToRepeat } from '../judging/result.ts';
 import { assess } from '../judging/verdict/assessment.ts';
 import {
   changeOf,
@@ -18,7 +18,7 @@ import {
   stillFails,
 } from '../judging/verdict/comparison.ts';
 import { featureOfResult } from '../judging/verdict/first-tests.ts';
-import { failsAsExpected } from '../judging/verdict/problems/problems.ts';
+import { failsAsExpected, openProblemsOf } from '../judging/verdict/problems/problems.ts';
 import { type Failure, failuresOf } from './failures.ts';
 import { idOfFailure } from './listed-failures.ts';
 import { isSameCell } from './verification.ts';
@@ -75,3 +75,8 @@ function settledBy(
     return hasPassedEnough || hasHeld(id, before, passesNeeded(id, before));
   };
 }
+
+/** Returns the names of the tests with a problem that counts, as patterns of `--select` to run them again. */
+export const failedCases = ({ cases }: Pick<Report, 'cases'>): string[] => [
+  ...new Set(cases.filter((result) => openProblemsOf(result).length > 0).flatMap(testsToRepeat)),
+];

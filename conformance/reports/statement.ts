@@ -261,7 +261,6 @@ function applicableItems(report: Report, assessment: Assessment): Item[] {
   return items.filter(({ id }) => own.includes(id!));
 }
 
-/** Builds the data of the compatibility statement from a report. */
 export function statementOf(report: Report): Statement {
   const { tool, startedAt, invocation, baseline } = report.header;
   const rows = wholeRowsOf(baseline?.content);

@@ -28,7 +28,6 @@ type Colour = 'green' | 'red' | 'yellow' | 'grey' | 'bold';
 export const paint = (screen: Screen, colour: Colour, text: string): string =>
   screen.colour ? styleText(colour === 'grey' ? 'gray' : colour, text, { validateStream: false }) : text;
 
-/** Returns the terminal colour of a verdict. */
 export const colourOf = (verdict: Verdict | 'breaks'): Colour => {
   if (verdict === 'pass') return 'green';
   if (verdict === 'inapplicable' || verdict === 'untestable') return 'grey';

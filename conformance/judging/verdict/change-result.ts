@@ -5,7 +5,6 @@ import { type Gap, type GapCause, isUndecided } from '../../driver/gaps.ts';
 import { failedChecks } from '../attempts.ts';
 import type { CaseResult, CheckResult, Evidence, Verdict } from '../result.ts';
 
-/** Removes the gaps that fit the condition. */
 function withoutGaps({ gaps = [], ...rest }: CaseResult, isRemoved: (gap: Gap) => unknown): CaseResult {
   const others = gaps.filter((gap) => !isRemoved(gap));
   return others.length > 0 ? { ...rest, gaps: others } : rest;

@@ -103,7 +103,6 @@ export const hasProblemOf = (row: BaselineRow, result: CaseResult): boolean =>
   findProblems(result).some(({ problem }) => records(row, problem)) ||
   (row.outcome === 'undecided' && row.harm === 'any' && (result.gaps ?? []).some(isUndecided));
 
-/** Returns the worst state of some changes. */
 export const worstState = (changes: readonly Pick<Change, 'state'>[]): State =>
   states.find((state) => changes.some((each) => each.state === state)) ?? 'not tested';
 

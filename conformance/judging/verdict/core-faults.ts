@@ -107,7 +107,6 @@ export const coreFaults: readonly CoreFault[] = [
 export const faultsOfFeature = (id: FeatureId | undefined): CoreFault[] =>
   coreFaults.filter(({ tests }) => id !== undefined && tests.includes(id));
 
-/** Whether this test injects the fault. */
 export const injectsFault = (
   { caseId, axes }: Pick<CaseResult, 'caseId' | 'axes'>,
   fault: CoreFault,

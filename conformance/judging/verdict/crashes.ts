@@ -36,7 +36,6 @@ export interface LaterExit {
   readonly evidence: readonly Evidence[];
 }
 
-/** Whether the case has ended with a crash. */
 const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && ending.how === 'crash';
 
 /**

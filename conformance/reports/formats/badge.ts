@@ -7,9 +7,8 @@ import type { Report } from '../../judging/report.ts';
 import { assessmentOfReport } from '../derived-facts.ts';
 import { isViolatedByKnownBugs } from '../known-bugs.ts';
 import { claimText, scoreText } from '../score.ts';
-import { jsonDocument } from './plain-text.ts';
+import { jsonDocument } from './markup.ts';
 
-/** The badge as one JSON document. */
 export function renderBadge(report: Report): string {
   const { summary, cases } = report;
   const { requirements, cuts } = assessmentOfReport(report);
@@ -30,7 +29,6 @@ export function renderBadge(report: Report): string {
   });
 }
 
-/** Chooses the colour of the badge. */
 function colourOf(isViolated: boolean, isUndecided: boolean, hasKnownBugs: boolean): string {
   if (isViolated) return 'red';
   if (isUndecided) return 'lightgrey';

@@ -7,20 +7,18 @@
 
 import type { Report } from '../../judging/report.ts';
 import type { Verdict } from '../../judging/result.ts';
-import { jsonDocument } from './plain-text.ts';
+import { jsonDocument } from './markup.ts';
 import { type TestRow, testRowsOf } from './test-rows.ts';
 
 type Status = 'passed' | 'failed' | 'skipped' | 'pending' | 'other';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout'];
 
-/** Maps the outcome of a row to a CTRF status. */
 const statusOf = ({ outcome, verdict }: TestRow): Status => {
   if (outcome === 'passed' || outcome === 'skipped') return outcome;
   return failed.includes(verdict) ? 'failed' : 'other';
 };
 
-/** The report as one JSON document. */
 export function renderCtrf(report: Report): string {
   const { header, footer } = report;
   const rows = testRowsOf(report);
@@ -48,7 +46,6 @@ export function renderCtrf(report: Report): string {
   });
 }
 
-/** Converts a row into a CTRF test. */
 function testOf(row: TestRow): object {
   const { name, mechanism, verdict, durationMs, requirements, message, details } = row;
   return {

@@ -14,7 +14,6 @@ import { escapeXml } from './xml.ts';
 
 const xml = templateWith(escapeXml);
 
-/** The report as one XML document. */
 export function renderJunit(report: Report): string {
   const { subject, startedAt } = report.header;
   const rows = testRowsOf(report);

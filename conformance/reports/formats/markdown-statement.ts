@@ -31,7 +31,6 @@ export function renderStatement(report: Report): string {
   ]);
 }
 
-/** Renders the headline of the run as a paragraph. */
 export function headlineLines(report: Report): Content[] {
   const { answer, scope } = headlineOf(report);
   return [md`**${answer}**${scope && ` ${scope}`}`, ''];
@@ -46,7 +45,6 @@ const statementHead = (statement: Statement): Content[] => [
   ...featureLines(statement),
 ];
 
-/** Renders the mechanisms of a library as a Markdown table. */
 const mechanismLines = (mechanisms: Statement['mechanisms']): Content[] => [
   ...table(
     mechanismHeads,
@@ -85,7 +83,6 @@ export function featureLines({ features, mechanisms }: Statement): Content[] {
   return [...table(featureHeads, rows, 2), ''];
 }
 
-/** Renders the whole compatibility statement as lines of Markdown. */
 export function statementLines(report: Report): Content[] {
   const statement = statementOf(report);
   const { clients, sections } = statement;
@@ -106,6 +103,5 @@ const groupLines = ({ reason, issue, apis, items }: Reasoned): Content[] => [
   ...items.map(itemLine),
 ];
 
-/** Renders one requirement of the statement as a list item. */
 const itemLine = ({ id, feature, title, remark }: Item): Content =>
   md`  - ${feature}: ${id ? `${id} ` : ''}${title}${remark ? ` (${remark})` : ''}`;

@@ -1,8 +1,7 @@
 /**
  * Writes Markdown in which text stays text. A string is escaped unless a function here has made it markup.
  */
-import { type Content, Markup, type Template, templateWith } from './markup.ts';
-import { oneLine } from './plain-text.ts';
+import { type Content, Markup, oneLine, type Template, templateWith } from './markup.ts';
 
 /** The characters of inline markup, and those that make an address a link or a word an emoji. */
 const inlineMarkup = /[\\`*_[\]<>&|~#!$]|:(?=\/\/|[\w+-]+:)|(?<=www)\./gi;
@@ -36,7 +35,6 @@ export function code(text: string, longest = longestText): Markup {
   return new Markup(short.trim() === '' ? '' : `${fence} ${short} ${fence}`);
 }
 
-/** Renders the lines of a code block. */
 export function codeBlock(lines: readonly string[]): Markup[] {
   const fence = fenceFor(lines.join(), 3);
   return [`${fence}text`, ...lines.map(oneLine), fence].map((line) => new Markup(line));

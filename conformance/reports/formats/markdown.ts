@@ -25,7 +25,6 @@ import { type TestRow, testRowsOf } from './test-rows.ts';
 const shownEntries = 10;
 const shownFailures = 50;
 
-/** The report as one Markdown section. */
 export function renderMarkdown(written: Report): string {
   const report = withoutFolder(written);
   const { header } = report;

@@ -3,6 +3,8 @@
  * XML and TAP are written with templates that escape every string, as preact does for HTML. Only the literal
  * parts of a template, and values that are `Markup` already, reach the document as they are.
  */
+import { canonicalPretty } from '../../runner/canonical.ts';
+import { harmless } from '../../wire/harmless.ts';
 
 /** A piece of a document in which all text has been escaped. */
 export class Markup {
@@ -32,3 +34,14 @@ export function templateWith(escaped: (text: string) => string): Template {
   return (literals, ...values) =>
     new Markup(literals.reduce((source, literal, at) => source + sourceOf(values[at - 1]!) + literal));
 }
+
+/** Makes the text one well-formed line without control characters, and without a command for a CI server. */
+export const oneLine = (text: string): string =>
+  harmless(text.toWellFormed().replace(/[\p{Cc}\u2028\u2029]+/gu, ' '));
+
+const wellFormed = (_key: string, value: unknown): unknown =>
+  typeof value === 'string' ? value.toWellFormed() : value;
+
+/** Writes JSON in which every string is well-formed. Many parsers refuse half of a surrogate pair. */
+export const jsonDocument = (value: object): string =>
+  canonicalPretty(JSON.parse(JSON.stringify(value, wellFormed)));

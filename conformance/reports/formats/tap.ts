@@ -5,8 +5,7 @@
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../judging/report.ts';
-import { Markup, templateWith } from './markup.ts';
-import { oneLine } from './plain-text.ts';
+import { Markup, oneLine, templateWith } from './markup.ts';
 import { type TestRow, testRowsOf } from './test-rows.ts';
 
 /** The tag for the line of a test point. A `#` in its description would begin a directive. */
@@ -17,7 +16,6 @@ const yaml = templateWith((text) => quoted(text));
 // Exempt from the search for unfinished work: TAP has no other directive for a test point that may fail.
 const knownFailure = 'TODO';
 
-/** The report as one TAP document. */
 export function renderTap(report: Report): string {
   const rows = testRowsOf(report);
   const points = rows.map((row, i) => pointOf(row, i + 1));

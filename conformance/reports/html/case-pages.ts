@@ -84,7 +84,6 @@ const requirementLinks = (reqs: readonly string[]): VNode[] => [
   ),
 ];
 
-/** One page for each case. */
 export function casePages(
   report: Report,
   cases: readonly CaseView[],
@@ -169,7 +168,6 @@ function axesText(run: CaseResult): string {
   return parts.length === 0 ? '—' : parts.join(', ');
 }
 
-/** Renders one test of a case as a table row. */
 function runRow(run: CaseResult): VNode {
   const held = run.checks.filter((check) => check.verdict === 'pass').length;
   const checks =

@@ -103,7 +103,6 @@ function treeView(trace: Trace, marks: readonly Range[]): VNode {
   return h('pre', { class: 'tree', tabIndex: 0, 'aria-label': 'Fields of the frame' }, lines);
 }
 
-/** Describes a record by its offset, key and value. */
 const recordText = ({ offset, key, value }: ParsedBatch['records'][number]): string =>
   `offset ${offset}: key ${bytesText(key)}, value ${bytesText(value)}`;
 

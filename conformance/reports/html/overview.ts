@@ -60,7 +60,6 @@ function baseline({ header }: Report): VNode[] {
   return header.baseline ? [h('p', {}, text)] : [];
 }
 
-/** Renders the rows of the summary. */
 const summaryView = (report: Report): VNode =>
   h(
     'dl',

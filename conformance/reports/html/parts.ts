@@ -135,6 +135,5 @@ export const filters = (list: string, choices: readonly (readonly [string, strin
     h('p', { class: 'found', role: 'status' }, ''),
   ]);
 
-/** Puts a comma between the parts. */
 export const withCommas = (parts: readonly VNode[]): (VNode | string)[] =>
   parts.flatMap((part, i) => (i === 0 ? [part] : [', ', part]));

@@ -67,7 +67,6 @@ export function requirementList(report: Report): VNode {
   ]);
 }
 
-/** One page for each requirement. */
 export function requirementPages(report: Report, cases: readonly CaseView[]): VNode[] {
   const casesOf = byRequirement(cases, ({ runs }) => runs.flatMap(({ reqs }) => reqs));
   return shownStates(report).map(({ id, state, reason }) =>
@@ -129,7 +128,6 @@ function challengeView(challenge: Challenge): VNode[] {
   ];
 }
 
-/** Renders a case of a requirement as a table row. */
 function caseRow(id: string, view: CaseView): VNode {
   const checks = view.runs.flatMap((run) => run.checks.filter((check) => check.req === id));
   const seen = checks.find((check) => check.verdict !== 'pass') ?? checks[0];

@@ -23,7 +23,6 @@ const tones = ['good', 'calm', 'bad', 'bad', 'calm'] as const;
 const resultTones: Readonly<Record<string, string>> = { conforming: 'good', partial: 'warn', failing: 'bad' };
 const shownItems = 12;
 
-/** Renders the page of the compatibility statement. */
 export function statementPage(report: Report): VNode {
   const statement = statementOf(report);
   const { summary, origin, features, clients, sections } = statement;
@@ -87,7 +86,6 @@ function groupView({ reason, issue, apis, items }: Reasoned): VNode {
   ]);
 }
 
-/** Renders one requirement of the statement as a list item. */
 const itemView = ({ id, feature, title, remark }: Item): VNode =>
   h('li', {}, [
     h('span', { class: 'muted' }, `${feature}: `),

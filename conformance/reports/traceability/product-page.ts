@@ -135,7 +135,6 @@ export function stateTable(title: string, rows: ReadonlyMap<string, readonly str
   return table([head, ...lines], ['', ...columns.map(() => 'r')]);
 }
 
-/** The table of clients of a report, with its notes. */
 export function clientFeatureTable(cells: readonly ClientCell[]): string {
   const { heads, rows, notes } = clientTable(cells);
   return [

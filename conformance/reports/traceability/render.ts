@@ -111,7 +111,6 @@ function explanationsText(ledger: Ledger, id: string, others: readonly Explanati
   return bullets([...(own ? [`[${own.title}](${fromPage(own.path)}#${id})`] : []), ...items], 'none');
 }
 
-/** The page of one requirement. */
 export function requirementPage(
   ledger: Ledger,
   id: string,

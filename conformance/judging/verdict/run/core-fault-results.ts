@@ -59,6 +59,5 @@ function standingOf(fault: CoreFault, run: RunFacts & { readonly outcomes: CaseO
     : { state: 'not run', reason: cutsOf(run).join(' and ') || undefined };
 }
 
-/** Returns each core fault with its outcome. */
 export const coreFaultResults = (run: RunFacts & { readonly outcomes: CaseOutcomes }): CoreFaultResult[] =>
   coreFaults.map((fault) => ({ name: fault.name, tests: fault.tests, ...standingOf(fault, run) }));
