@@ -11,7 +11,7 @@ const introduction = `# Commands
 
 <!-- Generated from the help of ktck by npm run update. -->
 
-\`ktck COMMAND --help --all\` prints the whole help of a command. This page has its flags and one example, and describes the [flags that several commands share](#shared-flags) once. The help of \`reference\`, \`record\`, \`model\` and \`sim\` explains much more. With [the archive](tutorial.md#1-install-the-kit) you type \`ktck\` as it stands here. Type it as \`npx ktck\` in a project that has installed the npm package, and as \`npm run ktck --\` in a clone.
+\`ktck COMMAND --help --all\` prints the whole help of a command. This page has its flags and one example, and describes the [flags that several commands share](#shared-flags) once. The help of \`record\`, \`model\` and \`sim\` explains much more. With [the archive](tutorial.md#1-install-the-kit) you type \`ktck\` as it stands here. Type it as \`npx ktck\` in a project that has installed the npm package, and as \`npm run ktck --\` in a clone.
 
 If you repeat a flag that selects or lists things, such as \`--select\`, all its values count. If you repeat any other flag, its last value counts. The [exit codes from 64 on](verdicts.md#exit-codes) mean the same in all commands.`;
 
@@ -29,7 +29,7 @@ function sharedRows(commands: readonly Command[]): Set<string> {
 }
 
 /** The page leaves the long explanations of these commands to their help. */
-const studyCommand = /^ktck (reference|record|model|sim)$/;
+const studyCommand = /^ktck (record|model|sim)$/;
 
 /** Matches the exit codes that need no explanation beyond that of the introduction. */
 const usualExitCode = /\n {2}(64 +wrong usage|65 +unreadable input|70 +a bug in ktck|130 +interrupted)$/gm;

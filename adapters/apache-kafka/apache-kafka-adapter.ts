@@ -33,7 +33,7 @@ import { parseApacheAddress } from './address.ts';
 import { ApacheBroker } from './broker.ts';
 import { BrokerJvms } from './broker-jvm.ts';
 import { prepareClassArchive } from './class-archive.ts';
-import { ApacheCluster, type Config, type RunningCluster } from './cluster.ts';
+import { ApacheCluster, type Config, type KafkaCluster } from './cluster.ts';
 import type { LogLevel } from './logging.ts';
 import { MigratingCluster } from './migrating-cluster.ts';
 import { memberOfEither } from './reference-member.ts';
@@ -112,7 +112,7 @@ export interface SubjectParts {
   readonly isSecurable?: boolean;
   /** The settings that load a plug-in for a remote tier in a directory, if its clusters can have one. */
   readonly plugInSettings?: () => Promise<Config>;
-  readonly makeCluster: (home: string, brokers: number, controllers?: number) => RunningCluster;
+  readonly makeCluster: (home: string, brokers: number, controllers?: number) => KafkaCluster;
   /** For the files of this subject alone. */
   readonly directory: string;
   /** Creates the file for the whole log of a node. */
@@ -133,13 +133,13 @@ export const replicatedInternalTopics: Config = {
 export function openSubject(parts: SubjectParts): Subject {
   const { address, release, isKraft, migrates, isSecurable, makeCluster, directory, openAnother } = parts;
   const { plugInSettings, outputFile } = parts;
-  let cluster: RunningCluster | undefined;
+  let cluster: KafkaCluster | undefined;
   let clusters = 0;
   /** Of the cluster, once it has started. */
   let nodeIds: readonly number[] = [];
   const paused = new Set<number>();
   const currentHome = (): string => join(directory, `cluster-${clusters}`);
-  const current = (): RunningCluster => {
+  const current = (): KafkaCluster => {
     if (!cluster) throw new Refused('NO_CLUSTER', 'no cluster was started');
     return cluster;
   };
@@ -228,7 +228,7 @@ export function openSubject(parts: SubjectParts): Subject {
 
 /** Gives each broker and controller a file for its whole log. */
 function keepLogs(
-  cluster: RunningCluster,
+  cluster: KafkaCluster,
   brokers: number,
   outputFile: NonNullable<AdapterOptions['outputFile']>,
 ): void {
@@ -240,7 +240,7 @@ function keepLogs(
 }
 
 /** Describes a node for `--hold` and `--keep-data`. Its directory has its settings and all its data. */
-function describeNode(cluster: RunningCluster, id: number, home: string, isPaused: boolean): NodeDescription {
+function describeNode(cluster: KafkaCluster, id: number, home: string, isPaused: boolean): NodeDescription {
   const { address, pid, running } = cluster.node(id);
   const state = !running ? 'stopped' : isPaused ? 'paused' : 'running';
   return id === cluster.zookeeper?.id
@@ -248,13 +248,13 @@ function describeNode(cluster: RunningCluster, id: number, home: string, isPause
     : { name: `node-${id}`, address, pid, state, dataDir: dirname(cluster.directory(id, 0)) };
 }
 
-function linksOf({ links }: RunningCluster): Links {
+function linksOf({ links }: KafkaCluster): Links {
   if (!links) throw new Refused('NO_LINKS', 'the cluster has one node');
   return links;
 }
 
 /** The operations on single nodes and on the links between them. */
-const nodeHandlers = (current: () => RunningCluster, paused: Set<number>): Handlers => ({
+const nodeHandlers = (current: () => KafkaCluster, paused: Set<number>): Handlers => ({
   'node.stop': async ({ node, how }) => await current().node(node).stop(how),
   'node.start': async ({ node, config }) => {
     paused.delete(node);

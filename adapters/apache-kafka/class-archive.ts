@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { hasZooKeeperMode, needsZooKeeper } from './address.ts';
 import { ApacheBroker } from './broker.ts';
 import { BrokerJvms } from './broker-jvm.ts';
-import { ApacheCluster, type ClusterParts, type RunningCluster } from './cluster.ts';
+import { ApacheCluster, type ClusterParts, type KafkaCluster } from './cluster.ts';
 import type { Toolchain } from './toolchain.ts';
 import { runWarmUpClients } from './warm-up-clients.ts';
 import { ZkCluster } from './zk-cluster.ts';
@@ -45,7 +45,7 @@ export async function prepareClassArchive(
 }
 
 /** The second start loads the classes that read logs and the state of coordinators. */
-async function loadClasses(cluster: RunningCluster, { toolchain, home }: ClusterParts): Promise<void> {
+async function loadClasses(cluster: KafkaCluster, { toolchain, home }: ClusterParts): Promise<void> {
   try {
     await cluster.start({ 'log.cleaner.backoff.ms': '100' });
     const address = cluster.addresses[0]!;

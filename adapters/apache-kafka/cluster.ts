@@ -52,7 +52,7 @@ export interface RunningNode {
 }
 
 /** What the operations need of a cluster, in either mode. */
-export interface RunningCluster {
+export interface KafkaCluster {
   /** The addresses of the brokers. */
   readonly addresses: NodeAddress[];
   /** The nodes that are only controllers. */
@@ -135,7 +135,7 @@ export class ClusterNode extends ApacheBroker {
 }
 
 /** A running cluster. */
-export class ApacheCluster implements RunningCluster {
+export class ApacheCluster implements KafkaCluster {
   readonly #nodes: ReadonlyMap<number, ApacheBroker>;
   /** The configuration of each node; a restart can change that of one. */
   readonly #configs = new Map<number, Config>();

@@ -17,7 +17,7 @@ import { freePorts } from '../common/processes.ts';
 import { Refused } from '../common/subject.ts';
 import { ask, isFrame } from './asking.ts';
 import { ApacheBroker } from './broker.ts';
-import type { ClusterParts, Config, RunningCluster, RunningNode } from './cluster.ts';
+import type { ClusterParts, Config, KafkaCluster, RunningNode } from './cluster.ts';
 import { until } from './until.ts';
 import { ZooKeeperServer } from './zookeeper.ts';
 
@@ -120,7 +120,7 @@ export class ZkBroker extends ApacheBroker {
 }
 
 /** A running cluster. */
-export class ZkCluster implements RunningCluster {
+export class ZkCluster implements KafkaCluster {
   readonly #brokers: readonly ZkMember[];
   readonly #server: ZooKeeperServer;
   readonly #configs = new Map<number, Config>();

@@ -67,7 +67,7 @@ export class BrokerIdentities {
   }
 
   /** Returns the error for a restarted node whose Metadata shows another cluster, or another broker id. */
-  faultAfterRestart(
+  errorAfterRestart(
     member: ClusterMember,
     brokers: readonly NodeAddress[],
     clusterId: string | undefined,
@@ -75,8 +75,7 @@ export class BrokerIdentities {
     const { address, isWiped } = member;
     const [formerId, ...differing] = new Set(this.#clusterIds.values());
     const hasOtherId = formerId && clusterId && differing.length === 0 && clusterId !== formerId;
-    // A node that has its data and its peers only reports a wrong id. That must not end every case with a
-    // fault.
+    // A node that has its data and its peers only reports a wrong id. That must not end every case that restarts a node.
     if (hasOtherId && this.#members.length > 1 && (isWiped || brokers.length === 1))
       return new Refused(
         'OTHER_CLUSTER_ID',

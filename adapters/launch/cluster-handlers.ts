@@ -15,7 +15,7 @@ import {
   hasKafkaPeers,
   type LaunchOptions,
 } from './launch-options.ts';
-import type { LaunchedCluster } from './launched-cluster.ts';
+import type { RunningCluster } from './running-cluster.ts';
 
 const hasIsolateCommand = (options: LaunchOptions): boolean =>
   'commands' in options && options.commands.isolate !== undefined;
@@ -92,13 +92,13 @@ export function requireConfig(options: LaunchOptions, config: Config = {}): void
  */
 export function nodeHandlers(
   options: LaunchOptions,
-  current: () => LaunchedCluster,
+  current: () => RunningCluster,
   note: (line: string) => void,
 ): Handlers {
   /**
    * Returns the cluster, or throws `Unsupported` if the subject file does not allow this fault for the node.
    */
-  const clusterAllowing = (control: Control, node?: number): LaunchedCluster => {
+  const clusterAllowing = (control: Control, node?: number): RunningCluster => {
     const cluster = current();
     if (options.zookeeper && node === cluster.backing.zookeeper?.address.id) {
       if ('launch' in options.zookeeper || control === 'restart') return cluster;

@@ -1,5 +1,8 @@
 /**
- * Finds out whether a node of a launched cluster has ended, even before its exit has been reported.
+ * Finds out whether a node has ended, even before its exit has been reported. An exit that ktck has not
+ * caused is a crash, whether or not a case asks for it, because a cluster that survives the loss of one node
+ * would otherwise hide it. The runner excuses it only if the case has damaged files or taken a service away,
+ * since a correct node may exit then.
  *
  * Units   real milliseconds.
  */

@@ -12,7 +12,7 @@ import {
 import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
 import type { Answer, OperationName } from '../../conformance/driver/subject/operations.ts';
 import type { NodeOutput, Subject } from '../../conformance/driver/subject/subject.ts';
-import type { LaunchedCluster } from './launched-cluster.ts';
+import type { RunningCluster } from './running-cluster.ts';
 
 type AnyAnswer = Answer<OperationName>;
 
@@ -25,7 +25,7 @@ const isSuccess = (answer: AnyAnswer): boolean =>
 
 class OneAddress {
   readonly #subject: Subject;
-  readonly #cluster: () => LaunchedCluster;
+  readonly #cluster: () => RunningCluster;
   /** The position of the node that gets new connections. */
   #serving = 0;
   /** The node that a fault has killed or paused. */
@@ -33,7 +33,7 @@ class OneAddress {
   /** The id of the visible broker, once a cluster has started. */
   #shownIds: readonly number[] = [];
 
-  constructor(subject: Subject, cluster: () => LaunchedCluster) {
+  constructor(subject: Subject, cluster: () => RunningCluster) {
     this.#subject = subject;
     this.#cluster = cluster;
   }
@@ -115,7 +115,7 @@ class OneAddress {
  * Wraps the subject so that cases see one broker. A kill and a pause of a hidden node replace the faults that
  * need distinguishable brokers.
  */
-export function behindOneAddress(subject: Subject, cluster: () => LaunchedCluster): Subject {
+export function behindOneAddress(subject: Subject, cluster: () => RunningCluster): Subject {
   const address = new OneAddress(subject, cluster);
   const { capabilities, offeredFaults = [] } = subject;
   const faults: OfferedFault[] = offeredFaults.filter(({ service }) => service !== undefined);

@@ -17,13 +17,14 @@ import { Refused, Unsupported } from '../common/subject.ts';
 import { brokersIn, isListening, metadataAt } from '../tcp/discover.ts';
 import { hostAndPort } from '../tcp/tcp-address.ts';
 import type { ClusterMember } from './cluster-member.ts';
+import { launchCluster } from './launch-cluster.ts';
 import type { ProxyOptions } from './launch-options.ts';
-import { type ClusterRequest, LaunchedCluster } from './launched-cluster.ts';
 import { exitOf } from './own-node.ts';
 import { untilServing } from './readiness.ts';
+import type { ClusterRequest, RunningCluster } from './running-cluster.ts';
 
 export class ProxiedCluster {
-  readonly proxy: LaunchedCluster;
+  readonly proxy: RunningCluster;
   readonly #upstream: Subject;
   readonly #brokers: readonly NodeAddress[];
   /** The ids of brokers behind the proxy. */
@@ -33,7 +34,7 @@ export class ProxiedCluster {
   /** For each process of the proxy and each id of a broker, the nodes whose stop has ended it. */
   readonly #stoppedWith = new Map<ClusterMember | number | string, number[]>();
 
-  private constructor(proxy: LaunchedCluster, upstream: Subject, brokers: readonly NodeAddress[]) {
+  private constructor(proxy: RunningCluster, upstream: Subject, brokers: readonly NodeAddress[]) {
     this.proxy = proxy;
     this.#upstream = upstream;
     this.#brokers = brokers;
@@ -52,7 +53,7 @@ export class ProxiedCluster {
       KTCK_UPSTREAM_NODES: nodes.map((node) => `${node.id}@${hostAndPort(node)}`).join(),
     };
     const options = { ...request.options, launch: { ...launch, env } };
-    return new ProxiedCluster(await LaunchedCluster.start({ ...request, options }), upstream, nodes);
+    return new ProxiedCluster(await launchCluster({ ...request, options }), upstream, nodes);
   }
 
   /** The brokers behind the proxy. */

@@ -17,8 +17,10 @@ import { type Handlers, Refused, subjectOf, Unsupported } from '../common/subjec
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import { capabilitiesOf, emptyResultAfter, requireConfig } from './cluster-handlers.ts';
 import type { ClusterMember } from './cluster-member.ts';
+import { type Launch, surroundingsOfNext } from './cluster-provider.ts';
+import { discardCluster, requireEmpty } from './launch-cluster.ts';
 import { type Control, type ProxyOptions, statedAddresses } from './launch-options.ts';
-import { exitReportsOf, type Launch, requireSignals, surroundingsOfNext } from './launched-subject.ts';
+import { exitReportsOf, requireSignals } from './launched-subject.ts';
 import { ProxiedCluster } from './proxied-cluster.ts';
 import { openUpstream, upstreamBrokers, upstreamWaits } from './upstream.ts';
 
@@ -27,7 +29,7 @@ type ProxyLaunch = Launch & { readonly options: ProxyOptions };
 /** Starts the first cluster, which shows how many nodes the proxy advertises, and returns its subject. */
 export async function openProxy(launch: ProxyLaunch, adapterOptions: AdapterOptions): Promise<Subject> {
   requireSignals();
-  const clusters = await Clusters.open(launch, adapterOptions);
+  const clusters = await ProxyProvider.open(launch, adapterOptions);
   const first = await clusters.startFirst().catch(async (error: unknown) => {
     await clusters.upstream.stop();
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
@@ -44,7 +46,7 @@ export async function openProxy(launch: ProxyLaunch, adapterOptions: AdapterOpti
  * Builds the subject whose operations act on the current one of `clusters`. `first` is the first cluster of
  * the run, which has shown the topology.
  */
-function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
+function subjectOn(clusters: ProxyProvider, first: ProxiedCluster): Subject {
   const { launch, adapterOptions, upstream } = clusters;
   const { name, address, options, addresses } = launch;
   const access = new StatedAccess(adapterOptions.access);
@@ -95,7 +97,7 @@ function subjectOn(clusters: Clusters, first: ProxiedCluster): Subject {
     hiddenBrokers: () => clusters.current.hiddenBrokers,
     openUpstream: async () => await openUpstream(options.upstream, adapterOptions),
     ...(isIndependent && {
-      openAnother: async () => subjectOn(await Clusters.open(launch, adapterOptions), first),
+      openAnother: async () => subjectOn(await ProxyProvider.open(launch, adapterOptions), first),
     }),
   });
 
@@ -123,8 +125,8 @@ function faultHandlers(options: ProxyOptions, current: () => ProxiedCluster): Ha
   };
 }
 
-/** The clusters of one subject, one after the other. */
-class Clusters {
+/** Has one proxy with its brokers at a time, and starts new ones for each test that asks for a cluster. */
+class ProxyProvider {
   readonly launch: ProxyLaunch;
   readonly adapterOptions: AdapterOptions;
   readonly upstream: Subject;
@@ -138,8 +140,12 @@ class Clusters {
     this.upstream = upstream;
   }
 
-  static async open(launch: ProxyLaunch, adapterOptions: AdapterOptions): Promise<Clusters> {
-    return new Clusters(launch, adapterOptions, await openUpstream(launch.options.upstream, adapterOptions));
+  static async open(launch: ProxyLaunch, adapterOptions: AdapterOptions): Promise<ProxyProvider> {
+    return new ProxyProvider(
+      launch,
+      adapterOptions,
+      await openUpstream(launch.options.upstream, adapterOptions),
+    );
   }
 
   get running(): ProxiedCluster | undefined {
@@ -160,7 +166,7 @@ class Clusters {
   async startFirst(): Promise<ProxiedCluster> {
     const cluster = await this.provide();
     // A proxy may ignore the brokers that it is given, and lead to those of the user.
-    await cluster.proxy.requireEmpty(this.adapterOptions);
+    await requireEmpty(cluster.proxy, this.adapterOptions);
     this.#isUnused = true;
     return cluster;
   }
@@ -185,7 +191,10 @@ class Clusters {
   async stop(): Promise<void> {
     const cluster = this.#cluster;
     this.#cluster = undefined;
-    await Promise.all([cluster?.proxy.discard('kill'), this.upstream.call('cluster.stop', {})]);
+    await Promise.all([
+      cluster && discardCluster(cluster.proxy, 'kill'),
+      this.upstream.call('cluster.stop', {}),
+    ]);
   }
 
   /** Returns the lines that the proxy, its services and the brokers have printed since the given time. */

@@ -1,6 +1,7 @@
 /**
- * Finds and removes the data that a power loss would take: the blocks that ext4 has not yet written, as
- * `filefrag` reports them.
+ * A killed process loses no written data, because the page cache survives it. To imitate a power loss, this
+ * file finds the blocks that ext4 has not yet written to disk, as `filefrag` reports them, and removes them.
+ * That depends on what the kernel has written, so a seed does not repeat it exactly.
  *
  * Shape   a file with a name outside the directory or of another user is skipped, and no symbolic link is
  *         followed, so nothing outside the directory changes.

@@ -1,5 +1,7 @@
 /**
- * The table of the faults at the boundaries of started nodes, and the operations `fault.*` that use it.
+ * Injects faults that are smaller than the loss of a node: into single connections, into services, and into
+ * operations on files. This file has the table of these faults, and the operations `fault.*` that use it. A
+ * seed does not repeat each of them exactly, because a kill at a file operation races with the node.
  *
  * Errors  `Unsupported` for a fault that the subject file does not offer.
  */
@@ -15,7 +17,7 @@ import { loseWriteResponses, lostWriteResponses } from '../../common/lost-writes
 import { type Handlers, Unsupported } from '../../common/subject.ts';
 import type { ClusterMember } from '../cluster-member.ts';
 import type { Control, LaunchOptions } from '../launch-options.ts';
-import type { LaunchedCluster } from '../launched-cluster.ts';
+import type { RunningCluster } from '../running-cluster.ts';
 import { nonEmptyFilesBelow } from '../unsynced-data.ts';
 import type { ActiveFault } from './active-fault.ts';
 import {
@@ -34,7 +36,7 @@ import { freezeAtFileEvent } from './file-events.ts';
 import { tearAppend } from './torn-append.ts';
 
 interface Target extends BoundaryFault {
-  readonly cluster: LaunchedCluster;
+  readonly cluster: RunningCluster;
   readonly member: ClusterMember;
 }
 
@@ -54,7 +56,7 @@ const peerStreams = ({ cluster: { links }, member }: Target): Stream[] =>
   links ? streamsFrom(links, member.plan.nodeId) : [];
 
 /** Returns the proxies before a service. Those before ZooKeeper belong to the links between the nodes. */
-const linksOf = ({ links, serviceLinks }: LaunchedCluster, service: string): Links | undefined =>
+const linksOf = ({ links, serviceLinks }: RunningCluster, service: string): Links | undefined =>
   service === zookeeperService ? links : serviceLinks.get(service);
 
 const serviceOf = ({ cluster: { backing }, service }: Target): ClusterMember =>
@@ -159,7 +161,7 @@ export function offeredFaults(options: LaunchOptions): OfferedFault[] {
 
 /** Says why the nodes of this cluster do not have the boundary of a fault, if they do not. */
 async function whyUnused(
-  cluster: LaunchedCluster,
+  cluster: RunningCluster,
   { kind, service }: OfferedFault,
 ): Promise<string | undefined> {
   const { links, members } = cluster;
@@ -175,10 +177,7 @@ async function whyUnused(
 
 const keyOf = ({ kind, node, service }: BoundaryFault): string => `${kind} ${node} ${service}`;
 
-export const faultHandlers = (
-  offered: readonly OfferedFault[],
-  current: () => LaunchedCluster,
-): Handlers => ({
+export const faultHandlers = (offered: readonly OfferedFault[], current: () => RunningCluster): Handlers => ({
   'fault.probe': async (fault) => {
     const why = await whyUnused(current(), fault);
     return why === undefined ? {} : { whyUnused: why };

@@ -1,5 +1,6 @@
 /**
- * One cluster that the runner has started, from its empty directories to their removal.
+ * A cluster that `launch-cluster.ts` has started, with the operations that tests perform on it: it stops and
+ * restarts nodes, and heals the cluster so that the next test can use it.
  *
  * Shape   each member is one broker. Only a cluster with one member may have more brokers, all of which that
  *         member runs. Services, ZooKeeper and controllers are in backing-members.ts.
@@ -7,31 +8,24 @@
  * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not
  *         ready in time.
  */
-import { mkdirSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/security/access.ts';
 import type { NodeAddress, Operations, PowerLoss } from '../../conformance/driver/subject/operations.ts';
 import { type NodeExit, SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
-import { tryToRemove } from '../../reference/hosts/node/launch/remove-directory.ts';
-import { type CheckOptions, contentOf, refusalText } from '../common/foreign-topics.ts';
-import { Links } from '../common/links.ts';
+import type { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
 import { type Routing, routed } from '../tcp/address-mapping.ts';
-import { askOnce, isListening, reachAll } from '../tcp/discover.ts';
-import { permittedAddresses } from '../tcp/tcp-adapter.ts';
-import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
-import { allEnded, BackingMembers } from './backing-members.ts';
+import { reachAll } from '../tcp/discover.ts';
+import { BackingMembers } from './backing-members.ts';
 import { BrokerIdentities } from './broker-identities.ts';
 import { ClusterMember, type Surroundings } from './cluster-member.ts';
-import { type ClusterPlan, type PlanRequest, planCluster } from './cluster-plan.ts';
+import type { ClusterPlan, PlanRequest } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
 import { ExitDetection } from './exit-detection.ts';
 import type { ActiveFault } from './faults/active-fault.ts';
-import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
+import type { Config } from './launch-options.ts';
 import { type AwaitedNode, becomesHealthy, untilReady } from './readiness.ts';
 
-/** When all nodes stop at once, each may time out waiting for another one to take over. */
-const discardMs = 1_000;
-
+/** Says which cluster to launch, where its files go, and how ktck connects to it. */
 export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly config: Config;
   readonly login: Login;
@@ -39,7 +33,7 @@ export interface ClusterRequest extends PlanRequest, Surroundings, Routing {
   readonly isProvenEmpty?: boolean;
 }
 
-export class LaunchedCluster {
+export class RunningCluster {
   readonly request: ClusterRequest;
   readonly members: readonly ClusterMember[];
   readonly backing: BackingMembers;
@@ -50,26 +44,26 @@ export class LaunchedCluster {
   readonly activeFaults = new Map<string, ActiveFault>();
   /** The kinds of file events at which a node was frozen. */
   readonly struckFileKinds = new Set<string>();
-  /** The exits of brokers and controllers that the runner has not caused, until somebody takes them. */
+  /** The exits of brokers and controllers that the runner has not caused, until the runner takes them. */
   readonly exits: NodeExit[] = [];
   /** With `oneAddress`, the broker that Metadata names. `brokers` then has the nodes behind it. */
   shownBroker: NodeAddress | undefined;
-  readonly #identities: BrokerIdentities;
+  readonly identities: BrokerIdentities;
   readonly #exitDetection: ExitDetection;
   #brokers: readonly NodeAddress[] = [];
   /** How long the nodes took until they were ready. */
-  #startMs = 0;
+  startMs = 0;
   /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
   readonly #awaited = new Map<ClusterMember, Promise<void>>();
   readonly #stopping = new Map<ClusterMember, Promise<{ bySignal: boolean }>>();
   /**
    * Whether a case has changed what no healing restores: the configuration of a node, its unsynced data, or
-   * the metadata as a played node.
+   * the metadata through a fake node.
    */
   isSpent = false;
-  #isProvenEmpty = false;
+  #mayWipe = false;
 
-  private constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
+  constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
     this.request = request;
     this.links = links;
     this.serviceLinks = plan.serviceLinks;
@@ -77,51 +71,28 @@ export class LaunchedCluster {
       .slice(0, request.size)
       .map((own) => new ClusterMember(own, request.options, request));
     this.backing = new BackingMembers(plan, request);
-    for (const member of this.#nodes) member.onExit = (exit) => this.exits.push(exit);
+    for (const member of this.nodes) member.onExit = (exit) => this.exits.push(exit);
 
     const { allowRemote, connectTo = [] } = request;
     const ofMembers = plan.nodes.flatMap(({ advertised, listen }) =>
       advertised ? [{ from: advertised, to: listen }] : [],
     );
     this.routing = { allowRemote, connectTo: [...connectTo, ...ofMembers] };
-    this.#identities = new BrokerIdentities(this.members, request.options, this.routing);
+    this.identities = new BrokerIdentities(this.members, request.options, this.routing);
     this.#exitDetection = new ExitDetection(this.members, request.login, this.routing);
-  }
-
-  /**
-   * Starts all nodes at once, and waits until each names all brokers. After a failure it discards the cluster
-   * and throws. `onPlanned` gets the cluster before its first node starts.
-   */
-  static async start(
-    request: ClusterRequest,
-    onPlanned?: (cluster: LaunchedCluster) => void,
-  ): Promise<LaunchedCluster> {
-    const { options, size, controllers, addresses } = request;
-    const stated = statedAddresses(options).flatMap((each) =>
-      permittedAddresses(`tcp:${each}`, { allowRemote: request.allowRemote }),
-    );
-    for (const address of [...addresses, ...stated]) await requireUnused(address);
-
-    const hasLinks = options.control.includes('partition') && (size + controllers > 1 || options.zookeeper);
-    const links = hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
-    const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
-    try {
-      onPlanned?.(cluster);
-      if (request.isProvenEmpty) await cluster.#noteEmpty();
-      await cluster.#startAll();
-      return cluster;
-    } catch (error) {
-      await cluster.discard('kill').catch(() => undefined); // The failure of the start says more.
-      throw error;
-    }
   }
 
   get brokers(): readonly NodeAddress[] {
     return this.#brokers;
   }
 
+  /** Whether all data in the cluster is known to be that of the tests. */
+  get mayWipe(): boolean {
+    return this.#mayWipe;
+  }
+
   /** The brokers and controllers. */
-  get #nodes(): ClusterMember[] {
+  get nodes(): ClusterMember[] {
     return [...this.members, ...this.backing.controllers];
   }
 
@@ -150,7 +121,7 @@ export class LaunchedCluster {
   async settleExits(): Promise<void> {
     const settle = (member: ClusterMember): Promise<void> =>
       this.request.hurry?.aborted ? member.noteExit() : this.#exitDetection.settle(member);
-    await Promise.all(this.#nodes.map(settle));
+    await Promise.all(this.nodes.map(settle));
   }
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
@@ -221,25 +192,25 @@ export class LaunchedCluster {
   async #untilStarted(member: ClusterMember): Promise<void> {
     const isBroker = this.members.includes(member);
     const isBack =
-      isBroker && (await this.#untilBack(member, Math.min(2 * this.#startMs, member.readyMs))) === undefined;
+      isBroker && (await this.#untilBack(member, Math.min(2 * this.startMs, member.readyMs))) === undefined;
     if (isBack || this.backing.keepsMetadata(this.members)) {
       const isLeftStarting = (other: ClusterMember): boolean =>
         other.node.isRunning && !this.#awaited.has(other);
       const starting = this.members.filter(
         (each) => each.state === 'starting' && (each === member || isLeftStarting(each)),
       );
-      const faults = await Promise.all(
+      const reasons = await Promise.all(
         starting.map(async (each) => await this.#untilBack(each, each.readyMs)),
       );
-      const fault = faults.find((each) => each !== undefined);
-      if (fault !== undefined) throw new SubjectUnavailable(fault);
+      const reason = reasons.find((each) => each !== undefined);
+      if (reason !== undefined) throw new SubjectUnavailable(reason);
     }
   }
 
   /**
    * Ends what a case has left behind: cuts, pauses and stopped nodes. Returns whether all partitions are then
    * in sync, before a new cluster would have started twice. It returns false without healing if the cluster
-   * is spent, a boundary fault is active, or a node has ended by itself.
+   * is spent, a fault of `faults/` is active, or a node has ended by itself.
    */
   async heal(): Promise<boolean> {
     const { members } = this;
@@ -253,108 +224,23 @@ export class LaunchedCluster {
       await member.resume();
       await member.isolate(false);
       if (member.state === 'stopped') await this.backing.restartBroker(member, {});
-      return member.state === 'running' || (await this.#untilBack(member, 2 * this.#startMs)) === undefined;
+      return member.state === 'running' || (await this.#untilBack(member, 2 * this.startMs)) === undefined;
     });
 
     const outcomes = await Promise.allSettled(healed);
     const areBack = outcomes.every((outcome) => outcome.status === 'fulfilled' && outcome.value);
     const endpoints = this.#brokers.map((broker) => routed(broker, this.routing));
-    return areBack && (await becomesHealthy(endpoints, this.request.login, 2 * this.#startMs));
+    return areBack && (await becomesHealthy(endpoints, this.request.login, 2 * this.startMs));
   }
 
-  /**
-   * Throws unless the cluster is proven empty, after it has stopped the nodes. Until this check has passed,
-   * no wipe command runs, however the cluster ends.
-   */
-  async requireEmpty(checkOptions: CheckOptions): Promise<void> {
-    const { login, options } = this.request;
-    const brokers = this.#brokers.map(
-      (each) => [each.id, askOnce.bind(null, routed({ ...each, ...login }, this.routing))] as const,
-    );
-    const content = await contentOf(new Map(brokers), checkOptions);
-    if (content.kind === 'empty') return await this.#noteEmpty();
-
-    await this.discard('clean').catch(() => undefined); // The refusal says more.
-    const refusal = refusalText(content, 'commands' in options ? 'commands' : 'launch');
-    const exits = this.exits.map(({ node, how }) => `Node ${node} has ended by itself: ${how}`);
-    throw new SubjectUnavailable([refusal, ...exits].join('\n'));
-  }
-
-  /** Permits the wipe commands of the nodes. */
-  async #noteEmpty(): Promise<void> {
-    this.#isProvenEmpty = true;
-    for (const { node } of this.#nodes) if (node instanceof CommandedNode) await node.permitWipe();
-  }
-
-  /** Ends all nodes and removes their data. Of a cluster that is not proven empty, only ktck's folders go. */
-  async discard(how: 'clean' | 'kill'): Promise<void> {
-    for (const fault of this.activeFaults.values()) await fault.abandon?.();
-
-    try {
-      await this.#endAll(how).finally(async () => await this.backing.stopServices());
-    } finally {
-      for (const links of [this.links, ...this.serviceLinks.values()]) links?.close();
-      for (const { node } of [...this.members, ...this.backing.all]) node.log.file?.flush();
-      // The removal of the run's directory warns about files that stay.
-      tryToRemove(this.request.directory);
-    }
-  }
-
-  /** The brokers and controllers if the reset command removes them all, and otherwise no nodes. */
-  get #resettable(): CommandedNode[] {
-    const { options } = this.request;
-    const hasReset = 'commands' in options && options.commands.reset !== undefined;
-    return hasReset ? this.#nodes.map(({ node }) => node as CommandedNode) : [];
-  }
-
-  /**
-   * Runs the reset command if there is one, starts the services and then all nodes, waits until they are
-   * ready, and records the brokers.
-   */
-  async #startAll(): Promise<void> {
-    const beganMs = performance.now();
-    await this.#resettable[0]?.reset();
-    const { remoteDir } = this.members[0]!.plan;
-    if (remoteDir !== undefined) mkdirSync(remoteDir, { recursive: true });
-    await this.backing.startServices();
-    this.#resettable[0]?.resetAtExit();
-
-    const controllers = this.backing.initialControllers;
-    await allEnded(
-      [...controllers, ...this.members].map(async (member) => await member.start(this.request.config)),
-    );
-
-    const failed = new AbortController();
-    const serving = controllers.map(async (member) => await this.backing.untilReady(member, failed.signal));
-    const ready = this.members.map(async (member) => {
-      const { node, plan } = member;
-      const lack: AwaitedNode['lack'] = (brokers, clusterId) => {
-        this.#identities.noteClusterId(member, clusterId);
-        return this.#identities.whyIncomplete(brokers);
-      };
-      const awaited = {
-        node,
-        listen: plan.listen,
-        advertised: plan.advertised,
-        login: this.request.login,
-        timeoutMs: member.readyMs,
-        lack,
-        signal: failed.signal,
-      };
-      const brokers = await untilReady(awaited);
-      if (typeof brokers === 'string') throw new SubjectUnavailable(brokers);
-      member.state = 'running';
-      return brokers;
-    });
-    const [[brokers]] = await Promise.all([Promise.all(ready), ...serving]).finally(() => failed.abort());
-
-    await this.#recordBrokers(brokers!);
-    this.#startMs = performance.now() - beganMs;
-    await Promise.all([...controllers, ...this.members].map(async (member) => await member.syncFormat()));
+  /** Permits the wipe commands of the nodes, which must not run while the data may be the user's. */
+  async permitWipes(): Promise<void> {
+    this.#mayWipe = true;
+    for (const { node } of this.nodes) if (node instanceof CommandedNode) await node.permitWipe();
   }
 
   /** Checks that the brokers in Metadata can be reached, and gives the members their ids and addresses. */
-  async #recordBrokers(brokers: readonly NodeAddress[]): Promise<void> {
+  async recordBrokers(brokers: readonly NodeAddress[]): Promise<void> {
     const { members } = this;
     await reachAll(brokers, { ...members[0]!.plan.listen, ...this.request.login }, this.routing);
     if (this.request.options.oneAddress) {
@@ -363,10 +249,18 @@ export class LaunchedCluster {
       return;
     }
 
-    for (const member of members) member.address = this.#identities.brokerOf(member, brokers) ?? brokers[0]!;
-    this.#identities.avoidIdsOf(brokers, this.backing, this.links !== undefined);
+    for (const member of members) member.address = this.identities.brokerOf(member, brokers) ?? brokers[0]!;
+    this.identities.avoidIdsOf(brokers, this.backing, this.links !== undefined);
     this.#brokers =
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
+  }
+
+  /** Polls the Metadata of a member until it lacks nothing. Returns its brokers, or after a timeout the reason. */
+  async pollMetadata(
+    { node, plan: { listen, advertised } }: ClusterMember,
+    wait: Pick<AwaitedNode, 'timeoutMs' | 'lack' | 'signal'>,
+  ): Promise<NodeAddress[] | string> {
+    return await untilReady({ ...wait, node, listen, advertised, login: this.request.login });
   }
 
   /**
@@ -374,67 +268,25 @@ export class LaunchedCluster {
    * returns the reason. Throws if the node ends, or comes back as another broker or in another cluster.
    */
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
-    const { node, plan, address } = member;
+    const { address } = member;
     const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;
     const lack: AwaitedNode['lack'] = (brokers, clusterId) => {
-      if (this.shownBroker) return this.#identities.whyIncomplete(brokers);
+      if (this.shownBroker) return this.identities.whyIncomplete(brokers);
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
 
-      const fault = this.#identities.faultAfterRestart(member, brokers, clusterId);
-      this.isSpent ||= fault !== undefined;
-      if (fault) throw fault;
+      const error = this.identities.errorAfterRestart(member, brokers, clusterId);
+      this.isSpent ||= error !== undefined;
+      if (error) throw error;
       return brokers.some(({ id }) => id === address.id) ? undefined : `lacks broker ${address.id}`;
     };
 
-    const brokers = await untilReady({
-      node,
-      listen: plan.listen,
-      advertised: plan.advertised,
-      login: this.request.login,
-      timeoutMs,
-      lack,
-    });
+    const brokers = await this.pollMetadata(member, { timeoutMs, lack });
     if (typeof brokers === 'string') return brokers;
 
     // A broker that chooses its port may have chosen another one.
-    if (isAlone) await this.#recordBrokers(brokers);
+    if (isAlone) await this.recordBrokers(brokers);
     member.state = 'running';
     member.isWiped = false;
     return undefined;
   }
-
-  /** Stops and wipes all brokers and controllers, with the reset command if there is one. */
-  async #endAll(how: 'clean' | 'kill'): Promise<void> {
-    const nodes = this.#nodes;
-    const resettable = this.#resettable;
-    // A node that cannot be resumed or cannot rejoin must still end.
-    await Promise.allSettled(nodes.flatMap((member) => [member.resume(), member.isolate(false)]));
-
-    const end = async (member: ClusterMember): Promise<void> => {
-      const { node, plan } = member;
-      if (!this.#isProvenEmpty) return void (await member.stop(how));
-      if (node instanceof CommandedNode && !node.isRunning && (await isListening(plan.listen)))
-        await node.killAgain().catch(() => undefined); // What listens may be a proxy.
-      const isOnlyNode = nodes.length + Number(this.backing.zookeeper !== undefined) === 1;
-      if (isOnlyNode) await member.stop(how);
-      else await member.stop('commands' in this.request.options ? 'kill' : how, discardMs);
-      await node.wipe?.();
-    };
-
-    if (resettable.length === 0) await allEnded(nodes.map(end));
-    await resettable[0]?.reset();
-    for (const node of resettable) await node.forget();
-  }
-}
-
-/**
- * Throws if something listens at the address, because the runner would take it for the node that it starts.
- */
-async function requireUnused(address: TcpAddress): Promise<void> {
-  if (!(await isListening(address))) return;
-  const where = hostAndPort(address);
-  throw new Refused(
-    'START_REFUSED',
-    `Something already listens on ${where}, where ktck should start a node: stop it, or test it as it is with tcp:${where}.`,
-  );
 }
