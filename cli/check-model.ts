@@ -1,8 +1,8 @@
 /**
  * Runs a model of the kit on a library, inside a user's test and in its process.
  *
- * Shape   each run is the case `properties/<model>` with the next seed, so steps are drawn and shrunk as in
- *         `ktck run`.
+ * Shape   each run is the case `properties/<model>` with the next seed, so steps are generated and shrunk as
+ *         in `ktck run`.
  * Errors  `TypeError` if the model cannot run as asked; `Error` with the seed and the shrunk steps if it
  *         fails, or with the reason if a given step cannot be performed.
  */
@@ -109,7 +109,7 @@ function requireValid(options: ModelOptions): void {
     throw new TypeError('checkModel runs the given steps once: leave out seed and runs.');
 }
 
-/** Returns the case of the named model, or one that plays exactly these steps. */
+/** Returns the case of the named model, or one that runs exactly these steps. */
 function caseOf(name: string, steps: readonly Step[] | undefined, coverage: StepCoverage): LibraryCase {
   const names = modelCases.map(({ id }) => id.replace('properties/', ''));
   const drawn = modelCases[names.indexOf(name)];
@@ -143,7 +143,7 @@ interface Outcome {
   readonly scenarios: readonly Scenario[];
   /** The last exception of the library, for its stack. */
   readonly cause: Error | undefined;
-  /** Without a failure: the step that was not performed, or that no answer was checked. */
+  /** Says why a run without a failure proves nothing: a step was not performed, or no answer was checked. */
   readonly whyUntested: string | undefined;
 }
 
@@ -158,7 +158,7 @@ async function runOnce(adapter: PlugIn, definition: LibraryCase, seed: number): 
   }
 }
 
-/** Opens the adapter, and throws a TypeError unless it is that of a library. */
+/** Opens the adapter, and throws a TypeError unless it connects to a library. */
 async function open(adapter: PlugIn, seed: number, workDirectory: string): Promise<LibrarySubject> {
   const expected = 'checkModel takes the result of defineLibrary';
   if (typeof adapter?.open !== 'function') throw new TypeError(`${expected}.`);

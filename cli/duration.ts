@@ -1,4 +1,4 @@
-/** Times on the command line, such as `60s`, `10m` or `1h`. */
+/** Parses times on the command line, such as `60s`, `10m` or `1h`. */
 import { InvalidArgumentError } from 'commander';
 import ms, { type StringValue } from 'ms';
 

@@ -1,5 +1,6 @@
 /**
- * Exit codes and error messages. A message is a sentence; only an uncaught error has a stack trace.
+ * Turns the error that ends a command into a message and an exit code. A message is a sentence, and only an
+ * uncaught error has a stack trace.
  *
  * Shape   0 no checked MUST is violated · 1 one is, or the subject crashed · 2 undecided · 3 a known failure
  *         went away · 64 usage · 65 bad data · 69 subject unavailable · 70 bug in ktck · 130 interrupted.
@@ -18,8 +19,8 @@ export function exitWhenInterrupted(): void {
 }
 
 /**
- * Errors whose message is shown as it is. By name, because their classes belong to the runner, which not
- * every command loads.
+ * The errors whose message is shown as it is. They are listed by name, because their classes belong to the
+ * runner, which not every command loads.
  */
 const sentences = new Set([
   'CommandError',
@@ -42,7 +43,7 @@ export class CommandError extends Error {
   }
 }
 
-/** The exit code for an error. */
+/** Returns the exit code for an error. An unknown error is a bug in ktck. */
 export function exitCodeOfError(error: unknown): number {
   if (error instanceof CommandError) return error.exitCode;
   if (error instanceof Error && error.name === 'BadSelection') return exitCodes.usage;
@@ -78,7 +79,9 @@ function remedyFor(error: unknown): string | undefined {
   return syscall === 'mkdtemp' ? 'Set TMPDIR to a writable directory with free space.' : remedies[code];
 }
 
-/** The message for an error, without secrets. Only a bug in ktck is shown with its place in the code. */
+/**
+ * Returns the message for an error, without secrets. Only a bug in ktck is shown with its place in the code.
+ */
 export const sentenceOf = (error: unknown): string => withoutSecrets(wholeSentenceOf(error));
 
 function wholeSentenceOf(error: unknown): string {

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { runInProcess } from '../tests/support/in-process.ts';
 import { readReport } from './io/read-report.ts';
 
-test('after the budget, the rounds of faults play as many as in a run', async () => {
+test('after the budget, a sequence has as many rounds as in an ordinary run', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-fuzz-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const id = 'properties/fault-rounds-on-one-broker';

@@ -1,4 +1,11 @@
 #!/usr/bin/env node
+/**
+ * `ktck`: tests an implementation of Kafka's protocol against the numbered specification.
+ *
+ * Shape   each command has a file in commands/. This file loads them, and turns errors into messages and exit
+ *         codes.
+ * Errors  see exit.ts.
+ */
 import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
@@ -6,13 +13,6 @@ import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { argumentsWithoutPasswords } from '../conformance/driver/security/passwords.ts';
 import { cacheFolder, cacheModulesIn } from './bundle/cache-folder.ts';
 import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, sentenceOf } from './exit.ts';
-/**
- * `ktck`: tests an implementation of Kafka's protocol against the numbered specification.
- *
- * Shape   one command a file in commands/; this file mounts them and turns errors into sentences and exit
- *         codes.
- * Errors  see exit.ts.
- */
 import { guardStandardStreams } from './io/standard-streams.ts';
 import { commandUsage, completeOptions, withCasesFlags } from './options.ts';
 import { shortenHelp } from './short-help.ts';

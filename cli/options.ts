@@ -1,7 +1,7 @@
 /**
  * The rules that the flags of all commands share: their headings in the help, and what a repeated flag means.
  *
- * Shape   a flag whose value is a list adds up. Of any other the last value counts, with a warning.
+ * Shape   a flag whose value is a list adds up. For any other flag the last value counts, with a warning.
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';

@@ -1,6 +1,8 @@
 /**
- * Goal    each command that ktck prints begins with the words by which it was called, so that it can be copied.
- * Method  the help is printed under another name. The sources are searched for all other texts with a command.
+ * Goal    each command that ktck prints begins with the words by which it was called, so that it can be
+ *         copied.
+ * Method  the help is printed under another name. The sources are searched for all other texts with a
+ *         command.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +17,8 @@ const plainCommand = new RegExp(`(?<![\\w./-])ktck (${names.join('|')}|--help)\\
 
 /** Texts that are the same in all installations, because they are stored or become pages of the manual. */
 const fixedTexts = [
-  /^ktck run \$\{quoted\(subject\.address\)\} --select /, // A result stores it, and `repeatCommand` prints it.
+  // A result stores it, and `repeatCommand` prints it.
+  /^ktck run \$\{quoted\(subject\.address\)\} --select /,
   /problems that ktck check finds/,
   /^The steps of a model/,
 ];

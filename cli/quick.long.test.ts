@@ -73,7 +73,7 @@ test('--continue after a kill repeats only the case that lacks a test', async ()
   expect(names('completed').sort()).toEqual(whole.sort());
 });
 
-test('plays the rounds as short sequences, each of which a selection repeats', async () => {
+test('runs the rounds as short sequences, each of which a selection repeats', async () => {
   await run('rounds', '--quick', '--select', 'properties/fault-rounds');
   const results = reportIn('rounds').cases.filter(({ caseId }) => caseId === faultRounds);
   const counts = results.map(({ vacuity }) => vacuity.got.rounds!);

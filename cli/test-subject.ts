@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { signalAtExit } from '../reference/hosts/node/launch/cleanup.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 
-/** What `testSubject` uses of `import * as vitest from 'vitest'`. */
+/** The part of `import * as vitest from 'vitest'` that `testSubject` uses. */
 export interface TestFunctions {
   test(name: string, body: (context: { skip(note?: string): void }) => void): void;
 }
@@ -38,11 +38,7 @@ const ktck = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? 'ktck.ts' :
  * ```
  */
 export async function testSubject({ test }: TestFunctions, args: readonly string[]): Promise<void> {
-  const byCase = new Map<string, CaseRun[]>();
-  for (const run of await runsOf(args)) {
-    const id = run.name.replace(/\[.*/s, '');
-    byCase.set(id, [...(byCase.get(id) ?? []), run]);
-  }
+  const byCase = Map.groupBy(await runsOf(args), ({ name }) => name.replace(/\[.*/s, ''));
   for (const [id, runs] of [...byCase].sort(([a], [b]) => (a < b ? -1 : 1)))
     test(id, (context) => {
       const failed = runs.filter(({ status }) => status === 'failed' || status === 'other');

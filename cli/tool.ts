@@ -24,8 +24,8 @@ export function toolVersion(): string {
 }
 
 /**
- * The version and the commit. An installed package has none: git would name the commit of the project around
- * it.
+ * Returns the version and the commit of ktck. An installed package has no commit, because git would name that
+ * of the project around it.
  */
 export function toolFacts(): ToolFacts {
   const version = toolVersion();

@@ -1,4 +1,6 @@
-/** Renders `docs/commands.md` from the complete help of each command of `ktck`, and states shared parts once. */
+/**
+ * Renders `docs/commands.md` from the complete help of each command of `ktck`, and states shared parts once.
+ */
 import type { Command, Option } from 'commander';
 import { program } from '../cli/ktck.ts';
 import { asTyped } from '../conformance/driver/as-typed.ts';
@@ -34,10 +36,15 @@ const studyCommand = /^ktck (record|model|sim)$/;
 /** Matches the exit codes that need no explanation beyond that of the introduction. */
 const usualExitCode = /\n {2}(64 +wrong usage|65 +unreadable input|70 +a bug in ktck|130 +interrupted)$/gm;
 
-/** The paragraphs that the page has so far. `ktck merge`, for example, has the same list of formats as `ktck run`. */
+/**
+ * The paragraphs that the page has so far. `ktck merge`, for example, has the same list of formats as
+ * `ktck run`.
+ */
 type Shown = Set<string>;
 
-/** Shortens the help of a command to one example, and removes each paragraph that an earlier command has too. */
+/**
+ * Shortens the help of a command to one example, and removes each paragraph that an earlier command has too.
+ */
 function abridged(help: string, name: string, shown: Shown): string {
   const firstExample = (examples: string): string =>
     `Example:\n${examples.split('\n').find((line) => line.startsWith(`  ${name}`))}`;

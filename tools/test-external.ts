@@ -167,7 +167,7 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
     const goesOn =
       asked.continue && ['report.json', 'events.ndjson'].some((file) => existsSync(join(out, file)));
     const outcome = await (goesOn
-      ? continuedRun(request, out, mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
+      ? continuedRun(request, out, mayFail ? settledVerdicts.ofReleased : settledVerdicts.withoutFailure)
       : runSubject(request));
     if (!outcome.report) return { failed: 'no report was written' };
     const committed = readVerdicts(folder, file);

@@ -107,7 +107,11 @@ async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<num
     signal,
   };
   const { report } = await (hasReportSoFar(out)
-    ? continuedRun(request, out, subject.mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
+    ? continuedRun(
+        request,
+        out,
+        subject.mayFail ? settledVerdicts.ofReleased : settledVerdicts.withoutFailure,
+      )
     : runSubject(request));
   if (!report?.footer.complete || report.summary.notRun) return stale.length;
   const open = await commitVerdicts(subject, { report }, say);

@@ -1,7 +1,7 @@
 /**
- * The address of a release: `apache-kafka@4.3.1`, or `apache-kafka@3.9.2?mode=zk` for clusters with
- * ZooKeeper. With `?mode=mixed` every second broker of such a cluster is the reference, with `?controllers=3`
- * clusters have three nodes that are only controllers.
+ * Parses the address of a release of Apache Kafka: `apache-kafka@4.3.1`, or `apache-kafka@3.9.2?mode=zk` for
+ * clusters with ZooKeeper. With `?mode=mixed` every second broker of such a cluster is the reference. With
+ * `?controllers=3` clusters have three nodes that are only controllers.
  */
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 
@@ -23,7 +23,7 @@ const option = /^(?:mode=(?:zk|mixed|kraft)|controllers=[1-9])$/;
 export const needsZooKeeper = (release: string): boolean => Number(release.split('.')[0]) < 3;
 export const hasZooKeeperMode = (release: string): boolean => Number(release.split('.')[0]) < 4;
 
-/** The parts of the address, or a sentence with what is wrong. */
+/** Returns the parts of the address, or a sentence that says what is wrong with it. */
 export function parseApacheAddress(address: string): ApacheAddress | string {
   const [, named = '', query] = /^apache-kafka@([^?]*)(?:\?(.*))?$/.exec(address) ?? [];
   const isRead = query === undefined || query.split('&').every((part) => option.test(part));

@@ -1,7 +1,7 @@
 /**
- * `apache-kafka@<release>`: Apache Kafka, resolved from Maven Central and run on this machine; with
- * `?mode=zk` in ZooKeeper mode, with `?mode=mixed` together with reference brokers, with `?controllers=3` on
- * three controllers in processes of their own.
+ * Runs a release of Apache Kafka from Maven Central on this machine, for the address
+ * `apache-kafka@<release>`. `address.ts` has the options for ZooKeeper mode, for mixed clusters and for
+ * separate controllers.
  *
  * Shape   each subject holds one cluster at a time, with ports and a directory of its own; `openAnother`
  *         gives more subjects side by side.
@@ -113,7 +113,7 @@ export interface SubjectParts {
   /** The settings that load a plug-in for a remote tier in a directory, if its clusters can have one. */
   readonly plugInSettings?: () => Promise<Config>;
   readonly makeCluster: (home: string, brokers: number, controllers?: number) => KafkaCluster;
-  /** For the files of this subject alone. */
+  /** A directory for the files of this subject alone. */
   readonly directory: string;
   /** Creates the file for the whole log of a node. */
   readonly outputFile?: AdapterOptions['outputFile'];
@@ -129,13 +129,13 @@ export const replicatedInternalTopics: Config = {
   'transaction.state.log.min.isr': '2',
 };
 
-/** A subject that holds one cluster at a time. */
+/** Builds a subject that holds one cluster at a time. */
 export function openSubject(parts: SubjectParts): Subject {
   const { address, release, isKraft, migrates, isSecurable, makeCluster, directory, openAnother } = parts;
   const { plugInSettings, outputFile } = parts;
   let cluster: KafkaCluster | undefined;
   let clusters = 0;
-  /** Of the cluster, once it has started. */
+  /** The ids of all nodes of the cluster, once it has started. */
   let nodeIds: readonly number[] = [];
   const paused = new Set<number>();
   const currentHome = (): string => join(directory, `cluster-${clusters}`);

@@ -1,6 +1,7 @@
 /**
- * The file with which a new cluster gets its metadata version and its features, as Kafka's own format tool
- * writes it: `bootstrap.checkpoint`, or since release 4.4 the first snapshot of the metadata log.
+ * Gives a new cluster its metadata version and its features, without starting Kafka's format tool each time.
+ * They are in the file `bootstrap.checkpoint`, or since release 4.4 in the first snapshot of the metadata
+ * log.
  *
  * Shape   the tool runs once for each release; the file is the same for every cluster and lies in the cache,
  *         in a folder like that of the node.

@@ -85,7 +85,8 @@ const sources = [source, source.replace('utils.Exit;', 'utils.internals.Exit;')]
 export const hostVersion = createHash('sha256').update(source).digest('hex').slice(0, 8);
 
 /**
- * The jar with the program, compiled once into the cache of the release; `undefined` without a Java compiler.
+ * Returns the jar with the program, which is compiled once into the cache of the release. Without a Java
+ * compiler there is none.
  */
 export function hostJar(java: string, cacheDirectory: string, jars: readonly string[]): string | undefined {
   const jar = join(cacheDirectory, `host-${hostVersion}.jar`);

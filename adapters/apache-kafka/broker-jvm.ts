@@ -1,6 +1,7 @@
 /**
- * The JVMs in which brokers run. When a broker has ended by itself or by an orderly stop, its JVM is kept for
- * the next one, of whatever cluster; after a kill it is gone.
+ * Manages the JVMs in which Apache Kafka runs. A broker starts much faster in a warm JVM. So when a broker
+ * has ended by itself or by a clean stop, its JVM is kept for the next broker of any cluster. A kill ends the
+ * JVM too.
  *
  * Shape   `BrokerJvms` starts brokers; a `BrokerRun` is one broker from its start to its end.
  * Units   timeouts are real milliseconds.
@@ -23,13 +24,13 @@ const keptLogBytes = 64 * 1024;
 /** More brokers at once would only wait for the processor, and some of them until their time is up. */
 const startsPerCore = 2;
 
-/** What all JVMs of one owner have in common. */
+/** The options that all JVMs of one `BrokerJvms` share. */
 export interface JvmOptions {
   readonly toolchain: Toolchain;
   readonly release: string;
-  /** For the logs of the JVMs. */
+  /** The directory for the logs of the JVMs. */
   readonly directory: string;
-  /** They replace `shortLifeFlags`, and win over `quickStartFlags`. */
+  /** Flags of the JVM that replace `shortLifeFlags`, and win over `quickStartFlags`. */
   readonly flags?: readonly string[];
   readonly logLevel?: LogLevel;
   /** Whether a JVM runs several brokers, one after the other. */
@@ -83,8 +84,8 @@ export class BrokerJvms {
   }
 
   /**
-   * A broker that lost a directory or failed to start may leave locks and ports behind, which the next one
-   * could not take.
+   * Keeps a JVM for the next broker, or ends it. A broker that lost a directory or failed to start may leave
+   * locks and ports behind, which the next one could not take.
    */
   async #keep(jvm: Jvm, home: string): Promise<void> {
     const { child } = jvm.process;
@@ -120,8 +121,8 @@ export const quickStartFlags = ({ classArchive }: Toolchain): string[] => [
 ];
 
 /**
- * For a JVM that lives for a few cases: fewer collections, checks of classes and page faults shorten its
- * start.
+ * The flags of a JVM that lives for a few cases. Fewer collections, checks of classes and page faults shorten
+ * its start.
  */
 export const shortLifeFlags: readonly string[] = [
   '-Xms160m',
@@ -201,7 +202,7 @@ export class BrokerRun {
     return this.#isHosted ? this.#exit : this.#jvm.process.exit;
   }
 
-  /** Whether it ended because it was asked to, and took leave of its controller. */
+  /** Whether the broker has ended by a clean stop, which also ends its session at the controller. */
   get hasStopped(): boolean {
     return this.#hasStopped;
   }
@@ -237,7 +238,7 @@ export class BrokerRun {
     void followJvm(log, this.#jvm.process, this.#jvm.logFile, ended);
   }
 
-  /** The end of what it wrote to its log and to standard error. */
+  /** Returns the end of what the broker has written to its log and to standard error. */
   log(): string {
     const { process, logFile } = this.#jvm;
     const mayServeAnother = this.exit !== undefined && process.exit === undefined;

@@ -1,14 +1,14 @@
 /**
- * One Apache Kafka broker (and controller) on free loopback ports, in KRaft mode with one voter.
+ * Formats, starts and stops one node of Apache Kafka on free loopback ports. This class is a broker that is
+ * its own controller in KRaft mode, and its subclasses are the other roles.
  *
- * Shape   formatted by writing the files of Kafka's format tool ourselves, which saves a JVM; broker-jvm.ts
+ * Shape   it writes the files of Kafka's format tool itself, which saves the start of a JVM. broker-jvm.ts
  *         has the processes.
  * Units   timeouts are real milliseconds.
  * Errors  a broker that ends before it answers is `START_REFUSED` with the end of its log; one that only
  *         takes too long is `SubjectUnavailable`.
  */
 
-import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,26 +17,30 @@ import type { NodeAddress } from '../../conformance/driver/subject/operations.ts
 import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { directoryNames } from '../common/files.ts';
+import { freshId } from '../common/fresh-id.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { freePorts } from '../common/processes.ts';
 import { authorizerClasses, type ListenerPorts, portsFor, withListeners } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
-import { ask } from './asking.ts';
 import { writeBootstrapCheckpoint } from './bootstrap-checkpoint.ts';
 import { BrokerJvms, type BrokerRun } from './broker-jvm.ts';
+import { ask } from './raw-request.ts';
 import type { Toolchain } from './toolchain.ts';
 
 const host = '127.0.0.1';
 /** On a busy machine a start has been seen to take two minutes. */
 const readyTimeoutMs = 300_000;
-/** How long an orderly stop may take on a busy machine; what is then killed proves nothing. */
+/**
+ * The time that a clean stop may take on a busy machine. A broker that is killed after it proves nothing
+ * about a clean stop.
+ */
 const graceMs = 60_000;
-/** The same for a broker whose data nobody wants. */
+/** The time for the clean stop of a broker whose data is not needed any more. */
 const discardMs = 10_000;
 /** ApiVersions v0 as a whole frame: key 18, version 0, correlation id 1, client id "ktck". */
 const opening = Buffer.from('0000000e001200000000000100046b74636b', 'hex');
 
-/** Smaller and quicker than a production broker; nothing here changes what it answers. */
+/** Settings that make a broker smaller and quicker than one in production, without changing its responses. */
 export const trimmed: Readonly<Record<string, string>> = {
   'num.network.threads': '2',
   'num.io.threads': '4',
@@ -76,8 +80,8 @@ export class ApacheBroker {
   #run: BrokerRun | undefined;
 
   /**
-   * Without `jvms` it gets a JVM of its own at each start; `moreFlags` of that come last, so they win over
-   * our own.
+   * Creates the broker without starting it. Without `jvms` it gets a new JVM at each start, in which
+   * `moreFlags` win over the usual flags.
    */
   constructor(
     home: string,
@@ -115,7 +119,7 @@ export class ApacheBroker {
   }
 
   /**
-   * Whether the last process ended without taking leave of its controller, which keeps its session for a
+   * Whether the last process has ended without a clean stop, so that the controller keeps its session for a
    * while.
    */
   protected get hasLeftSession(): boolean {
@@ -186,7 +190,10 @@ export class ApacheBroker {
     return this.#run?.log() ?? '';
   }
 
-  /** Who it is, and where it finds whoever keeps the metadata. */
+  /**
+   * Returns the settings with the node's id and roles, and with the address of its controller or of
+   * ZooKeeper.
+   */
   protected role(): Record<string, string> {
     const [port, controllerPort] = this.ports;
     return {
@@ -254,8 +261,8 @@ export class ApacheBroker {
 }
 
 /**
- * The first error with its exception. Later errors come from the shutdown, and warnings can have exceptions
- * too.
+ * Finds the first error in a log, with its exception. Later errors come from the shutdown, and warnings can
+ * have exceptions too.
  */
 function firstCauseIn(lines: readonly string[]): string | undefined {
   const fromFirstError = lines.slice(
@@ -275,6 +282,3 @@ async function answersOpening(port: number): Promise<boolean> {
   const answer = await ask(port, opening, (got) => got.byteLength >= 10);
   return answer?.readInt16BE(8) === 0;
 }
-
-/** 22 base64url characters that do not begin with a dash, which Kafka's own tools refuse. */
-export const freshId = (): string => randomBytes(16).toString('base64url').replace(/^[-_]/, 'A');

@@ -1,6 +1,6 @@
 /**
- * The class data archive of a release: JVMs that map it need half the processor time until their broker
- * answers.
+ * Prepares the class data archive of a release of Apache Kafka. A JVM that maps it needs half the processor
+ * time until its broker answers.
  *
  * Shape   written once into the cache, by a JVM whose broker has served clients in each mode of the release.
  * Errors  those of a broker that does not start. If the JVM writes no archive, brokers start slowly.
@@ -44,7 +44,10 @@ export async function prepareClassArchive(
   }
 }
 
-/** The second start loads the classes that read logs and the state of coordinators. */
+/**
+ * Makes a broker load its usual classes. The second start loads those that read logs and the state of
+ * coordinators.
+ */
 async function loadClasses(cluster: KafkaCluster, { toolchain, home }: ClusterParts): Promise<void> {
   try {
     await cluster.start({ 'log.cleaner.backoff.ms': '100' });

@@ -1,6 +1,6 @@
 /**
- * A cluster of Apache Kafka: one broker that is its own controller, or brokers and nodes that are only
- * controllers.
+ * Runs a cluster of Apache Kafka in KRaft mode: one broker that is its own controller, or brokers and nodes
+ * that are only controllers.
  *
  * Shape   brokers have the ids 1 to N, controllers the following ones. Between several nodes stand proxies
  *         (common/links.ts): they advertise the proxies' ports to each other, and their own ports to clients.
@@ -9,11 +9,12 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
+import { freshId } from '../common/fresh-id.ts';
 import { Links } from '../common/links.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import type { ListenerPorts } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
-import { ApacheBroker, freshId } from './broker.ts';
+import { ApacheBroker } from './broker.ts';
 import type { BrokerJvms } from './broker-jvm.ts';
 import type { Toolchain } from './toolchain.ts';
 
@@ -29,7 +30,7 @@ export const sessionSettings: Config = {
   'broker.heartbeat.interval.ms': '1000',
 };
 
-/** What all nodes of a cluster have in common. */
+/** The directory, the release and the JVMs that all nodes of a cluster share. */
 export interface ClusterParts {
   readonly home: string;
   readonly release: string;
@@ -51,7 +52,7 @@ export interface RunningNode {
   stop(how: 'clean' | 'kill'): Promise<{ bySignal: boolean }>;
 }
 
-/** What the operations need of a cluster, in either mode. */
+/** A cluster of Apache Kafka in either mode, as the operations of the adapter use it. */
 export interface KafkaCluster {
   /** The addresses of the brokers. */
   readonly addresses: NodeAddress[];
@@ -71,8 +72,8 @@ export interface KafkaCluster {
   discard(how: 'clean' | 'kill'): Promise<void>;
 }
 
-/** What the nodes have to know to reach each other. */
-export interface Meeting {
+/** The proxies and the addresses through which the nodes reach each other. */
+export interface ClusterWiring {
   readonly links: Links;
   readonly controllers: readonly number[];
   /** The port of each controller's proxy. */
@@ -82,30 +83,30 @@ export interface Meeting {
 /** One node of several. */
 export class ClusterNode extends ApacheBroker {
   override readonly id: number;
-  readonly #meeting: Meeting;
+  readonly #wiring: ClusterWiring;
   #advertisedPort = 0;
 
-  constructor(id: number, meeting: Meeting, { home, release, toolchain, jvms }: ClusterParts) {
+  constructor(id: number, wiring: ClusterWiring, { home, release, toolchain, jvms }: ClusterParts) {
     super(join(home, `node-${id}`), release, toolchain, [], jvms);
     this.id = id;
-    this.#meeting = meeting;
+    this.#wiring = wiring;
   }
 
   get #isController(): boolean {
-    return this.#meeting.controllers.includes(this.id);
+    return this.#wiring.controllers.includes(this.id);
   }
 
   override async format(config: Config, clusterId?: string): Promise<void> {
     mkdirSync(this.home, { recursive: true });
     await super.format(config, clusterId);
     const [first, second] = this.ports;
-    this.#advertisedPort = await this.#meeting.links.before(this.id, this.#isController ? first! : second!);
-    if (this.#isController) this.#meeting.controllerPorts.set(this.id, this.#advertisedPort);
+    this.#advertisedPort = await this.#wiring.links.before(this.id, this.#isController ? first! : second!);
+    if (this.#isController) this.#wiring.controllerPorts.set(this.id, this.#advertisedPort);
   }
 
   protected override role(): Record<string, string> {
     const [port, otherPort] = this.ports;
-    const voters = [...this.#meeting.controllerPorts].map(([id, proxy]) => `${id}@${host}:${proxy}`);
+    const voters = [...this.#wiring.controllerPorts].map(([id, proxy]) => `${id}@${host}:${proxy}`);
     const common = {
       'node.id': String(this.id),
       'controller.quorum.voters': voters.join(),
@@ -142,28 +143,31 @@ export class ApacheCluster implements KafkaCluster {
   readonly controllers: readonly number[];
   readonly links: Links | undefined;
 
-  private constructor(nodes: readonly ApacheBroker[], meeting?: Meeting) {
+  private constructor(nodes: readonly ApacheBroker[], wiring?: ClusterWiring) {
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
-    this.controllers = meeting?.controllers ?? [];
-    this.links = meeting?.links;
+    this.controllers = wiring?.controllers ?? [];
+    this.links = wiring?.links;
   }
 
   static ofOne(broker: ApacheBroker): ApacheCluster {
     return new ApacheCluster([broker]);
   }
 
-  /** `makeNode` may give nodes of other products, for mixed clusters. */
+  /**
+   * Creates a cluster of brokers and controllers. For a mixed cluster, `makeNode` may return nodes of other
+   * products.
+   */
   static ofSeveral(
     brokers: number,
     controllers: number,
     parts: ClusterParts,
-    makeNode = (id: number, meeting: Meeting): ClusterNode => new ClusterNode(id, meeting, parts),
+    makeNode = (id: number, wiring: ClusterWiring): ClusterNode => new ClusterNode(id, wiring, parts),
   ): ApacheCluster {
     const ids = Array.from({ length: brokers + controllers }, (_, at) => at + 1);
     const controllerPorts = new Map<number, number>();
-    const meeting: Meeting = { links: new Links(), controllers: ids.slice(brokers), controllerPorts };
-    const nodes = ids.map((id) => makeNode(id, meeting));
-    return new ApacheCluster(nodes, meeting);
+    const wiring: ClusterWiring = { links: new Links(), controllers: ids.slice(brokers), controllerPorts };
+    const nodes = ids.map((id) => makeNode(id, wiring));
+    return new ApacheCluster(nodes, wiring);
   }
 
   get addresses(): NodeAddress[] {
@@ -189,7 +193,7 @@ export class ApacheCluster implements KafkaCluster {
     return node.directories(this.#configs.get(id) ?? {})[index] ?? node.dataDirectory;
   }
 
-  /** Brokers wait for their controllers, so these come first. */
+  /** Formats and starts all nodes. The controllers start first, because the brokers wait for them. */
   async start(config: Config): Promise<void> {
     const clusterId = freshId();
     for (const node of this.#nodes.values()) {
@@ -210,7 +214,10 @@ export class ApacheCluster implements KafkaCluster {
     return [...this.#nodes.values()].map((node) => node.diagnostics()).join('');
   }
 
-  /** Controllers end last, because brokers ask them for leave. */
+  /**
+   * Ends all nodes and removes their files. The controllers end last, because a broker needs them for its
+   * controlled shutdown.
+   */
   async discard(how: 'clean' | 'kill'): Promise<void> {
     if (how === 'kill')
       await Promise.all([...this.#nodes.values()].map(async (node) => await node.stop('kill')));

@@ -11,7 +11,7 @@ const mostBytes = 64 * 1024;
 
 export const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 
-/** The text between two positions, or its end if it has more than `limitBytes`. */
+/** Reads the text between two positions of a file, or its end if it has more than `limitBytes`. */
 export function textBetween(
   file: string,
   position: number,
@@ -26,7 +26,7 @@ export function textBetween(
   return bytes.toString('utf8');
 }
 
-/** `ended` resolves with how the node has ended. */
+/** Adds what the JVM writes to the log, until `ended` resolves with how the node has ended. */
 export async function followJvm(
   log: OutputLog,
   { child }: ManagedProcess,

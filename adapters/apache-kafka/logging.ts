@@ -1,4 +1,4 @@
-/** Logging of the JVMs that the adapter starts: it goes to one file, or to standard output. */
+/** Configures log4j for the JVMs of Apache Kafka, so that each logs to one file or to standard output. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

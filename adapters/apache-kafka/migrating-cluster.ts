@@ -1,6 +1,6 @@
 /**
- * A cluster of Apache Kafka that can go from ZooKeeper to KRaft: brokers that start in either mode, and KRaft
- * controllers.
+ * Runs a cluster of Apache Kafka that can migrate from ZooKeeper to KRaft. Its brokers can start in either
+ * mode, and its KRaft controllers start when a case begins the migration.
  *
  * Shape   brokers have the ids 1 to N, ZooKeeper N + 1, the controllers the following ones. In a mixed
  *         cluster nodes with even ids are the reference. `startNode` starts the controllers. The
@@ -19,7 +19,7 @@ import type { ZooKeeperServer } from './zookeeper.ts';
 const host = '127.0.0.1';
 const migrates = (config: Config): boolean => config['zookeeper.metadata.migration.enable'] === 'true';
 
-/** `controller.quorum.voters`, when the controllers have their ports. */
+/** Returns the entries of `controller.quorum.voters`, once the controllers have their ports. */
 type Voters = () => readonly string[];
 
 const quorum = (voters: Voters): Record<string, string> => ({
@@ -124,7 +124,10 @@ export class MigratingCluster extends ZkCluster {
     return this.#controllers.find((controller) => controller.id === id) ?? super.node(id);
   }
 
-  /** The first broker gives the cluster its id, which the controllers need. */
+  /**
+   * Starts ZooKeeper and the brokers, and formats the controllers with the cluster id that the first broker
+   * has chosen.
+   */
   override async start(config: Config): Promise<void> {
     await super.start(config);
     const properties = readFileSync(join(this.directory(1, 0), 'meta.properties'), 'utf8');

@@ -1,6 +1,6 @@
 /**
- * Reference brokers in a cluster of Apache Kafka under one ZooKeeper, and the KRaft controllers to which it
- * can go.
+ * Lets brokers and controllers of the reference join a cluster of Apache Kafka in ZooKeeper mode, so that the
+ * cases can test a mixed cluster and its migration to KRaft.
  */
 
 import { rm } from 'node:fs/promises';
@@ -24,7 +24,7 @@ export const memberOfEither: MakeMember = (id, around, parts) =>
     ? new ZkBroker(id, around, parts)
     : referenceBroker(id, around, join(parts.home, `node-${id}`));
 
-/** `kraft`: the cluster can go to KRaft. */
+/** Creates a reference broker for such a cluster. With `kraft` it can migrate. */
 export const referenceBroker = (
   id: number,
   { links, zookeeper, isAlone }: Surroundings,

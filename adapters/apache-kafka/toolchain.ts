@@ -1,8 +1,8 @@
 /**
- * What Apache Kafka needs on this machine: a JDK 17 or newer, Maven, and the jars of one release, resolved
- * once into a cache.
+ * Finds a JDK 17 or newer on this machine, and downloads the jars of a release of Apache Kafka with Maven,
+ * once, into a cache.
  *
- * Shape   `resolveJars('4.3.1')` returns the class path; the cache is
+ * Shape   the cache is
  *         `$XDG_CACHE_HOME/kafka-tck/apache-kafka/<release>`.
  * Errors  a missing tool or an unknown release is `SubjectUnavailable`, in a sentence that says what to
  *         install.
@@ -25,7 +25,7 @@ export interface Toolchain {
   readonly classArchive: string;
 }
 
-/** Has a folder for each release. */
+/** Returns the path of the cache, which has a folder for each release. */
 export const cacheRoot = (): string =>
   join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kafka-tck', 'apache-kafka');
 
@@ -103,7 +103,7 @@ function resolveInto(root: string, release: string, progress: (line: string) => 
   renameSync(draft, target);
 }
 
-/** What Maven's output amounts to, with the next step. */
+/** Turns the output of a failed Maven into a message that says what to do. */
 export function whyUnresolved(release: string, output: string): string {
   const missing =
     /(Could not find artifact|Failure to find) org\.apache\.kafka:kafka_|org\.apache\.kafka:kafka_\S+ was not found/;

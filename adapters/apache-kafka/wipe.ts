@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freshId } from './broker.ts';
+import { freshId } from '../common/fresh-id.ts';
 
 const identity = 'meta.properties';
 const metadataLog = '__cluster_metadata-0';

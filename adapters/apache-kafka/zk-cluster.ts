@@ -1,6 +1,6 @@
 /**
- * A cluster of Apache Kafka in ZooKeeper mode: brokers with the ids 1 to N, and a ZooKeeper server with the
- * id N + 1.
+ * Runs a cluster of Apache Kafka in ZooKeeper mode: brokers with the ids 1 to N, and a ZooKeeper server with
+ * the id N + 1.
  *
  * Shape   proxies (common/links.ts) stand before ZooKeeper, one for each broker, and between several brokers.
  *         Clients use the brokers' own ports.
@@ -15,9 +15,9 @@ import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts
 import { Links } from '../common/links.ts';
 import { freePorts } from '../common/processes.ts';
 import { Refused } from '../common/subject.ts';
-import { ask, isFrame } from './asking.ts';
 import { ApacheBroker } from './broker.ts';
 import type { ClusterParts, Config, KafkaCluster, RunningNode } from './cluster.ts';
+import { ask, isFrame } from './raw-request.ts';
 import { until } from './until.ts';
 import { ZooKeeperServer } from './zookeeper.ts';
 
@@ -25,7 +25,7 @@ const host = '127.0.0.1';
 /** The first Metadata that names the controller. */
 const metadataVersion = 1;
 
-/** What the brokers of a cluster share. */
+/** The ZooKeeper server and the proxies that the brokers of a cluster share. */
 export interface Surroundings {
   readonly zookeeper: ZooKeeperServer;
   readonly links: Links;
@@ -111,8 +111,8 @@ export class ZkBroker extends ApacheBroker {
   }
 
   /**
-   * Brokers of a cluster are killed often, and return only after their session. Much less would end sessions
-   * on a busy machine.
+   * Shortens the ZooKeeper session, because a killed broker can return only after it. A much shorter one
+   * would expire on a busy machine.
    */
   protected override settings(): Record<string, string> {
     return this.#around.isAlone ? {} : { 'zookeeper.session.timeout.ms': '6000' };

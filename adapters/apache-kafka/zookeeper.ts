@@ -1,5 +1,6 @@
 /**
- * A ZooKeeper server on a free loopback port. Its jar comes with the releases of Apache Kafka that need it.
+ * Runs Apache ZooKeeper on a free loopback port. Its jar comes with the releases of Apache Kafka that need
+ * it.
  *
  * Shape   it can be stopped and started again on the same data and port.
  * Units   timeouts are real milliseconds.
@@ -15,10 +16,10 @@ import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts'
 import { OutputLog } from '../common/output-log.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
 import { Refused } from '../common/subject.ts';
-import { ask } from './asking.ts';
 import { quickStartFlags, shortLifeFlags } from './broker-jvm.ts';
 import { followJvm } from './log-file.ts';
 import { loggingFlags } from './logging.ts';
+import { ask } from './raw-request.ts';
 import type { Toolchain } from './toolchain.ts';
 import { until } from './until.ts';
 
@@ -107,7 +108,7 @@ export class ZooKeeperServer {
     await rm(this.#home, { recursive: true, force: true });
   }
 
-  /** The session that owns an ephemeral znode, or `undefined` if there is no such znode. */
+  /** Returns the session that owns an ephemeral znode, or `undefined` if there is no such znode. */
   async ownerOf(path: string): Promise<string | undefined> {
     const dump = await this.#dump();
     if (dump === undefined) throw new SubjectUnavailable('ZooKeeper does not answer.');
@@ -120,7 +121,8 @@ export class ZooKeeperServer {
   }
 
   /**
-   * Its sessions and their znodes. A server that has a port but does not serve yet answers something else.
+   * Asks the server for its sessions and their znodes. A server that has a port but does not serve yet
+   * answers something else.
    */
   async #dump(): Promise<string | undefined> {
     return (await ask(this.#port, Buffer.from('dump')))?.toString('latin1');

@@ -1,6 +1,6 @@
 /**
- * `client:COMMAND`: a client library in any language. The command speaks the lines of `stdio:`, and each case
- * gets a process of its own.
+ * Connects ktck to a client library in any language, for the address `client:COMMAND`. The command exchanges
+ * lines of JSON with ktck, as for `stdio:`, and each case gets a process of its own.
  *
  * Errors  `SubjectUnavailable` if the command does not answer `hello`.
  */

@@ -1,5 +1,6 @@
 /**
- * The brokers behind the proxy of a client under test: the reference, inside this process, on real sockets.
+ * Runs the brokers against which a client library is tested: the reference, inside this process, on real
+ * sockets. The client reaches them through a proxy that injects the faults.
  */
 
 import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';

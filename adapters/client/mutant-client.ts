@@ -1,4 +1,7 @@
-/** The example client with one changed decision: `node adapters/client/mutant-client.ts ID`. */
+/**
+ * Runs the example client with one deliberate bug, to show that the cases for clients can fail: `node
+ * adapters/client/mutant-client.ts ID`.
+ */
 
 import { readMutants } from '../../conformance/mutants/source/catalogue.ts';
 import { changedProject, compiledMutants } from '../reference/changed-project.ts';

@@ -1,4 +1,7 @@
-/** A certificate authority for tests. */
+/**
+ * Issues the certificates for the cases about TLS, also expired ones and those of an authority that the
+ * broker does not trust.
+ */
 import {
   type CertificateFacts,
   type KeyAndCertificate,
@@ -14,7 +17,7 @@ export interface Authority {
   issue(subject: string, options?: Pick<CertificateFacts, 'hosts' | 'isExpired'>): KeyAndCertificate;
 }
 
-/** A new authority with this name, or one that exists. */
+/** Creates a new authority with this name, or wraps an existing key and certificate. */
 export function makeAuthority(from: string | KeyAndCertificate = 'CN=ktck test authority'): Authority {
   const issuer = typeof from === 'string' ? newCertificate({ subject: from }) : from;
   return {

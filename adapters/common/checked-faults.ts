@@ -27,7 +27,10 @@ const checks = {
 
 const rechecking: readonly OperationName[] = ['node.alive', 'node.wipe', 'node.start'];
 
-/** `servesOtherwise`: whether a stopped node answers in another protocol than Kafka's. */
+/**
+ * Wraps a subject, so that each stop, kill and pause is checked. `servesOtherwise` says whether a stopped
+ * node answers in another protocol than Kafka's.
+ */
 export function withCheckedFaults(
   subject: Subject,
   timeoutScale = 1,
@@ -74,7 +77,7 @@ export function withCheckedFaults(
   return intercepting(subject, [...changing, ...rechecking], call);
 }
 
-/** An adapter may throw for a node that it has stopped. */
+/** Whether the node responds to ApiVersions. An adapter may throw for a node that it has stopped. */
 async function answers(subject: Subject, node: number, timeoutMs: number): Promise<boolean> {
   const opened = await subject.call('wire.open', { node }).catch(() => undefined);
   if (opened === undefined || !('ok' in opened)) return false;

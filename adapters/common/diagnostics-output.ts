@@ -1,6 +1,7 @@
 /**
- * Gives `outputs` to a subject that has only `diagnostics`. It is read between operations, so its times are
- * approximate.
+ * A report shows what the nodes printed at the time of a failure. A user's adapter may offer that text only
+ * through `diagnostics()`, without times. This file reads it between operations, and so gives each line an
+ * approximate time.
  */
 import { type Subject, wholeSubject } from '../../conformance/driver/subject/subject.ts';
 import { OutputLog } from './output-log.ts';

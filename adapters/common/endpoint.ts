@@ -1,6 +1,6 @@
+/** Describes where a connection goes, and how it is secured. */
 import type { Login } from '../../conformance/driver/security/access.ts';
 
-/** Where a connection goes, and how it is secured. */
 export interface Endpoint extends Login {
   readonly host: string;
   readonly port: number;

@@ -43,9 +43,9 @@ export function fileHandlers(
       throw new Refused('NODE_RUNS', `the files of node ${node} may be changed only while it is stopped`);
   };
   return {
-    'disk.list': async (args) => told(() => ({ entries: entriesOf(at(args)) })),
+    'disk.list': async (args) => withSystemCode(() => ({ entries: entriesOf(at(args)) })),
     'disk.read': async ({ position = 0, length, ...args }) =>
-      told(() => {
+      withSystemCode(() => {
         const bytes = readFileSync(at(args));
         return {
           bytes: bytes
@@ -55,7 +55,7 @@ export function fileHandlers(
       }),
     'disk.write': async ({ bytes, ...args }) => {
       onlyStopped(args.node);
-      return told(() => {
+      return withSystemCode(() => {
         mkdirSync(dirname(at(args)), { recursive: true });
         writeFileSync(at(args), Buffer.from(bytes, 'base64'));
         return {};
@@ -63,7 +63,7 @@ export function fileHandlers(
     },
     'disk.truncate': async ({ sizeBytes, ...args }) => {
       onlyStopped(args.node);
-      return told(() => {
+      return withSystemCode(() => {
         const file = openSync(at(args), 'r+');
         ftruncateSync(file, sizeBytes);
         closeSync(file);
@@ -72,13 +72,13 @@ export function fileHandlers(
     },
     'disk.remove': async (args) => {
       onlyStopped(args.node);
-      return told(() => {
+      return withSystemCode(() => {
         rmSync(at(args), { recursive: true });
         return {};
       });
     },
     'disk.fail': async ({ node, directory = 0 }) =>
-      told(() => {
+      withSystemCode(() => {
         const path = directoryOf(node, directory);
         renameSync(path, `${path}${LOST}`);
         // Brokers create missing directories; an empty file at the path prevents that.
@@ -86,7 +86,7 @@ export function fileHandlers(
         return {};
       }),
     'disk.mend': async ({ node, directory = 0 }) =>
-      told(() => {
+      withSystemCode(() => {
         const path = directoryOf(node, directory);
         rmSync(path);
         renameSync(`${path}${LOST}`, path);
@@ -95,8 +95,8 @@ export function fileHandlers(
   };
 }
 
-/** Turns a failure of the system into a refusal with its code. */
-export function told<Result>(act: () => Result): Result {
+/** Runs a file operation, and turns an error of the system into a refusal with its code, such as ENOENT. */
+export function withSystemCode<Result>(act: () => Result): Result {
   try {
     return act();
   } catch (error) {
@@ -113,8 +113,8 @@ interface Entry {
 }
 
 /**
- * A running broker may rename or remove a file between the listing and the look at its size. Then the list is
- * made again.
+ * Lists a folder with the sizes of its files. If a running broker renames or removes one meanwhile, it lists
+ * the folder again.
  */
 function entriesOf(folder: string, attempts = 5): Entry[] {
   const listed = readdirSync(folder, { withFileTypes: true });

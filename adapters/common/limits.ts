@@ -14,7 +14,7 @@ import { WireError } from '../../conformance/wire/wire-error.ts';
 type Request = ReturnType<typeof decodeRequest>;
 
 const lengthBytes = 4;
-/** NONE, REQUEST_TIMED_OUT and TOPIC_ALREADY_EXISTS. */
+/** The error codes after which a topic may exist: NONE, REQUEST_TIMED_OUT and TOPIC_ALREADY_EXISTS. */
 const mayExist: readonly unknown[] = [0, 7, 36];
 
 export function withLimits(subject: Subject, limits: Limits): Subject {
@@ -79,7 +79,10 @@ class TopicCount {
     this.#open.clear();
   }
 
-  /** Returns why the request must not be sent. */
+  /**
+   * Counts the topics of a request that is about to be sent. If they are too many, it returns why it must not
+   * be sent.
+   */
   sent(connection: number, request: Request): string | undefined {
     const { api, body } = request;
     if (api === 'DeleteTopics') for (const name of namesIn(body)) this.#names.delete(name);
@@ -105,7 +108,7 @@ class TopicCount {
   }
 }
 
-/** Cases also send bytes that are no request. */
+/** Returns the decoded message, or `undefined`, because cases also send bytes that are no request. */
 function readable<Message>(decode: () => Message): Message | undefined {
   try {
     return decode();

@@ -1,6 +1,7 @@
 /**
- * Loopback proxies before the nodes of a cluster. They forward the connections between nodes, and can hold
- * back or delay the bytes of each direction.
+ * Lets ktck cut the network between nodes without root rights. The nodes connect to each other through
+ * loopback proxies, which can hold back or delay the bytes of each direction. One direction between two nodes
+ * is a link.
  *
  * Shape   a node advertises the port of its proxy to the other nodes. The client id of a connection's first
  *         request tells which node opened it, unless the proxy belongs to one node. Failing that, the replica
@@ -28,7 +29,7 @@ const clientIdAt = 12;
 const firstRequestMs = 2_000;
 
 /**
- * The node that a client id names. Observed on Apache Kafka 4.3.1: `1`, `broker-1-fetcher-0` or
+ * Returns the node that a client id names. Observed on Apache Kafka 4.3.1: `1`, `broker-1-fetcher-0` or
  * `raft-client-1`.
  */
 export function senderOf(clientId: string): number | undefined {
@@ -38,7 +39,7 @@ export function senderOf(clientId: string): number | undefined {
   return named ? Number(named[1] ?? named[2]) : undefined;
 }
 
-/** The follower that has sent this request, if it is the Fetch of one. */
+/** Returns the follower that has sent this request, if it is a follower's Fetch. */
 function fetcherOf(request: Buffer): number | undefined {
   try {
     const { api, body } = decodeRequest(request);
@@ -206,7 +207,7 @@ export class Links {
   readonly #sockets = new Set<Socket>();
   #connections = 0;
 
-  /** What has arrived since it was last taken; absent until somebody asks for a recording. */
+  /** The frames that have arrived since they were last taken. It is absent until a recording begins. */
   #recorded: LinkFrame[] | undefined;
   #recordedFromMs = 0;
 
@@ -218,7 +219,7 @@ export class Links {
     this.#isKafka = protocol === 'kafka';
   }
 
-  /** Why a cut would not hold back everything that the nodes send to each other, or `undefined`. */
+  /** Says why a cut would not hold back everything that the nodes send to each other, if that is so. */
   whyIneffective(): string | undefined {
     if (this.#connections === 0)
       return 'no node has connected to another one through the proxies of the runner';
@@ -382,7 +383,7 @@ export class Links {
     const pass = (source: Socket, target: Socket): Stream => {
       const frames = new FrameSplitter();
       const isRequest = source === socket;
-      // A sender that is no node of the cluster has links of its own, which nobody cuts.
+      // A sender that is no node of the cluster has links of its own, which are never cut.
       const ends = (): [number, number] => (isRequest ? [sender ?? 0, node] : [node, sender ?? 0]);
       const stream = new Stream(this.#link(...ends()), source, target, (bytes) => {
         tap?.(isRequest ? 'request' : 'response', bytes);
@@ -410,7 +411,10 @@ export class Links {
   }
 }
 
-/** The client id of the request at the start of a stream, or `undefined` while it is not complete. */
+/**
+ * Reads the client id of the request at the start of a stream. It returns `undefined` while that is not
+ * complete.
+ */
 function clientIdOf(bytes: Buffer): string | undefined {
   const textAt = clientIdAt + 2;
   if (bytes.byteLength < textAt) return undefined;

@@ -30,13 +30,13 @@ export interface Frames {
 export interface LoginOptions {
   readonly where: string;
   readonly timeoutMs: number;
-  /** Those of the last login on this connection. */
+  /** The API versions of the last login on this connection. */
   readonly versions?: LoginVersions | undefined;
 }
 
 export interface LoginSession {
   readonly versions: LoginVersions;
-  /** 0 if it does not end. */
+  /** The time after which the broker ends the session, or 0 if it does not end. */
   readonly lifetimeMs: number;
 }
 

@@ -1,5 +1,6 @@
 /**
- * The processors and the memory that this process may use, also in a container.
+ * Measures the processors and the memory that this process may use, also in a container, so that a run starts
+ * no more clusters than fit.
  *
  * Shape   the figures of Node.js do not suffice: release 20 ignores a CPU quota, and `availableMemory()`
  *         counts the file cache of a container as used.
@@ -9,7 +10,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem } from 'node:os';
 
-/** What the operating system reports. */
+/** The figures that the operating system reports. Tests replace them. */
 export interface Machine {
   /** Returns the text of a file, or an empty one if it cannot be read. */
   read(path: string): string;
@@ -43,13 +44,16 @@ export function freeBytesOnMac(text: string): number {
 }
 
 export interface CpuShare {
-  /** A fraction under some quotas. */
+  /** The number of processors, which is a fraction under some quotas. */
   readonly cores: number;
   /** The CPU time of all processes that compete for these cores. */
   readonly busyMs: number;
 }
 
-/** The strictest quota with the usage of its group, or else the processors on which this process may run. */
+/**
+ * Returns the strictest CPU quota with the usage of its group, or else the processors on which this process
+ * may run.
+ */
 export function cpuShare(machine: Machine = thisMachine): CpuShare {
   const allowed = busyMsOfAllowed(machine);
   const [quota] = quotasOf(machine)
@@ -98,7 +102,7 @@ function groupsOf({ read }: Machine, controller: string): string[] {
   return names?.map((_, at) => names.slice(0, at + 1).join('/')) ?? [];
 }
 
-/** One entry for each group. Without a quota its `cores` is not a positive number. */
+/** Reads the CPU quota of each group. Without a quota, `cores` is not a positive number. */
 function quotasOf(machine: Machine): CpuShare[] {
   const read = (path: string): string => machine.read(mount + path);
   const ofVersion2 = groupsOf(machine, '').map((group) => {
@@ -113,7 +117,10 @@ function quotasOf(machine: Machine): CpuShare[] {
   return [...ofVersion2, ...ofVersion1];
 }
 
-/** Leaves out the processors that a cpuset or `taskset` withholds from this process. */
+/**
+ * Returns the busy time of each processor, except those that a cpuset or `taskset` withholds from this
+ * process.
+ */
 function busyMsOfAllowed({ read, busyMs }: Machine): readonly number[] {
   const mask = /^Cpus_allowed:\s+([\da-f,]+)/m.exec(read('/proc/self/status'))?.[1];
   if (mask === undefined) return busyMs();
@@ -122,7 +129,7 @@ function busyMsOfAllowed({ read, busyMs }: Machine): readonly number[] {
   return busyMs().filter((_, at) => (bits >> BigInt(at)) & 1n);
 }
 
-/** Returns 0 if the text lacks the name. */
+/** Returns the number after a name in a text, or 0 if the text lacks the name. */
 const numberAfter = (name: string, text: string): number =>
   Number(new RegExp(`\\b${name} +(\\d+)`).exec(text)?.[1] ?? 0);
 

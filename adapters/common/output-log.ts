@@ -1,5 +1,6 @@
 /**
- * The output of one node over all its starts, with the time at which each line arrived.
+ * Keeps the output of one node over all its starts, with the time at which each line arrived, so that a
+ * report can show what the node printed around a failure.
  *
  * Shape   the last MiB is kept as it came. Only a failed case has it split into lines and searched for
  *         secrets.
@@ -16,12 +17,12 @@ import type { WholeOutput } from './whole-output.ts';
 interface Chunk {
   readonly atMs: number;
   readonly text: string;
-  /** Lines of different streams are not mixed. */
+  /** Identifies the stream, so that the lines of different streams are not mixed. */
   readonly stream: unknown;
 }
 
 const mostCharacters = 1024 * 1024;
-/** What a chunk takes besides its text. */
+/** The memory that a chunk takes besides its text. */
 const overhead = 64;
 const longestLine = 2_000;
 const exits = Symbol('exits');
@@ -75,7 +76,7 @@ export class OutputLog {
     ].sort((a, b) => a.atMs - b.atMs);
   }
 
-  /** A line has the time of its end. */
+  /** Splits one stream into lines, each with the time at which its end arrived. */
   #linesOf(stream: unknown, sinceMs: number): OutputLine[] {
     const chunks = this.#chunks.filter((chunk) => chunk.stream === stream);
     // A secret may span chunks and lines. Hiding it keeps all positions.

@@ -1,4 +1,7 @@
-/** The file that Node.js runs as the command `ktck`. */
+/**
+ * Finds the file that Node.js runs as the command `ktck`, with which start scripts and the built-in ZooKeeper
+ * run the reference.
+ */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

@@ -1,5 +1,6 @@
 /**
- * The states of processes, from /proc on Linux, and from `ps` on macOS and the BSDs.
+ * A signal takes effect some time after it was sent. This file finds out whether processes have really
+ * stopped or ended, from /proc on Linux, and from `ps` on macOS and the BSDs.
  *
  * Errors  none: where `ps` is missing or fails, the states are unknown.
  */
@@ -27,21 +28,24 @@ async function listProcesses(): Promise<ProcessRow[]> {
   });
 }
 
-/** The states of the living processes with this process id or group id; `undefined` if they are unknown. */
-export async function livingStates(column: 'pid' | 'pgid', id: number): Promise<string[] | undefined> {
+/**
+ * Returns the states of the living processes with this process id or group id, or `undefined` if they are
+ * unknown.
+ */
+export async function livingStates(field: 'pid' | 'pgid', id: number): Promise<string[] | undefined> {
   const rows = await listProcesses();
   if (rows.length === 0) return undefined;
-  const states = rows.filter((row) => row[column] === id).map(({ state }) => state);
+  const states = rows.filter((row) => row[field] === id).map(({ state }) => state);
   // One that has ended stays listed with Z until its parent collects it. With l, other threads of it still
   // run.
   return states.filter((state) => !/^[ZX][^l]*$/.test(state));
 }
 
 /** Waits until processes that got SIGSTOP stand still. */
-export async function untilStopped(column: 'pid' | 'pgid', id: number): Promise<void> {
+export async function untilStopped(field: 'pid' | 'pgid', id: number): Promise<void> {
   const deadline = performance.now() + longestStopMs;
   while (performance.now() < deadline) {
-    const states = await livingStates(column, id);
+    const states = await livingStates(field, id);
     if (states === undefined) return await sleep(signalMs);
     if (states.every((state) => /^[Tt]/.test(state))) return;
     await sleep(1);
@@ -49,7 +53,7 @@ export async function untilStopped(column: 'pid' | 'pgid', id: number): Promise<
 }
 
 /**
- * The other process groups to which descendants of this group's members belong, as after `setsid`. The
+ * Lists the other process groups to which descendants of this group's members belong, as after `setsid`. The
  * libraries for trees of processes know no groups.
  */
 export async function descendantGroups(group: number): Promise<number[]> {

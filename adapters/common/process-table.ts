@@ -1,6 +1,6 @@
 /**
- * Lists this process and those that are younger, on Linux. Starting `ps` for that would take the runner ten
- * times as long, because a fork copies the page tables of its heap.
+ * Lists the processes that ktck may have started, with their CPU time and memory, from /proc on Linux.
+ * Starting `ps` for that would take ten times as long, because a fork copies the page tables of the heap.
  *
  * Errors  none: without /proc the list is empty.
  * Source  proc(5): /proc/PID/stat has the state in field 3, the parent in 4, the group in 5, CPU times in
@@ -20,7 +20,7 @@ export interface ProcessRow {
 }
 
 export interface MeasuredProcess extends ProcessRow {
-  /** With that of its children that have ended. */
+  /** Its CPU time, including that of its children that have ended. */
   readonly cpuMs: number;
   readonly bytes: number;
   readonly startTicks: number;

@@ -134,8 +134,8 @@ const stride = 211;
 let nextPort = lowestPort + ((process.pid * stride) % (highestPort - lowestPort));
 
 /**
- * Runs at the same time must not take the ports of each other's stopped nodes. The one that listens on the
- * first port of a block has it.
+ * Ports are claimed in blocks, so that runs at the same time do not take the ports of each other's stopped
+ * nodes. A block belongs to the process that listens on its first port.
  */
 const [blockSize, mostBlocks] = [50, 12];
 const blocks = new Map<number, Promise<Server | undefined>>();
@@ -155,8 +155,8 @@ async function isOwn(port: number): Promise<boolean> {
 const mostInARow = 10;
 
 /**
- * Free ports of the loopback interface. Up to ten are consecutive, because some brokers derive their other
- * ports from the first.
+ * Returns free ports of the loopback interface. Up to ten are consecutive, because some brokers derive their
+ * other ports from the first.
  */
 export async function freePorts(count: number): Promise<number[]> {
   if (count > mostInARow) return [...(await freePorts(mostInARow)), ...(await freePorts(count - mostInARow))];
@@ -174,7 +174,7 @@ async function isFree(port: number): Promise<boolean> {
   return Boolean(server);
 }
 
-/** A server on this port, or `undefined` if the port is in use. */
+/** Opens a server on this port. It returns `undefined` if the port is in use. */
 function listening(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy()).once('error', () => resolve(undefined));

@@ -1,5 +1,6 @@
 /**
- * A remote tier that is a directory: the broker settings for it, and the `remote.*` operations on its files.
+ * Gives a cluster a directory as its remote tier. This file has the broker settings for that, and the
+ * `remote.*` operations with which cases read, damage and take away its objects.
  *
  * Errors  `BAD_PATH` for a key outside the directory, otherwise the code of the system.
  */
@@ -16,7 +17,7 @@ import {
 import { dirname, isAbsolute, join, normalize } from 'node:path';
 import type { RemoteObject } from '../../conformance/driver/subject/operations.ts';
 import { remoteTierSetting } from '../../conformance/driver/subject/subject.ts';
-import { told } from './files.ts';
+import { withSystemCode } from './files.ts';
 import { type Handlers, Refused, Unsupported } from './subject.ts';
 
 type Config = Readonly<Record<string, string>>;
@@ -24,8 +25,8 @@ type Config = Readonly<Record<string, string>>;
 export const asksForTier = (config: Config): boolean => config[remoteTierSetting] === 'true';
 
 /**
- * A small metadata topic that stays writable while one broker runs. No settings for a cluster without a
- * remote tier.
+ * Returns the settings for a small metadata topic that stays writable while one broker runs. A cluster
+ * without a remote tier gets none.
  */
 export function metadataTopicSettings(config: Config, brokers: number): Config {
   if (!asksForTier(config)) return {};
@@ -36,7 +37,10 @@ export function metadataTopicSettings(config: Config, brokers: number): Config {
   };
 }
 
-/** The same, with the remote tier below the home of the cluster. */
+/**
+ * Creates the remote tier below the home of the cluster, and returns its settings with those of the metadata
+ * topic.
+ */
 export function directoryTierSettings(config: Config, brokers: number, home: string): Config {
   if (!asksForTier(config)) return {};
   mkdirSync(objectsBelow(home), { recursive: true });
@@ -54,28 +58,29 @@ export function remoteHandlers(root: () => string): Handlers {
     return join(root(), key);
   };
   return {
-    'remote.list': async ({ prefix }) => told(() => ({ objects: objectsIn(root(), '', prefix) })),
-    'remote.read': async ({ key }) => told(() => ({ bytes: readFileSync(at(key)).toString('base64') })),
+    'remote.list': async ({ prefix }) => withSystemCode(() => ({ objects: objectsIn(root(), '', prefix) })),
+    'remote.read': async ({ key }) =>
+      withSystemCode(() => ({ bytes: readFileSync(at(key)).toString('base64') })),
     'remote.write': async ({ key, bytes }) =>
-      told(() => {
+      withSystemCode(() => {
         mkdirSync(dirname(at(key)), { recursive: true });
         writeFileSync(at(key), Buffer.from(bytes, 'base64'));
         return {};
       }),
     'remote.remove': async ({ key }) =>
-      told(() => {
+      withSystemCode(() => {
         rmSync(at(key));
         return {};
       }),
     'remote.set': async ({ isDown }) => {
       if (isDown) beginOutage(root());
-      else told(() => endOutage(root()));
+      else withSystemCode(() => endOutage(root()));
       return {};
     },
   };
 }
 
-/** A running broker may remove files and folders during the listing. */
+/** Lists the objects with this prefix. A running broker may remove files and folders meanwhile. */
 function objectsIn(root: string, folder: string, prefix: string): RemoteObject[] {
   return namesIn(join(root, folder)).flatMap((name) => {
     const key = `${folder}${name}`;
@@ -98,14 +103,17 @@ function namesIn(directory: string): string[] {
 /** Where the directory is during an outage. */
 const asideOf = (root: string): string => `${root}.ktck-outage`;
 
-/** Brokers create missing directories; an empty file at the path prevents that. */
+/**
+ * Takes the remote tier away. It puts an empty file at its path, because brokers would create a missing
+ * directory.
+ */
 function beginOutage(root: string): void {
   try {
     renameSync(root, asideOf(root));
   } catch (error) {
     throw new Unsupported('objects', `the directory cannot be renamed: ${(error as Error).message}`);
   }
-  told(() => writeFileSync(root, ''));
+  withSystemCode(() => writeFileSync(root, ''));
 }
 
 /** Puts the directory back, if an outage has begun. */

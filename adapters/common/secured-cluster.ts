@@ -1,6 +1,6 @@
 /**
- * The cluster on which Apache Kafka and the reference run the cases about security: its settings, accounts
- * and listeners.
+ * Sets up the secured cluster on which Apache Kafka and the reference run the cases about security: its
+ * settings, accounts and listeners.
  *
  * Shape   beside its usual PLAINTEXT listener a broker gets one for each protocol that its settings name,
  *         with the protocol as its name. On the usual listener the runner and the nodes are `User:ANONYMOUS`,
@@ -83,7 +83,7 @@ export const authorizerSettings = (isZk: boolean): Config => ({
   'super.users': `User:${administrator};User:ANONYMOUS`,
 });
 
-/** How the adapter logs in as one of the accounts. */
+/** Returns the mechanism with which the adapter logs in as one of the accounts. */
 export const mechanismOf = (account: string): Mechanism => plain(account, passwordOf(account));
 
 /** Hands out the users in turn. */
@@ -129,7 +129,10 @@ export class SecuredSockets {
     };
   }
 
-  /** Where a connection goes that has an account or a listener; `undefined` for the usual one. */
+  /**
+   * Returns the endpoint for a connection with an account or a chosen listener, or `undefined` for an
+   * ordinary connection.
+   */
   async endpoint(
     { account, listener }: { readonly account?: string; readonly listener?: ListenerChoice },
     ports: ListenerPorts,
@@ -148,7 +151,7 @@ export class SecuredSockets {
   }
 }
 
-/** The certificate and the version that a case has chosen. */
+/** Returns the TLS options for the certificate and the version that a case has chosen. */
 export function tlsFor(
   { certificate, tlsVersion }: ListenerChoice,
   trusted: () => Authority,

@@ -3,15 +3,15 @@
  *
  * Shape   `locate` returns the address of a node, and how to secure a connection to it.
  * Units   frames are payloads without their four bytes of length.
- * Errors  `CONNECTION_REFUSED`; `CONNECTION_SLOW` if connecting times out; those of line.ts,
+ * Errors  `CONNECTION_REFUSED`; `CONNECTION_SLOW` if connecting times out; those of framed-socket.ts,
  *         tls.ts and login.ts. A closed connection is a value.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Operations } from '../../conformance/driver/subject/operations.ts';
 import type { Endpoint } from './endpoint.ts';
-import { type Channel, Line } from './line.ts';
-import { LoggedInLine } from './logged-in-line.ts';
+import { type Channel, FramedSocket } from './framed-socket.ts';
+import { SecuredSocket } from './secured-socket.ts';
 import { type Handlers, Refused } from './subject.ts';
 
 const connectTimeoutMs = 10_000;
@@ -21,13 +21,13 @@ const loopback = '127.0.0.1';
 /** A port of the runner, and the connections to it that the case has not accepted yet. */
 class Listener {
   readonly #server: Server;
-  readonly #lines: Line[] = [];
+  readonly #channels: FramedSocket[] = [];
   #wake: (() => void) | undefined;
 
   constructor(server: Server) {
     this.#server = server;
     server.on('connection', (socket: Socket) => {
-      this.#lines.push(new Line(socket));
+      this.#channels.push(new FramedSocket(socket));
       this.#wake?.();
     });
   }
@@ -41,8 +41,8 @@ class Listener {
     return { listener, port: (server.address() as { port: number }).port };
   }
 
-  async accept(timeoutMs: number): Promise<Line | undefined> {
-    if (this.#lines.length === 0) {
+  async accept(timeoutMs: number): Promise<FramedSocket | undefined> {
+    if (this.#channels.length === 0) {
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, timeoutMs);
         this.#wake = () => {
@@ -51,12 +51,12 @@ class Listener {
         };
       });
     }
-    return this.#lines.shift();
+    return this.#channels.shift();
   }
 
   close(): void {
     this.#server.close();
-    for (const line of this.#lines.splice(0)) line.close();
+    for (const channel of this.#channels.splice(0)) channel.close();
   }
 }
 
@@ -73,30 +73,30 @@ export interface SocketOperations {
  * of a node.
  */
 export function socketOperations(locate: Locate): SocketOperations {
-  const lines = new Map<number, Channel>();
+  const channels = new Map<number, Channel>();
   const listeners = new Map<number, Listener>();
   let last = 0;
-  const keep = (line: Channel): { connection: number } => {
-    lines.set(++last, line);
+  const keep = (channel: Channel): { connection: number } => {
+    channels.set(++last, channel);
     return { connection: last };
   };
-  const lineOf = (connection: number): Channel => {
-    const line = lines.get(connection);
-    if (!line) throw new Refused('NO_SUCH_CONNECTION', `there is no connection ${connection}`);
-    return line;
+  const channelOf = (connection: number): Channel => {
+    const channel = channels.get(connection);
+    if (!channel) throw new Refused('NO_SUCH_CONNECTION', `there is no connection ${connection}`);
+    return channel;
   };
   const handlers: Handlers = {
     'wire.open': async (opening) =>
-      keep(await openLine(await locate(opening.node, opening), opening.listener !== undefined)),
+      keep(await openChannel(await locate(opening.node, opening), opening.listener !== undefined)),
     'wire.send': async ({ connection, bytes }) => {
-      lineOf(connection).send(Buffer.from(bytes, 'base64'));
+      channelOf(connection).send(Buffer.from(bytes, 'base64'));
       return {};
     },
     'wire.receive': async ({ connection, timeoutMs, maxBytes }) =>
-      await lineOf(connection).receive(timeoutMs, maxBytes),
+      await channelOf(connection).receive(timeoutMs, maxBytes),
     'wire.close': async ({ connection }) => {
-      lines.get(connection)?.close();
-      lines.delete(connection);
+      channels.get(connection)?.close();
+      channels.delete(connection);
       listeners.get(connection)?.close();
       listeners.delete(connection);
       return {};
@@ -109,8 +109,8 @@ export function socketOperations(locate: Locate): SocketOperations {
     'wire.accept': async ({ listener, timeoutMs }) => {
       const found = listeners.get(listener);
       if (!found) throw new Refused('NO_SUCH_CONNECTION', `there is no listener ${listener}`);
-      const line = await found.accept(timeoutMs);
-      return line ? keep(line) : { timedOut: true };
+      const channel = await found.accept(timeoutMs);
+      return channel ? keep(channel) : { timedOut: true };
     },
     'time.advance': async ({ ms }) => {
       await sleep(ms);
@@ -119,34 +119,33 @@ export function socketOperations(locate: Locate): SocketOperations {
     'time.now': async () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
   };
   const closeAll = (): void => {
-    for (const line of lines.values()) line.close();
+    for (const channel of channels.values()) channel.close();
     for (const listener of listeners.values()) listener.close();
-    lines.clear();
+    channels.clear();
     listeners.clear();
   };
   return { handlers, closeAll };
 }
 
 /**
- * Connects, and does TLS and the login. With `mayBeRefused` a refused TLS handshake gives a line that is
- * closed.
+ * Connects, and does TLS and the login. With `mayBeRefused` a refused TLS handshake gives a closed channel.
  */
-async function openLine(endpoint: Endpoint, mayBeRefused: boolean, attempt = 1): Promise<Channel> {
+async function openChannel(endpoint: Endpoint, mayBeRefused: boolean, attempt = 1): Promise<Channel> {
   const { tls, sasl, isPaused, attempts } = endpoint;
   const { host, port } = endpoint.via ?? endpoint;
   const socket = await connected(host, port);
-  if (!tls && !sasl) return new Line(socket);
-  const line = new LoggedInLine(socket, endpoint);
+  if (!tls && !sasl) return new FramedSocket(socket);
+  const channel = new SecuredSocket(socket, endpoint);
   try {
-    if (!isPaused) await line.ready;
-    return line;
+    if (!isPaused) await channel.ready;
+    return channel;
   } catch (error) {
     const code = error instanceof Refused ? error.code : '';
-    if (mayBeRefused && code.startsWith('TLS_')) return line;
+    if (mayBeRefused && code.startsWith('TLS_')) return channel;
     if (attempts === undefined || !code.endsWith('_CLOSED')) throw error;
-    if (attempt >= attempts) return line;
+    if (attempt >= attempts) return channel;
     await sleep(betweenAttemptsMs);
-    return await openLine(endpoint, mayBeRefused, attempt + 1);
+    return await openChannel(endpoint, mayBeRefused, attempt + 1);
   }
 }
 

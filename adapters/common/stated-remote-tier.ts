@@ -15,7 +15,10 @@ export function withRemoteTier(
   return directory === undefined ? tiered : withObjects(tiered, directory);
 }
 
-/** All clusters would share the directory and its outages, so only one runs at a time. */
+/**
+ * Adds the operations on the objects in the directory. All clusters would share it and its outages, so only
+ * one runs at a time.
+ */
 function withObjects({ openAnother: _, ...subject }: Subject, directory: string): Subject {
   const objects = subjectOf({ ...subject, capabilities: [], handlers: remoteHandlers(() => directory) });
   return {

@@ -1,5 +1,6 @@
 /**
- * The accounts and listeners that a subject file states, as operations.
+ * Lets the cases about security use the accounts and listeners that the user's subject file states. It hands
+ * out an account, and finds the port and the login for each connection.
  *
  * Errors  `Unsupported` for an account or listener that the file lacks, with the key to add.
  */
@@ -19,7 +20,7 @@ import { type Handlers, Unsupported } from './subject.ts';
 
 /** A node with what is needed to find its other listeners. */
 export interface PlacedNode extends NodeAddress {
-  /** Among the nodes in the order of their ids, from 0. */
+  /** Its position among the nodes in the order of their ids, from 0. */
   readonly position: number;
   readonly namedPorts?: Readonly<Record<string, number>>;
 }

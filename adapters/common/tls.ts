@@ -1,5 +1,6 @@
 /**
- * The TLS handshake of a client.
+ * Performs the TLS handshake of a connection to a broker, and explains a failure by the client setting that
+ * would help.
  *
  * Errors  `TLS_REFUSED` or `TLS_CLOSED`, with the setting that helps; `CONNECTION_SLOW` if the server does
  *         not answer.

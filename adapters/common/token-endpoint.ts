@@ -26,9 +26,9 @@ interface Token {
   readonly renewAtMs: number;
 }
 
-/** For all attempts together. */
+/** The time limit for all attempts together. */
 const timeoutMs = 30_000;
-/** Where the answer does not say it. */
+/** The lifetime of a token whose response does not state one. */
 const assumedLifeSeconds = 120;
 const mostBytes = 1024 * 1024;
 
@@ -68,7 +68,7 @@ function whyFailed(error: NodeJS.ErrnoException): string {
   return `cannot be reached: ${error.code ?? error.name}${advice}`;
 }
 
-/** Not with `fetch`, which takes no TLS options. */
+/** Posts the request for a token. It does not use `fetch`, which takes no TLS options. */
 async function post(
   { url, tls, clientId, clientSecret, scope }: TokenEndpoint,
   signal: AbortSignal,
@@ -91,7 +91,7 @@ async function post(
   return { status, json };
 }
 
-/** Empty for an answer that is no JSON object, or too long. */
+/** Parses the body of a response. It returns an empty object if that is no JSON object, or too long. */
 async function jsonOf(body: AsyncIterable<Uint8Array>): Promise<Record<string, unknown>> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;

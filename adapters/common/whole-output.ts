@@ -12,7 +12,7 @@ import { appendFileSync, statfsSync, statSync, truncateSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 
-/** More than a private key has. */
+/** The number of characters that are held back, which is more than a private key has. */
 const heldBack = 16 * 1024;
 const mebibyte = 1024 * 1024;
 const mostSharedBytes = 256 * mebibyte;
@@ -154,7 +154,9 @@ export class WholeOutput {
   }
 }
 
-/** The room for all files on the disk of this one. A file system without a limit reports a total of 0. */
+/**
+ * Returns the room for all files on the disk of this one. A file system without a limit reports a total of 0.
+ */
 function roomAt(path: string): number {
   const { blocks, bavail, bsize } = statfsSync(dirname(path));
   return blocks === 0 ? mostSharedBytes : Math.min(mostSharedBytes, (bavail * bsize) / 4);

@@ -1,5 +1,6 @@
 /**
- * What runs in a cluster beside its brokers: services, ZooKeeper, and the nodes that are only controllers.
+ * Starts and stops the processes that a cluster has beside its brokers: services such as an object store,
+ * ZooKeeper, and the nodes that are only controllers.
  *
  * Shape   cases address ZooKeeper and the controllers by their ids. With ZooKeeper the controllers are those
  *         of a migration, and the case starts them.
@@ -32,7 +33,7 @@ export class BackingMembers {
   readonly zookeeper: ClusterMember | undefined;
   /** The services of the subject file, by name. */
   readonly services = new Map<string, ClusterMember>();
-  /** In the order of their starts; ZooKeeper is the last. */
+  /** The services in the order of their starts. ZooKeeper is the last. */
   readonly #services: readonly ClusterMember[];
   readonly #request: Request;
 
@@ -75,10 +76,10 @@ export class BackingMembers {
 
   /** Stops all services in reverse order, even if one fails to stop, and then throws the first failure. */
   async stopServices(): Promise<void> {
-    const faults: unknown[] = [];
+    const errors: unknown[] = [];
     for (const service of this.#services.toReversed())
-      await service.stop('clean').catch((error: unknown) => faults.push(error));
-    if (faults.length > 0) throw faults[0];
+      await service.stop('clean').catch((error: unknown) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
   }
 
   /** Starts the member and waits until it is ready. */
@@ -91,15 +92,16 @@ export class BackingMembers {
   async untilReady(member: ClusterMember, signal?: AbortSignal): Promise<void> {
     const { node, plan, readyMs: timeoutMs } = member;
     const serves = this.#readinessCheckOf(member);
-    const fault = serves && (await untilServing({ node, listen: plan.listen, timeoutMs, signal }, serves));
-    if (fault !== undefined) throw new SubjectUnavailable(fault);
+    const error = serves && (await untilServing({ node, listen: plan.listen, timeoutMs, signal }, serves));
+    if (error !== undefined) throw new SubjectUnavailable(error);
     member.state = 'running';
   }
 
   /**
-   * Starts a broker again. With `links` it begins while the session of its last process may still own its
-   * id, because they show whether ZooKeeper refuses it. Otherwise it begins after that session, and so does a
-   * node of commands, whose exit may go unnoticed. The call returns when the session has lost the id.
+   * Starts a broker again. In ZooKeeper mode the session of its last process may still own its id. With
+   * `links`, which show whether ZooKeeper refuses the id, the broker starts during that session. Otherwise it
+   * starts afterwards, and so does a node of `commands`, whose exit may go unnoticed. The call returns when
+   * the session has lost the id.
    */
   async restartBroker(broker: ClusterMember, config: Config, links?: Links): Promise<void> {
     const { zookeeper } = this;

@@ -75,7 +75,8 @@ export class BrokerIdentities {
     const { address, isWiped } = member;
     const [formerId, ...differing] = new Set(this.#clusterIds.values());
     const hasOtherId = formerId && clusterId && differing.length === 0 && clusterId !== formerId;
-    // A node that has its data and its peers only reports a wrong id. That must not end every case that restarts a node.
+    // A node that has its data and its peers only reports a wrong id. That must not end every case that
+    // restarts a node.
     if (hasOtherId && this.#members.length > 1 && (isWiped || brokers.length === 1))
       return new Refused(
         'OTHER_CLUSTER_ID',

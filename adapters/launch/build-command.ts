@@ -31,13 +31,13 @@ export async function buildOnce(
     output = (output + text).slice(-keptOutput);
     file.add(text);
   };
-  const fault = await runInShell(build, { cwd, env: nodeEnvironment(env), timeoutMs, onOutput });
+  const error = await runInShell(build, { cwd, env: nodeEnvironment(env), timeoutMs, onOutput });
   file.flush();
 
   const lastLines = (count: number): string[] => output.trimEnd().split('\n').slice(-count);
-  if (fault !== undefined)
+  if (error !== undefined)
     throw new SubjectUnavailable(
-      withOutput(`The build command (${shownCommand(build)}) ${fault}.`, { lastLines, log: { file } }),
+      withOutput(`The build command (${shownCommand(build)}) ${error}.`, { lastLines, log: { file } }),
     );
   done.add(key);
 }

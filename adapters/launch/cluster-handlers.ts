@@ -1,13 +1,13 @@
 /**
- * The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount
- * to.
+ * Offers the stops, kills, pauses, wipes and cuts of a launched cluster to the runner, as far as the subject
+ * file allows them, and derives the subject's capabilities from that file.
  */
 import type { Capability } from '../../conformance/driver/subject/capabilities.ts';
 import type { Subject } from '../../conformance/driver/subject/subject.ts';
 import { fileHandlers } from '../common/files.ts';
 import { remoteHandlers } from '../common/remote-tier.ts';
 import { type Handlers, Unsupported } from '../common/subject.ts';
-import { configFault, takesConfig } from './config-names.ts';
+import { takesConfig, whyNoSetting } from './config-names.ts';
 import {
   type Config,
   type Control,
@@ -65,7 +65,7 @@ type Topology = Pick<
   | 'mostBrokers'
 >;
 
-/** What the runner has to know about the nodes and their roles. */
+/** Describes the nodes and their roles for the runner. */
 export function topologyOf(options: LaunchOptions, isOneCommand: boolean): Topology {
   const counts = controllerCounts(options);
   return {
@@ -81,8 +81,8 @@ export function topologyOf(options: LaunchOptions, isOneCommand: boolean): Topol
 /** Throws `Unsupported` for a configuration that the subject does not have. */
 export function requireConfig(options: LaunchOptions, config: Config = {}): void {
   for (const name of Object.keys(config)) {
-    const fault = configFault(options, name);
-    if (fault !== undefined) throw new Unsupported('config', fault);
+    const error = whyNoSetting(options, name);
+    if (error !== undefined) throw new Unsupported('config', error);
   }
 }
 
@@ -149,8 +149,8 @@ export function nodeHandlers(
       if (!links) throw new Unsupported('partition', 'the cluster has one node');
       // Kafka's clients for single requests, such as AddPartitionsToTxn, do not name their node; no case cuts
       // them.
-      const fault = hasKafkaPeers(options) ? undefined : links.whyIneffective();
-      if (fault !== undefined) throw new Unsupported('partition', fault);
+      const failure = hasKafkaPeers(options) ? undefined : links.whyIneffective();
+      if (failure !== undefined) throw new Unsupported('partition', failure);
       links.set(cluster.member(from).plan.nodeId, cluster.member(to).plan.nodeId, state);
       return {};
     },

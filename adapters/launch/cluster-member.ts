@@ -1,6 +1,6 @@
 /**
- * One node or service of a cluster that the runner has started, with its place in the cluster and what has
- * been done to it.
+ * Starts, stops, pauses and wipes one node or service of a launched cluster. It remembers what ktck has done
+ * to the node, so that an exit which ktck has caused is not taken for a crash.
  */
 import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -20,9 +20,15 @@ import type { RegistrationWatch } from './registration-watch.ts';
 import { filesIn, removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
 
 const defaultReadyTimeoutMs = 30_000;
-/** The last member of an ISR repeats ControlledShutdown, in Apache Kafka three times with pauses of 5 s. */
+/**
+ * The default time for a clean stop. The last member of an ISR repeats ControlledShutdown, in Apache Kafka
+ * three times with pauses of 5 s.
+ */
 const defaultStopTimeoutMs = 30_000;
-/** Enough for a command such as `docker run` to pass the signal on. */
+/**
+ * The time for a stop after an interruption. It is enough for a command such as `docker run` to pass the
+ * signal on.
+ */
 const hurriedStopMs = 200;
 const emptyDirectory = 'KTCK_DATA_DIR was empty. If a node keeps data elsewhere, move it there';
 const noLocalState = 'KTCK_DATA_DIR was empty, as is right for a node whose services keep all its data';
@@ -60,7 +66,9 @@ export class ClusterMember {
   hasFailingWrites = false;
   /** It was started, and has not stopped in good order since. */
   mayHaveSession = false;
-  /** Is set during a start that has begun while its former ZooKeeper session owned its id. */
+  /**
+   * Watches the registration of a broker that starts while its former ZooKeeper session still owns its id.
+   */
   registration: RegistrationWatch | undefined;
 
   constructor(plan: NodePlan, starter: Starter, { options, timeoutScale, outputFile, hurry }: Surroundings) {
@@ -130,7 +138,7 @@ export class ClusterMember {
     this.onExit?.({ node: this.address.id, how, ...seen });
   }
 
-  /** What lets a correct node exit at this moment, if anything does. */
+  /** Names the reason for which a correct node may exit at this moment, if there is one. */
   get #causeOfExit(): string | undefined {
     if (this.hasFailingWrites) return 'ktck had limited the size of its files, so that an append fails';
     if (this.state !== 'starting' || !this.registration?.isRefused) return undefined;
@@ -207,8 +215,8 @@ export class ClusterMember {
   async wipe(): Promise<void> {
     if (this.node.isRunning) throw new Refused('NODE_RUNS', `node ${this.address.id} must be stopped first`);
     await this.node.wipe?.();
-    const fault = tryToRemove(this.plan.dataDir);
-    if (fault !== undefined) throw new Refused('STILL_HAS_DATA', fault);
+    const error = tryToRemove(this.plan.dataDir);
+    if (error !== undefined) throw new Refused('STILL_HAS_DATA', error);
     this.#isNew = true;
     this.isWiped = true;
   }

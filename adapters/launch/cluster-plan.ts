@@ -9,9 +9,9 @@
  *         all get those proxies. Unless the file states their ids, brokers have 1 to N, and ZooKeeper and the
  *         controllers follow.
  */
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { directoryNames } from '../common/files.ts';
+import { freshId } from '../common/fresh-id.ts';
 import { Links } from '../common/links.ts';
 import { freePorts } from '../common/processes.ts';
 import { objectsBelow } from '../common/remote-tier.ts';
@@ -28,7 +28,7 @@ import {
 
 const loopback = '127.0.0.1';
 
-/** Ports by their names. That of KTCK_LISTEN is `client`. */
+/** Ports by their names. The port of KTCK_LISTEN has the name `client`. */
 type Ports = Readonly<Record<string, number>>;
 
 type Role = 'broker' | 'controller' | 'zookeeper' | 'service';
@@ -45,9 +45,9 @@ interface Peer {
 
 /** The place of one node or service in its cluster. */
 export interface NodePlan {
-  /** 0 for a service. */
+  /** The id of the node, or 0 for a service. */
   readonly nodeId: number;
-  /** If the file states one. */
+  /** The name of the node, if the subject file states one. */
   readonly nodeName?: string | undefined;
   readonly roles: readonly Role[];
   readonly listen: TcpAddress;
@@ -103,7 +103,7 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
   for (const [name, starter] of Object.entries(options.services ?? {}))
     services.push([name, await placeService(0, 'service', starter)]);
   const shared: ClusterWideFields = {
-    clusterId: randomBytes(16).toString('base64url').replace(/^[-_]/, 'A'),
+    clusterId: freshId(),
     runId,
     services: Object.fromEntries(services.map(([name, { listen }]) => [name, listen])),
     ...(options.control.includes('remoteDir') && { remoteDir: objectsBelow(directory) }),
@@ -174,9 +174,9 @@ export function takeFreeId(taken: Set<number>): number {
 
 interface PlacedNodes {
   readonly nodes: readonly Peer[];
-  /** What the file states about each node. */
+  /** The id, name and addresses that the subject file states for each node. */
   readonly statements: readonly StatedNode[];
-  /** ZooKeeper. */
+  /** The ZooKeeper server, if the cluster has one. */
   readonly server: Peer | undefined;
 }
 
@@ -260,7 +260,7 @@ async function proxyPorts(
   return Object.fromEntries(await Promise.all(entries));
 }
 
-/** What a node is told at its start: as one line of JSON, and as variables. */
+/** The facts that a node gets at its start, both as one line of JSON and as variables. */
 export interface NodeContract {
   readonly line: string;
   readonly variables: Readonly<Record<string, string>>;

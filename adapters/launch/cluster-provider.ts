@@ -1,7 +1,7 @@
 /**
- * Gives each test a cluster with the size and the settings that it asks for. A start takes seconds, so the current
- * cluster serves the next test too if it fits, the subject file allows reuse, and it recovers from its faults.
- * Otherwise it is discarded, and a new one is launched.
+ * Gives each test a cluster with the size and the settings that it asks for. A start takes seconds, so the
+ * current cluster serves the next test too if it fits, the subject file allows reuse, and it recovers from
+ * its faults. Otherwise it is discarded, and a new one is launched.
  */
 import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';

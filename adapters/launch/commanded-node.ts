@@ -1,6 +1,6 @@
 /**
- * A node that runs elsewhere, for example in a container, and that the `commands` of a subject file start and
- * disturb.
+ * Controls a node that runs elsewhere, for example in a container, through the shell commands under
+ * `commands` in the subject file.
  *
  * Shape   a shell runs each command with the KTCK_… variables of the node. The node counts as running
  *         from `start` until `stop` or `kill`, or until `wait` reports its exit. However the runner ends,
@@ -88,11 +88,11 @@ export class CommandedNode implements OwnNode {
    * Throws if the wait command has failed.
    */
   async end(): Promise<string | undefined> {
-    const { exitCode, fault } = this.#exitWatch ?? {};
-    if (fault !== undefined)
+    const { exitCode, failure } = this.#exitWatch ?? {};
+    if (failure !== undefined)
       throw new Refused(
         'COMMAND_FAILED',
-        withoutSecrets(`The wait command (${shownCommand(this.#commands.wait!)}) ${fault}.`),
+        withoutSecrets(`The wait command (${shownCommand(this.#commands.wait!)}) ${failure}.`),
       );
     if (exitCode === undefined) return this.#isStarted ? undefined : 'was stopped';
 
@@ -284,12 +284,12 @@ export class CommandedNode implements OwnNode {
       this.log.add(text, action);
     };
     const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
-    const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput, ...more });
-    if (fault === undefined) return await this.#cancelCleanups(action);
+    const error = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput, ...more });
+    if (error === undefined) return await this.#cancelCleanups(action);
 
     const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;
     const node = action === 'reset' || roles === 'service' ? '' : ` for node ${id}`;
-    const sentence = withOutput(`The ${action} command (${shownCommand(command)})${node} ${fault}.`, this);
+    const sentence = withOutput(`The ${action} command (${shownCommand(command)})${node} ${error}.`, this);
     throw new Refused(action === 'start' ? 'START_REFUSED' : 'COMMAND_FAILED', sentence, false);
   }
 

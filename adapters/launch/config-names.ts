@@ -10,8 +10,8 @@ type Naming = Pick<LaunchOptions, 'control' | 'configNames'>;
 export const takesConfig = ({ control, configNames = {} }: Naming): boolean =>
   control.includes('config') || Object.values(configNames).some((own) => typeof own === 'string');
 
-/** Why the subject cannot be given this configuration, or `undefined`. */
-export function configFault({ control, configNames = {} }: Naming, name: string): string | undefined {
+/** Says why the subject cannot be given this setting, if it cannot. */
+export function whyNoSetting({ control, configNames = {} }: Naming, name: string): string | undefined {
   const own = configNames[name];
   if (typeof own === 'object')
     return `the subject has no ${name}: ${own.unsupported}${own.issue ? ` (${own.issue})` : ''}`;
@@ -20,8 +20,8 @@ export function configFault({ control, configNames = {} }: Naming, name: string)
 }
 
 /**
- * The configuration under the subject's own names. One that has `config` under `control` gets Kafka's names
- * too.
+ * Translates a configuration into the subject's own names. A subject that has `config` under `control` gets
+ * Kafka's names too.
  */
 export function ownConfig({ control, configNames = {} }: Naming, config: Config): Config {
   const renamed = Object.entries(config).flatMap(([name, value]) => {

@@ -9,12 +9,12 @@ import { type GroupOptions, ProcessGroup } from './process-group.ts';
 const keptOutput = 1024;
 
 export class ExitWatch {
-  /** Resolves when the command has ended, and `exitCode` or `fault` is set. */
+  /** Resolves when the command has ended, and `exitCode` or `failure` is set. */
   readonly ended: Promise<void>;
   /** The exit code of the node, once it has ended. */
   exitCode: number | undefined;
   /** How the command itself has failed, as the end of a sentence. */
-  fault: string | undefined;
+  failure: string | undefined;
   readonly #group: ProcessGroup;
 
   constructor(command: string, options: Pick<GroupOptions, 'cwd' | 'env'>) {
@@ -27,9 +27,9 @@ export class ExitWatch {
     this.ended = this.#group.ended.then((how) => {
       const lastLine = printed.trim().split('\n').at(-1)!;
       if (this.#group.exitCode !== 0)
-        this.fault = [how, ...this.#group.lastLines(1).filter(Boolean)].join(': ');
+        this.failure = [how, ...this.#group.lastLines(1).filter(Boolean)].join(': ');
       else if (/^\d+$/.test(lastLine)) this.exitCode = Number(lastLine);
-      else this.fault = 'returned without printing the exit code of the node';
+      else this.failure = 'returned without printing the exit code of the node';
     });
   }
 

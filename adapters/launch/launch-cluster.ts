@@ -1,10 +1,10 @@
 /**
  * Launches a cluster from the user's subject file, and removes it again.
  *
- * A test kills nodes, cuts the network between them and wipes their disks, so it needs a cluster that belongs to
- * ktck. The broker can be any implementation of Kafka: ktck knows neither its files nor the protocol between
- * its nodes. It only has a command that starts one node, and tells that node its id, its ports and its
- * directory in environment variables. Everything else it learns as a client does, from Metadata.
+ * A test kills nodes, cuts the network between them and wipes their disks, so it needs a cluster that belongs
+ * to ktck. The broker can be any implementation of Kafka: ktck knows neither its files nor the protocol
+ * between its nodes. It only has a command that starts one node, and tells that node its id, its ports and
+ * its directory in environment variables. Everything else it learns as a client does, from Metadata.
  *
  *                           ktck, as a client
  *                 ┌─────────────────┼─────────────────┐          KTCK_LISTEN
@@ -13,12 +13,15 @@
  *              node-1/           node-2/           node-3/       KTCK_DATA_DIR
  *
  * The invariant is: a test gets a cluster only when every node serves and lists all brokers, and the cluster
- * has no data of the user. Nothing of it outlives ktck. Each node runs in a process group of its own, and if a
- * signal ends ktck, even SIGKILL, a small shell process kills these groups and removes the directories.
+ * has no data of the user. Nothing of it outlives ktck. Each node runs in a process group of its own, and if
+ * a signal ends ktck, even SIGKILL, a small shell process kills these groups and removes the directories.
  *
  * The parts follow one cluster: it is launched (1), the first one of a run is proven empty (2), and it is
- * discarded (3). In between, `running-cluster.ts` injects the faults of the tests. A signal may miss a broker that a script has detached, and a node may bypass its proxy. So a stop, kill or pause counts only when the node no longer responds, and a cut only when it keeps a write from succeeding. A node that exits by itself has crashed, even if the cluster survives that (`exit-detection.ts`).
- * `cluster-provider.ts` decides whether the next test gets the same cluster or a new one.
+ * discarded (3). In between, `running-cluster.ts` injects the faults of the tests. A signal may miss a broker
+ * that a script has detached, and a node may bypass its proxy. So a stop, kill or pause counts only when the
+ * node no longer responds, and a cut only when it keeps a write from succeeding. A node that exits by itself
+ * has crashed, even if the cluster survives that (`exit-detection.ts`). `cluster-provider.ts` decides whether
+ * the next test gets the same cluster or a new one.
  *
  * Units   times are real milliseconds.
  * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not
@@ -45,14 +48,16 @@ import { type ClusterRequest, RunningCluster } from './running-cluster.ts';
 // ── 1. A cluster is launched ──
 
 /**
- * Starts a cluster, and returns it when it is ready. After a failure it removes what it has started, and throws.
- * `onPlanned` gets the cluster before its first node starts, so that an interrupted run can discard it.
+ * Starts a cluster, and returns it when it is ready. After a failure it removes what it has started, and
+ * throws. `onPlanned` gets the cluster before its first node starts, so that an interrupted run can discard
+ * it.
  */
 export async function launchCluster(
   request: ClusterRequest,
   onPlanned?: (cluster: RunningCluster) => void,
 ): Promise<RunningCluster> {
-  // A broker that already listens at one of the addresses would be mistaken for a node, and may be the user's.
+  // A broker that already listens at one of the addresses would be mistaken for a node, and may be the
+  // user's.
   await requireUnusedAddresses(request);
 
   // Each node gets an id, free ports and an empty directory. If tests may cut the network, the nodes are told
@@ -109,7 +114,9 @@ function linksFor({ options, size, controllers }: ClusterRequest): Links | undef
   return hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
 }
 
-/** Removes the remains of an earlier cluster with the reset command, if there is one, and starts the services. */
+/**
+ * Removes the remains of an earlier cluster with the reset command, if there is one, and starts the services.
+ */
 async function startServices(cluster: RunningCluster): Promise<void> {
   const [resetter] = resettableNodes(cluster);
   await resetter?.reset();
@@ -175,7 +182,9 @@ export async function requireEmpty(cluster: RunningCluster, checkOptions: CheckO
 /** The time for a clean stop. When all nodes stop at once, each may wait in vain for another to take over. */
 const discardMs = 1_000;
 
-/** Ends all nodes and services, and removes their data. If they are not proven empty, only ktck's folders go. */
+/**
+ * Ends all nodes and services, and removes their data. If they are not proven empty, only ktck's folders go.
+ */
 export async function discardCluster(cluster: RunningCluster, how: 'clean' | 'kill'): Promise<void> {
   const { activeFaults, backing, links, serviceLinks, members, request } = cluster;
   for (const fault of activeFaults.values()) await fault.abandon?.();

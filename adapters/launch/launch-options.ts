@@ -10,7 +10,7 @@
 export type Control =
   'kill' | 'restart' | 'pause' | 'wipe' | 'powerLoss' | 'partition' | 'dataDir' | 'config' | 'remoteDir';
 
-/** What a process that the runner starts supports, unless the file says it. */
+/** The faults that a launched node gets unless the subject file lists others. */
 export const defaultControl: readonly Control[] = ['kill', 'restart', 'pause'];
 
 /** The largest cluster that the runner starts. */
@@ -23,7 +23,7 @@ export type ConfigNames = Readonly<
   Record<string, string | { readonly unsupported: string; readonly issue?: string }>
 >;
 
-/** What `launch` and `commands` have in common. */
+/** The settings that `launch` and `commands` have in common. */
 export interface NodeSettings {
   readonly cwd: string;
   /** A shell command that runs once, before the first cluster. Services have none. */
@@ -61,7 +61,7 @@ export interface NodeCommands extends NodeSettings {
   readonly reset?: string;
 }
 
-/** What is fixed about a node; the runner chooses the rest. */
+/** The id, name and addresses that the subject file fixes for a node. ktck chooses the rest. */
 export interface StatedNode {
   readonly id?: number;
   readonly name?: string;
@@ -93,7 +93,7 @@ export type LaunchOptions = Starter & {
   readonly kraft?: boolean;
   /** ZooKeeper mode. `controllers` are then those of a migration. */
   readonly zookeeper?: Starter;
-  /** What starts before the nodes of each cluster, in this order, and stops after them. */
+  /** The services that start before the nodes of each cluster, in this order, and stop after them. */
   readonly services?: Readonly<Record<string, Service>>;
   /** A healthy cluster serves the next cases too. */
   readonly reuse?: boolean;
@@ -128,7 +128,7 @@ export function statedAddresses({ members, zookeeper, services = {} }: LaunchOpt
   ];
 }
 
-/** Whether the nodes send each other Kafka's requests, so that a case can play one of them. */
+/** Whether the nodes send each other Kafka's requests, so that a case can join them with a fake node. */
 export const hasKafkaPeers = ({ kraft, zookeeper }: LaunchOptions): boolean =>
   kraft === true || zookeeper !== undefined;
 
@@ -145,7 +145,7 @@ export function usualControllers(options: LaunchOptions, brokers: number): numbe
   return isCombined || options.zookeeper ? 0 : Math.min(...counts);
 }
 
-/** The smallest cluster with so many nodes, or the largest if there is none. */
+/** Returns the smallest size with at least so many nodes, or else the largest size. */
 export function sizeFor(wanted: number, sizes: readonly number[]): number {
   const enough = sizes.filter((size) => size >= wanted);
   return enough.length > 0 ? Math.min(...enough) : Math.max(...sizes);

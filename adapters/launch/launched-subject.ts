@@ -31,7 +31,7 @@ import {
   topologyOf,
 } from './cluster-handlers.ts';
 import { ClusterProvider, type Launch } from './cluster-provider.ts';
-import { configFault } from './config-names.ts';
+import { whyNoSetting } from './config-names.ts';
 import { limitsOfCommands } from './faults/command-limits.ts';
 import { faultHandlers, offeredFaults } from './faults/fault-table.ts';
 import { limitsOfFileEvents } from './faults/file-events.ts';
@@ -148,7 +148,7 @@ function subjectOn(
     refusesRestart: !options.control.includes('restart'),
     reusesClusters: options.reuse === true,
     ...topologyOf(options, first.isOneCommand),
-    configFault: (configuration) => configFault(options, configuration),
+    configFault: (configuration) => whyNoSetting(options, configuration),
     offeredFaults: offered,
     faultLimits: [
       ...launch.lacks,

@@ -1,5 +1,6 @@
 /**
- * The environment of the commands of a subject file. Its secrets are hidden in whatever the commands print.
+ * Builds the environment in which the commands of a subject file run. Its secrets are hidden in whatever the
+ * commands print.
  */
 import { keepInheritedPasswords, keepPasswordsIn } from '../../conformance/driver/security/passwords.ts';
 import { ownCommand } from '../common/own-command.ts';

@@ -1,9 +1,10 @@
 /**
- * A node that is a process of the runner, by `launch` in a subject file or by `exec:`.
+ * Runs a node as a child process of ktck, for `launch` in a subject file and for `exec:`.
  *
- * Shape   the command gets its contract as one line of JSON on standard input, and as KTCK_… variables. It
- *         stays in the foreground and stops on SIGTERM, or when its standard input closes. A broker that
- *         chooses its own port prints one line, {"ready": true, "bootstrap": ["127.0.0.1:49213"]}.
+ * Shape   the command gets its id, ports and directory as one line of JSON on standard input, and as KTCK_…
+ *         variables. It stays in the foreground and stops on SIGTERM, or when its standard input closes. A
+ *         broker that chooses its own port prints one line, {"ready": true, "bootstrap":
+ *         ["127.0.0.1:49213"]}.
  * Errors  `START_REFUSED` for a missing folder, and for such a line without a loopback address.
  */
 

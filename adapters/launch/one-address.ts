@@ -1,5 +1,6 @@
 /**
- * Shows nodes that clients see as one broker to the cases as one broker.
+ * Some clusters are behind a load balancer, so that their Metadata names only one broker. This file presents
+ * such a cluster to the cases as one broker, and kills or pauses the nodes behind it.
  *
  * Shape   like a load balancer, it opens all connections at one node until a fault takes that node away. A
  *         fault of the broker hits all nodes. No response is changed.
@@ -16,7 +17,7 @@ import type { RunningCluster } from './running-cluster.ts';
 
 type AnyAnswer = Answer<OperationName>;
 
-/** They need brokers that a case can tell apart. */
+/** The capabilities that need brokers which a case can tell apart. */
 const ofSingleNodes: readonly Capability[] = ['partition', 'isolate', 'wipe', 'powerLoss', 'dataDir'];
 
 /** Whether the operation has succeeded and does not report a dead node. */

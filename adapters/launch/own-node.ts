@@ -1,6 +1,6 @@
 /**
- * One node that the runner starts: a process of its own (node-process.ts), or one that commands control
- * (commanded-node.ts).
+ * The interface of a node that ktck starts, as a child process (node-process.ts) or through commands
+ * (commanded-node.ts). This file also adds the last output of a node to the messages about it.
  */
 
 import { causeOfExit } from '../../conformance/driver/endings.ts';
@@ -10,7 +10,7 @@ import type { TcpAddress } from '../tcp/tcp-address.ts';
 import type { NodeContract } from './cluster-plan.ts';
 
 export interface OwnNode {
-  /** How messages name what starts it. */
+  /** The name of its command in messages. */
   readonly name: string;
   readonly isRunning: boolean;
   readonly log: OutputLog;
@@ -47,7 +47,7 @@ const searchedLines = 200;
 
 const isIndented = (line: string): boolean => /^\s/.test(line);
 
-/** The last lines, and before them the first line of the error if a stack trace has pushed it out. */
+/** Returns the last lines, and before them the first line of the error if a stack trace has pushed it out. */
 function withCause(lines: readonly string[]): string[] {
   const earlier = lines.slice(0, -shownLines);
   const last = lines.slice(-shownLines);
@@ -58,7 +58,7 @@ function withCause(lines: readonly string[]): string[] {
   return causes.length > 0 ? [...new Set(causes), '…', ...last] : last;
 }
 
-/** The sentence, followed by the end of the node's output, and by the file with the rest. */
+/** Appends to a sentence the end of the node's output, and the path of the file with the rest. */
 export function withOutput(
   sentence: string,
   output: Pick<OwnNode, 'lastLines'> & { readonly log: Pick<OutputLog, 'file'> },
@@ -73,7 +73,9 @@ export function withOutput(
   ].join('\n');
 }
 
-/** How the node ended, with the line of its output that says why, or `undefined` while it runs. */
+/**
+ * Returns how the node has ended, with the line of its output that says why, or `undefined` while it runs.
+ */
 export async function exitOf(node: OwnNode): Promise<string | undefined> {
   const how = await node.end();
   if (how === undefined) return undefined;

@@ -14,7 +14,7 @@ import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/la
 import type { OutputLog } from '../common/output-log.ts';
 import { descendantGroups, livingStates, untilStopped } from '../common/process-states.ts';
 import { type PipedProcess, spawnPiped } from './piped-process.ts';
-import { exitText, scriptFault } from './script-fault.ts';
+import { exitText, scriptError } from './script-error.ts';
 
 const keptOutput = 64 * 1024;
 const pollMs = 20;
@@ -81,7 +81,7 @@ export class ProcessGroup {
         resolve();
       });
       this.#child.on('error', (error: NodeJS.ErrnoException) =>
-        end(`cannot be started (${error.code ?? error.message}) in ${cwd}${scriptFault(argv, cwd)}`),
+        end(`cannot be started (${error.code ?? error.message}) in ${cwd}${scriptError(argv, cwd)}`),
       );
       this.#child.on('exit', (code, signal) =>
         end(signal ? `ended by ${signal}` : exitText(code, argv, cwd)),

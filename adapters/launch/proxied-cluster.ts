@@ -1,5 +1,6 @@
 /**
- * A proxy together with the brokers behind it. Cases see only the nodes that the proxy advertises.
+ * Runs a user's proxy together with the brokers behind it. Cases see only the nodes that the proxy
+ * advertises, so this file passes each fault of such a node on to the right processes.
  *
  * Shape   a fault of such a node hits the broker at the same position behind the proxy. It also hits a
  *         process of the proxy as soon as it has hit all nodes of this process. A proxy that advertises
@@ -152,15 +153,15 @@ export class ProxiedCluster {
 async function startAgain(member: ClusterMember): Promise<void> {
   await member.start();
   const { node, plan, readyMs } = member;
-  const fault = await untilServing({ node, listen: plan.listen, timeoutMs: readyMs }, isListening);
-  if (fault !== undefined) throw new SubjectUnavailable(fault);
+  const error = await untilServing({ node, listen: plan.listen, timeoutMs: readyMs }, isListening);
+  if (error !== undefined) throw new SubjectUnavailable(error);
   member.state = 'running';
 }
 
 /**
  * Polls the node's Metadata until it lists the node, a request fails, or the time is over. A client uses a
  * broker only after Metadata has listed it, and a proxy may learn its route from that response. Until then it
- * may close connections to this node. Whether a proxy that does not answer is at fault is left to the case.
+ * may close connections to this node. The case decides whether a proxy that does not answer has failed.
  */
 async function rediscover(address: NodeAddress, login: Login): Promise<void> {
   await pollInRealTime(

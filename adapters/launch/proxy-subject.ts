@@ -1,5 +1,6 @@
 /**
- * A subject file with `upstream`: `launch` starts a proxy, and the runner starts the brokers behind it.
+ * Presents a user's Kafka proxy as a subject, for a subject file with `upstream`. Its `launch` command starts
+ * the proxy, and ktck starts the brokers behind it.
  *
  * Errors  `SubjectUnavailable` when the first start fails; later failures are results of the cases.
  */

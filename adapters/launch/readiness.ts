@@ -10,7 +10,7 @@ import type { NodeAddress } from '../../conformance/driver/subject/operations.ts
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { Endpoint } from '../common/endpoint.ts';
 import { Refused } from '../common/subject.ts';
-import { brokersIn, metadataAt, NoMetadata, securityFault, Unreadable } from '../tcp/discover.ts';
+import { brokersIn, metadataAt, NoMetadata, securityError, Unreadable } from '../tcp/discover.ts';
 import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 
@@ -27,7 +27,10 @@ export interface AwaitedNode {
   readonly advertised?: TcpAddress | undefined;
   readonly login: Login;
   readonly timeoutMs: number;
-  /** What the brokers in its Metadata lack, as the end of a sentence; `undefined` if the node is ready. */
+  /**
+   * Says what the node's Metadata still lacks, as the end of a sentence. It returns `undefined` if the node
+   * is ready.
+   */
   readonly lack: (brokers: readonly NodeAddress[], clusterId: string | undefined) => string | undefined;
   /** Ends the wait when another node has failed. */
   readonly signal?: AbortSignal | undefined;
@@ -63,7 +66,7 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
     if (performance.now() > deadline || signal?.aborted) {
       const limit = `${timeoutMs / 1000} s (readyTimeoutMs)`;
       const cause =
-        answer instanceof Error && !signal?.aborted ? await securityFault(endpoint, answer) : undefined;
+        answer instanceof Error && !signal?.aborted ? await securityError(endpoint, answer) : undefined;
       if (cause !== undefined) return `${node.name} is running, but ${cause}`;
       if (answer instanceof Unreadable) return withOutput(`${node.name} at ${answer.message}`, node);
       const why = brokers

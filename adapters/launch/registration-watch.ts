@@ -1,5 +1,6 @@
 /**
- * Reads the traffic between a broker and ZooKeeper, to see whether ZooKeeper refuses the broker its id.
+ * Reads the traffic between a broker and ZooKeeper, to see whether ZooKeeper refuses the broker its id. A
+ * broker that was killed may restart before its old session has expired. It may then exit, which is no crash.
  *
  * Shape   the registration is the creation of /brokers/ids/ID, alone or in a multi, and the refusal is
  *         NODEEXISTS. A connection that cannot be read shows no refusal.

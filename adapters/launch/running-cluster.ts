@@ -255,7 +255,10 @@ export class RunningCluster {
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
   }
 
-  /** Polls the Metadata of a member until it lacks nothing. Returns its brokers, or after a timeout the reason. */
+  /**
+   * Polls the Metadata of a member until it lacks nothing. Returns its brokers, or after a timeout the
+   * reason.
+   */
   async pollMetadata(
     { node, plan: { listen, advertised } }: ClusterMember,
     wait: Pick<AwaitedNode, 'timeoutMs' | 'lack' | 'signal'>,

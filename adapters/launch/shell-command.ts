@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import { spawnPiped } from './piped-process.ts';
-import { exitText } from './script-fault.ts';
+import { exitText } from './script-error.ts';
 
 /** The time to wait for remaining output of a command that has failed. */
 const lastOutputMs = 500;
@@ -32,7 +32,7 @@ export async function runInShell(command: string, options: ShellOptions): Promis
   for (const output of [stdout, stderr]) output.setEncoding('utf8').on('data', onOutput).unref();
 
   let timer: NodeJS.Timeout | undefined;
-  const fault = await new Promise<string | undefined>((resolve) => {
+  const failure = await new Promise<string | undefined>((resolve) => {
     timer = setTimeout(() => {
       resolve(`did not return within ${timeoutMs / 1000} s`);
       killGroup(child.pid!);
@@ -53,8 +53,8 @@ export async function runInShell(command: string, options: ShellOptions): Promis
   });
   clearTimeout(timer);
 
-  if (fault !== undefined) await Promise.race([closed, sleep(lastOutputMs)]);
-  return fault;
+  if (failure !== undefined) await Promise.race([closed, sleep(lastOutputMs)]);
+  return failure;
 }
 
 function killGroup(group: number): void {

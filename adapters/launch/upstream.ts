@@ -1,4 +1,7 @@
-/** The cluster behind a proxy: always three brokers, which apply retention and compaction without delay. */
+/**
+ * Opens the cluster behind a user's proxy. It always has three brokers, which apply retention and compaction
+ * without delay.
+ */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Answer } from '../../conformance/driver/subject/operations.ts';

@@ -35,7 +35,7 @@ export async function openWithinZooKeeperLimits(
 /** Says which features the file lists, and what the user can do. */
 function limitIn(file: string): string {
   const features = new Set(readFileSync(file, 'utf8').trim().split('\n'));
-  return `A node needs ${[...features].join(' and ')}, which the built-in ZooKeeper of ktck does not support. This is no fault of your broker. Start Apache ZooKeeper under the key "zookeeper" of the subject file.`;
+  return `A node needs ${[...features].join(' and ')}, which the built-in ZooKeeper of ktck does not support. This is no bug of your broker. Start Apache ZooKeeper under the key "zookeeper" of the subject file.`;
 }
 
 function withinLimits(subject: Subject, file: string): Subject {

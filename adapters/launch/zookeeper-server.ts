@@ -1,6 +1,6 @@
 /**
- * The ZooKeeper of a cluster that the runner starts: the server that ktck provides, and what the runner asks
- * any server.
+ * Talks to the ZooKeeper of a launched cluster, to see whether it serves and which session owns the id of a
+ * broker. This file also has the command of the built-in server.
  *
  * Units   times are real milliseconds.
  * Source  observed on 2.8.2: a broker that was killed is refused its id until ZooKeeper ends its session.
@@ -15,7 +15,7 @@ import {
   type ZkReply,
   type ZkRequest,
 } from '../../conformance/wire/zookeeper.ts';
-import { Line } from '../common/line.ts';
+import { FramedSocket } from '../common/framed-socket.ts';
 import { ownCommand } from '../common/own-command.ts';
 import { connected } from '../common/sockets.ts';
 import { Refused } from '../common/subject.ts';
@@ -24,7 +24,7 @@ import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
 const answerTimeoutMs = 5_000;
 const pollMs = 250;
 
-/** The server of the reference. */
+/** The command that starts the built-in ZooKeeper server, which is that of the reference. */
 export const providedZooKeeper: readonly string[] = [
   'sh',
   '-c',
@@ -40,10 +40,10 @@ async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkRepl
   const socket = await connected(server.host, server.port).catch(() => undefined);
   if (socket === undefined) return undefined;
 
-  const line = new Line(socket);
+  const channel = new FramedSocket(socket);
   const exchange = async (payload: Uint8Array): Promise<Uint8Array> => {
-    line.send(Buffer.from(framed(payload)));
-    const answer = await line.receive(answerTimeoutMs);
+    channel.send(Buffer.from(framed(payload)));
+    const answer = await channel.receive(answerTimeoutMs);
     if (!('frame' in answer)) throw new Error('no answer');
     return Uint8Array.fromBase64(answer.frame);
   };
@@ -57,7 +57,7 @@ async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkRepl
   } catch {
     return undefined;
   } finally {
-    line.close();
+    channel.close();
   }
 }
 

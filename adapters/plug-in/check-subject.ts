@@ -1,6 +1,6 @@
 /**
- * Checks what an adapter returns: the subject, and the answers of a broker. Each fault is a part of a
- * sentence.
+ * Checks what a user's adapter returns, so that a mistake in it is not reported as a bug of the broker. Each
+ * check returns a part of a sentence that names the mistake.
  */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -61,8 +61,8 @@ export const optionalProperties = Object.keys({
   openAnother: true,
 } satisfies Record<OptionalProperty, true>) as OptionalProperty[];
 
-/** Why this is no subject, or `undefined`. */
-export function subjectFault(subject: unknown): string | undefined {
+/** Says why this is no subject, if it is none. */
+export function subjectError(subject: unknown): string | undefined {
   if (typeof subject !== 'object' || subject === null) return `it returned ${shown(subject)}`;
   const found = subject as Record<string, unknown>;
   const wrong = properties.find(([name, type]) => typeof found[name] !== type);
@@ -82,8 +82,8 @@ export function subjectFault(subject: unknown): string | undefined {
   return misspelt && `it has the property ${misspelt}${didYouMean(misspelt, missing)}`;
 }
 
-/** Why a broker's answer has another form than the schema, or `undefined`. */
-export function brokerAnswerFault(operation: OperationName, answer: unknown): string | undefined {
+/** Says how the answer to an operation differs from its schema, if it does. */
+export function brokerAnswerError(operation: OperationName, answer: unknown): string | undefined {
   // Takes long, and most runs check no answer.
   ajv ??= new Ajv2020({ strict: true, strictRequired: false }).addSchema(schema);
   if (ajv.getSchema(`${schema.$id}#/$defs/${operation}`)!(answer)) return undefined;

@@ -3,7 +3,7 @@
  *
  * Shape   Node.js loads the file if it can. Otherwise jiti compiles it: enums, imports without an extension,
  *         the `paths` of a tsconfig, and `import` in a CommonJS project.
- * Errors  what `refuse` makes of the reason why the module does not load.
+ * Errors  the caller's function `refuse` builds the error from the reason why the module does not load.
  */
 import { registerHooks } from 'node:module';
 import { resolve } from 'node:path';

@@ -22,7 +22,7 @@ import {
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { withDiagnosticsAsOutput } from '../common/diagnostics-output.ts';
 import { withLimits } from '../common/limits.ts';
-import { brokerAnswerFault, optionalProperties, subjectFault } from './check-subject.ts';
+import { brokerAnswerError, optionalProperties, subjectError } from './check-subject.ts';
 import { withEmptyCluster } from './empty-cluster.ts';
 import { defaultExportOf } from './import-file.ts';
 
@@ -67,8 +67,8 @@ const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubjec
     ).catch((error: unknown) => {
       throw error instanceof AdapterError ? new SubjectUnavailable(`${error.message}.`) : error;
     });
-    const fault = subjectFault(subject);
-    if (fault !== undefined) throw new SubjectUnavailable(`${file} did not open a subject: ${fault}.`);
+    const failure = subjectError(subject);
+    if (failure !== undefined) throw new SubjectUnavailable(`${file} did not open a subject: ${failure}.`);
     if ('operations' in subject) return { ...watchedLibrary(file, subject, scale), source: file };
 
     const broker = watchedBroker(file, subject, options);
@@ -92,15 +92,18 @@ function watchedLibrary(file: string, subject: LibrarySubject, scale: number): L
   return { ...subject, ...shownNamesOf(subject), call, ...(subject.kill && { kill }) };
 }
 
-/** Answers of a library are checked where its cases use them. */
+/**
+ * Wraps a broker, so that each operation has a time limit and a checked answer. The answers of a library are
+ * checked where its cases use them.
+ */
 function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: AdapterOptions): Subject {
   const call: Subject['call'] = async (operation, args) => {
     const { timeoutMs = 0, ms = 0 } = args as { readonly timeoutMs?: number; readonly ms?: number };
     const limitMs = (slow.test(operation) ? openLimitMs : callLimitMs) * timeoutScale + timeoutMs + ms;
     const answer = await guarded(file, operation, limitMs, async () => await subject.call(operation, args));
-    const fault = brokerAnswerFault(operation, answer);
-    if (fault === undefined) return answer;
-    throw new AdapterError(`${file} answered ${operation} in the wrong format: ${fault}`);
+    const error = brokerAnswerError(operation, answer);
+    if (error === undefined) return answer;
+    throw new AdapterError(`${file} answered ${operation} in the wrong format: ${error}`);
   };
   const { openAnother } = subject;
   const unlimited: Subject = {
@@ -126,7 +129,10 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
   );
 }
 
-/** The subject may be an instance of a class, whose getters and methods a spread would lose. */
+/**
+ * Copies the optional properties of a subject. It may be an instance of a class, whose getters and methods a
+ * spread would lose.
+ */
 function optionalPartsOf(subject: Subject): Partial<Subject> {
   const parts = optionalProperties.map((name) => {
     const value = subject[name];
@@ -135,7 +141,7 @@ function optionalPartsOf(subject: Subject): Partial<Subject> {
   return Object.fromEntries(parts.filter(([, value]) => value !== undefined));
 }
 
-/** Waits for the adapter, but not for ever. */
+/** Waits for the adapter within a time limit, and reports what it throws as an error of the adapter. */
 async function guarded<Result>(
   file: string,
   what: string,

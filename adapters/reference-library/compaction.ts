@@ -1,6 +1,6 @@
 /**
- * One round of the reference broker's log cleaner on segments that were not loaded before, and its offset
- * map.
+ * Offers the reference's log cleaner and its offset map as operations of `builtin:library`. An operation
+ * cleans the given segments once, on a simulated disk.
  */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import { assert } from '../../reference/core/base/assert.ts';

@@ -1,6 +1,6 @@
 /**
- * LeaderAndIsr at a broker of the reference in ZooKeeper mode as an operation. The state is made by a
- * request, too.
+ * Offers the reference's handling of LeaderAndIsr in ZooKeeper mode as an operation of `builtin:library`. An
+ * earlier request puts the broker into the state that the case has given.
  */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
@@ -27,7 +27,7 @@ const brokersIn = ({ config, state, input }: Args): number[] =>
     ]),
   ].filter((id) => id >= 0);
 
-/** A broker that knows the live brokers. Its fetchers never get a turn. */
+/** Builds the surroundings of a broker that knows the live brokers. Its fetchers never run. */
 function contextOf(
   rig: ReplicaRig,
   { brokerId: nodeId, brokerEpoch: epoch }: Args['config'],

@@ -1,6 +1,6 @@
 /**
- * The decisions of the reference's KRaft controller as operations: a state becomes metadata records, and the
- * records of a decision are applied.
+ * Offers the decisions of the reference's KRaft controller as operations of `builtin:library`. The state that
+ * a case gives is converted into metadata records, and the records of the decision are applied to it.
  */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';

@@ -1,4 +1,7 @@
-/** All decisions of the reference as operations. */
+/**
+ * Collects the operations of `builtin:library` in which a controller, a voter or a replica decides what to do
+ * in a given state.
+ */
 
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { controlDecisions } from './control-decisions.ts';

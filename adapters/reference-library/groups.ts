@@ -1,4 +1,7 @@
-/** The assignors of the reference's group coordinator, and the partition of a group, as operations. */
+/**
+ * Offers the reference's partition assignors, and its choice of a group's partition in `__consumer_offsets`,
+ * as operations of `builtin:library`.
+ */
 import { type LibraryFunctions, LibraryUnsupported } from '../../conformance/driver/subject/plug-in.ts';
 import { ASSIGNORS } from '../../reference/coordinators/consumer-groups/assignors.ts';
 import { partitionOfKey } from '../../reference/coordinators/log/partition-of-key.ts';

@@ -1,4 +1,7 @@
-/** A simulated disk with the segments of one partition, `t-0`. */
+/**
+ * Builds a simulated disk with the segments that a case has given, as the partition `t-0`, so that the
+ * reference can load them.
+ */
 import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
 import type { SimDisk } from '../../reference/hosts/sim/sim-disk.ts';
 import { at, newDisk, startManager } from '../../reference/testing/disk-log.ts';
@@ -18,7 +21,10 @@ export function read(disk: SimDisk, path: string): Buffer {
   return bytes;
 }
 
-/** The disk of a node that was killed: its next start makes the indexes and the state of the producers. */
+/**
+ * Returns the disk of a node that was killed, so that its next start rebuilds the indexes and the state of
+ * the producers.
+ */
 export function diskWith(segments: LibraryArgs<'log.compact'>['segments']): SimDisk {
   const disk = newDisk();
   startManager(disk).close({ brokerEpoch: 1 }, at());

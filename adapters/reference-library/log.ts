@@ -1,4 +1,4 @@
-/** A log of the reference in a real directory as operations. */
+/** Offers the reference's log, in a real directory, as the operations `log.*` of `builtin:library`. */
 import { LibraryError, type LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { offset } from '../../reference/core/base/ids.ts';
 import type { Disk } from '../../reference/core/ports/disk.ts';
@@ -11,7 +11,7 @@ import { at, logConfig, mustBe, put, startLog } from '../../reference/testing/di
 
 let manager: LogManager | undefined;
 let log: PartitionLog | undefined;
-/** What the operating system does for a killed process: it closes its files, and releases its locks. */
+/** The actions that imitate the kill of a process: they close its files, and release its locks. */
 const releases: (() => void)[] = [];
 
 export function abandonLog(): void {
@@ -19,7 +19,10 @@ export function abandonLog(): void {
   for (const release of releases.splice(0)) release();
 }
 
-/** No operation cuts the power, so the disk need not sync. */
+/**
+ * Returns a disk whose files can be abandoned as by a kill. It does not sync, because no operation cuts the
+ * power.
+ */
 function abandonableDisk(directory: string): Disk {
   const disk = nodeDisk(directory, { synced: false });
   const [open, lock] = [disk.open.bind(disk), disk.lock.bind(disk)];

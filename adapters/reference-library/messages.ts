@@ -1,4 +1,4 @@
-/** The message codec of the reference as operations. */
+/** Offers the reference's codec for requests and responses as operations of `builtin:library`. */
 import { type LibraryFunctions, LibraryUnsupported } from '../../conformance/driver/subject/plug-in.ts';
 import { messageCodec } from '../../reference/core/protocol/codec.ts';
 import { int64 } from '../../reference/core/protocol/int64.ts';
@@ -7,7 +7,7 @@ import { isDefault } from '../../reference/core/protocol/tags.ts';
 import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-/** By the type of a scalar; the others stay as they are. */
+/** Converts values between JSON and the codec, by their types. Values of other types stay as they are. */
 type Conversions = Readonly<Record<string, (value: never) => unknown>>;
 
 const toJson: Conversions = {

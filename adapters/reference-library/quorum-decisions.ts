@@ -1,4 +1,7 @@
-/** The decisions of a voter and of the leader of the reference's metadata quorum as operations. */
+/**
+ * Offers the decisions of a voter and of the leader of the reference's metadata quorum as operations of
+ * `builtin:library`.
+ */
 import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { CLUSTER_METADATA_TOPIC } from '../../reference/cluster/metadata/topic-name.ts';

@@ -1,4 +1,4 @@
-/** The record codec of the reference, and its ids, as operations. */
+/** Offers the reference's codec for record batches, varints and UUIDs as operations of `builtin:library`. */
 import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
 import {
   LibraryError,
@@ -18,7 +18,7 @@ import { compression, digest } from '../../reference/testing/disk-log.ts';
 const bytesOrNull = (text: string | null): Uint8Array | null =>
   text === null ? null : Uint8Array.fromBase64(text);
 
-/** The reader gives records their offsets as JavaScript numbers. */
+/** Refuses a batch whose offsets the reader cannot represent, because it uses JavaScript numbers. */
 function requireSafeOffset(bytes: Uint8Array, at: number): void {
   if (header.exactBaseOffset(bytes, at) > Number.MAX_SAFE_INTEGER)
     throw new LibraryUnsupported('offsets above 2^53', 'it counts with JavaScript numbers');

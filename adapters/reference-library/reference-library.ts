@@ -35,8 +35,8 @@ const library = defineLibrary({
 });
 
 /**
- * The mechanisms count with JavaScript numbers. The codecs decide for themselves, and the largest int64 means
- * "no limit".
+ * Whether the arguments have a number that the reference cannot count with, because it uses JavaScript
+ * numbers. The codecs decide for themselves, and the largest int64 means "no limit".
  */
 export function exceedsSafeIntegers(operation: string, args: object): boolean {
   if (operation in recordOperations || operation in messageOperations) return false;

@@ -1,6 +1,6 @@
 /**
- * The decisions of a leader and of a follower of the reference as operations, on a replica manager with a
- * simulated disk.
+ * Offers the decisions of the reference's partition leader and follower as operations of `builtin:library`.
+ * They run on a replica manager with a simulated disk.
  */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
@@ -24,7 +24,7 @@ const topicId = '7'.repeat(32);
 const latestTimestamp = -1;
 const otherBroker = 99;
 
-/** A follower with one batch for each offset. */
+/** Creates a follower whose log has one batch for each offset. */
 function followerWith(rig: ReplicaRig, { config, state }: Log, shape: TopicShape): Partition {
   rig.topic('t', topicId, { ...shape, leader: otherBroker });
   const partition = rig.replicas.find('t', 0) as Partition;
@@ -87,7 +87,7 @@ function answer(rig: ReplicaRig, errorCode: number): void {
   );
 }
 
-function played(rig: ReplicaRig, partition: Partition, event: Event): Result {
+function applyEvent(rig: ReplicaRig, partition: Partition, event: Event): Result {
   switch (event.event) {
     case 'append': {
       const appended = partition.append(batchOf(['record']), event.acks, rig.now);
@@ -181,7 +181,7 @@ export const replicaDecisions: LibraryFunctions = {
     rig.topic('t', topicId, { ...shape, leader: brokerId, leaderEpoch });
     const response = input.map((event): Outcome => {
       const earlier = rig.proposals.length;
-      const { errorCode = 0, divergingEpoch = null } = played(rig, partition, event);
+      const { errorCode = 0, divergingEpoch = null } = applyEvent(rig, partition, event);
       const proposedIsr = rig.proposals[earlier]?.isr.map((replica) => replica.brokerId) ?? null;
       return { errorCode, divergingEpoch, proposedIsr, highWatermark: String(partition.highWatermark) };
     });

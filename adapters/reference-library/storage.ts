@@ -1,4 +1,6 @@
-/** The indexes, leader epochs, segments and retention of the reference as operations. */
+/**
+ * Offers the reference's indexes, leader epochs, segments and retention as operations of `builtin:library`.
+ */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
 import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { leaderEpoch, offset } from '../../reference/core/base/ids.ts';
@@ -54,7 +56,7 @@ const indexes: LibraryFunctions = {
   },
 };
 
-/** The indexes that a start after a kill makes for a closed segment. */
+/** Returns the indexes that a start after a kill builds for a closed segment. */
 function rebuilt({
   baseOffset,
   log,

@@ -1,5 +1,6 @@
 /**
- * Imports modules of this project after one text in one source file was replaced.
+ * Loads the code of a mutant: it imports modules of this project after one text in one source file was
+ * replaced.
  *
  * Shape   a clone changes the source while Node.js loads it. The package has the modules compiled to
  *         CommonJS, in the file that tools/bundle-mutants.ts writes, and the texts of its mutants refer to
@@ -28,7 +29,7 @@ export const urlVariable = 'importMetaUrl';
 
 let compiled: CompiledMutants | undefined;
 
-/** `undefined` in a clone. */
+/** Reads the compiled modules and mutants of the package. A clone has none. */
 export function compiledMutants(): CompiledMutants | undefined {
   if (import.meta.url.endsWith('.ts')) return undefined;
   const file = new URL(compiledMutantsFile, import.meta.url);
@@ -37,7 +38,7 @@ export function compiledMutants(): CompiledMutants | undefined {
 }
 
 export interface ChangedProject {
-  /** `path` is that of a source file in the clone. */
+  /** Imports a module by the path of its source file in the clone. */
   import<Exports>(path: string): Promise<Exports>;
   /** Whether an import has loaded the changed file. */
   isReplaced(): boolean;

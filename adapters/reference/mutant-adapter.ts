@@ -1,6 +1,5 @@
 /**
- * `builtin:mutant/<id>`: the reference broker with one changed decision, in its own thread. A clone has the
- * bugs of every origin.
+ * `builtin:mutant/<id>`: runs the reference broker with one deliberate bug, in a thread of its own.
  *
  * Errors  an unknown mutant, or one whose text does not occur exactly once, is `SubjectUnavailable`.
  */

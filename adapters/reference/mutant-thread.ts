@@ -1,5 +1,6 @@
 /**
- * A thread that runs a mutant, and the operations that wait for it.
+ * Runs a mutant in a thread of its own, because its bug may make it loop for ever, and passes the operations
+ * to it.
  *
  * Units   a thread that does not answer an operation within 20 real seconds counts as hung.
  */
@@ -13,7 +14,7 @@ const hungAfterMs = 20_000;
 
 const workerUrl = new URL(`mutant-worker.${import.meta.url.endsWith('.ts') ? 'ts' : 'js'}`, import.meta.url);
 
-/** Where mutants get their threads, and what becomes of a thread afterwards. */
+/** Provides the threads of mutants, and ends or keeps each thread afterwards. */
 export interface MutantThreads {
   take(mutant: Bug, seed: number): Promise<MutantThread>;
   release(thread: MutantThread): Promise<void>;
@@ -60,7 +61,7 @@ export class MutantThread {
     return this;
   }
 
-  /** The result, or `undefined` if the thread has ended or hangs. */
+  /** Performs an operation in the thread. It returns `undefined` if the thread has ended or hangs. */
   async call<Name extends OperationName>(
     name: Name,
     args: Operations[Name]['args'],

@@ -1,4 +1,4 @@
-/** What stands after the question mark in the address of a reference broker. */
+/** Parses the options after the question mark in the address of a reference broker. */
 export interface ReferenceAddress {
   /** `?mode=zk`: the cluster has ZooKeeper. */
   readonly isZk: boolean;

@@ -1,6 +1,6 @@
 /**
- * The processes of one reference cluster: one broker, or brokers with the ids 1 to N and their controllers
- * from N + 1 on. In ZooKeeper mode node N + 1 is ZooKeeper, also with one broker.
+ * Starts and stops the processes of one reference cluster: one broker, or brokers with the ids 1 to N and
+ * their controllers from N + 1 on. In ZooKeeper mode node N + 1 is ZooKeeper, also with one broker.
  *
  * Shape   between several nodes stand proxies (common/links.ts). Brokers advertise the ports of their proxies
  *         to each other, and each has a proxy of its own before ZooKeeper.
@@ -8,7 +8,6 @@
  * Errors  see reference-process-adapter.ts.
  */
 
-import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,6 +19,7 @@ import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
 import { isSecret, settingsFileArgs } from '../../reference/hosts/node/launch/settings-file.ts';
 import { NO_CONTROLLER_YET } from '../../reference/hosts/node/launch/until-asked.ts';
 import { directoryNames } from '../common/files.ts';
+import { freshId } from '../common/fresh-id.ts';
 import { Links } from '../common/links.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { ownCommand } from '../common/own-command.ts';
@@ -57,7 +57,7 @@ export class ReferenceProcess {
   readonly log = new OutputLog();
   readonly #identity: (config: Config) => readonly string[];
   config: Config;
-  /** Of the listeners that a broker of a secured cluster has beside its first one. */
+  /** The ports of the listeners that a broker of a secured cluster has beside its first one. */
   securedPorts: ListenerPorts = {};
   #process: ManagedProcess | undefined;
   #wasKilled = false;
@@ -119,7 +119,7 @@ export class ReferenceProcess {
     this.#process = started;
     this.log.follow(started.child);
     try {
-      // A case may have paused the controller, or play it.
+      // A case may have paused the controller, or replaced it with a fake one.
       await Promise.race([started.firstLine(readyTimeoutMs), started.hasSaid(NO_CONTROLLER_YET)]);
       this.#wasKilled = false;
     } catch (error) {
@@ -154,12 +154,12 @@ export interface ZkSurroundings {
   readonly links: Links;
   readonly zookeeper: NodeAddress;
   readonly isAlone: boolean;
-  /** Of a cluster that can go to KRaft. */
+  /** The KRaft controllers, if the cluster can migrate to them. */
   readonly kraft?: KRaftSide;
 }
 
 export interface KRaftSide {
-  /** Absent if the first broker chooses it. */
+  /** The id of the cluster. It is absent if the first broker chooses it. */
   readonly clusterId?: string;
   /** `id@host:port` of each KRaft controller. */
   readonly voters: () => readonly string[];
@@ -222,7 +222,7 @@ interface ClusterParts {
   readonly isZk: boolean;
 }
 
-/** What a cluster has besides its brokers. */
+/** The nodes and proxies that a cluster has besides its brokers. */
 interface Others {
   readonly controllers?: readonly number[];
   readonly zookeeper?: number;
@@ -358,7 +358,5 @@ export class ReferenceProcesses {
     this.links?.close();
   }
 }
-
-const freshId = (): string => randomBytes(16).toString('base64url').replace(/^[-_]/, 'A');
 const releaseArgs = (release: string | undefined): string[] =>
   release === undefined ? [] : ['--release', knownRelease(release)];

@@ -31,12 +31,14 @@ import { endedItself, startAgain } from './sim-zookeeper.ts';
 
 /** Every simulated broker has an address of its own, which only other nodes use. */
 const addressOf = (id: number): NodeAddress => ({ id, host: SIM_HOST, port: simPort(id) });
-/** Of the ZooKeeper of a cluster that migrates. */
+/** The tick time of ZooKeeper in a cluster that migrates. */
 const migrationTickMs = 500;
 
 const loginTimeoutMs = 60_000;
 
-/** The simulator has no TLS, and ignores the ports of listeners. */
+/**
+ * Returns the settings of a secured cluster. The simulator has no TLS, and ignores the ports of listeners.
+ */
 const securedSettings = (isZk: boolean, isBroker: boolean): Record<string, string> => ({
   ...authorizerSettings(isZk),
   ...saslSettings('SASL_PLAINTEXT'),

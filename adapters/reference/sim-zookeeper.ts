@@ -13,7 +13,7 @@ const sessionStepMs = 1_000;
 
 const isRegistered = 'another process is registered';
 
-/** Whether the last process of the node ended by a fault, so that its session may still last. */
+/** Whether the last process of the node has ended by itself, so that its session may still last. */
 export function endedItself(cluster: SimCluster, node: number): boolean {
   const { exit } = cluster.alive(node);
   return exit !== undefined && !exit.includes(isRegistered);

@@ -1,5 +1,6 @@
 /**
- * A command that answers each line on its standard input with one line on its standard output.
+ * Runs the process of a user's adapter, and exchanges lines of JSON with it: it answers each line on its
+ * standard input with one line on its standard output.
  *
  * Units   times are real milliseconds.
  * Errors  `AdapterError` if it ends, does not answer, or writes something else; the command is killed then.
@@ -51,7 +52,7 @@ export class LineExchange {
     this.#group.write(JSON.stringify(request));
   }
 
-  /** The answer to the request, without its id. */
+  /** Sends a request, and returns its answer without the id. */
   async answer({ id, operation }: Request, timeoutMs: number): Promise<unknown> {
     try {
       const line = await this.#nextLine(operation, timeoutMs);
@@ -98,10 +99,10 @@ export class LineExchange {
       const line = this.#takeLine();
       if (line !== undefined) return line;
       if (this.#unreadBytes > mostUnreadBytes)
-        throw this.#fault(`wrote more than ${mostUnreadBytes >> 20} MiB without a newline`, operation);
+        throw this.#error(`wrote more than ${mostUnreadBytes >> 20} MiB without a newline`, operation);
       if (this.#end !== undefined) throw this.#ended(this.#end, operation);
       const leftMs = deadline - performance.now();
-      if (leftMs <= 0) throw this.#fault(`wrote no line within ${timeoutMs / 1000} s`, operation);
+      if (leftMs <= 0) throw this.#error(`wrote no line within ${timeoutMs / 1000} s`, operation);
       await this.#change(leftMs);
     }
   }
@@ -127,10 +128,10 @@ export class LineExchange {
     const lines = this.#group.lastLines(30).map(withoutSecrets);
     const last = lines.findLast((line) => /^[\w.]*(Error|Exception)\b/.test(line)) ?? lines.at(-1)!;
     const said = last === '' ? '' : ` (${last.trim().slice(0, 300)})`;
-    return new AdapterEnded(this.#fault(`${how}${half}${said}`, operation).message);
+    return new AdapterEnded(this.#error(`${how}${half}${said}`, operation).message);
   }
 
-  #fault(what: string, operation: string): AdapterError {
+  #error(what: string, operation: string): AdapterError {
     return new AdapterError(`${this.#source} ${what}; expected one JSON line that answers ${operation}`);
   }
 
@@ -139,15 +140,15 @@ export class LineExchange {
     try {
       answer = JSON.parse(line);
     } catch {
-      throw this.#fault(
+      throw this.#error(
         `wrote ${quoted(line)} to standard output, which is only for answers (log to standard error)`,
         operation,
       );
     }
     if (typeof answer !== 'object' || answer === null || !('id' in answer))
-      throw this.#fault(`wrote ${quoted(line)}, which has no "id"`, operation);
+      throw this.#error(`wrote ${quoted(line)}, which has no "id"`, operation);
     const { id: found, ...rest } = answer;
-    if (found !== id) throw this.#fault(`wrote ${quoted(line)} with an id other than ${id}`, operation);
+    if (found !== id) throw this.#error(`wrote ${quoted(line)} with an id other than ${id}`, operation);
     return rest;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A command that reads one JSON line for each operation and answers it with one line. The first operation is
- * `hello`.
+ * Performs operations through the command of a `stdio:` or `client:` address. It starts the command, sends
+ * `hello` as the first operation, and starts a new process after a failure.
  *
  * Errors  `AdapterError` if it ends, is silent or writes something else.
  */
@@ -59,7 +59,10 @@ export class StdioCommand {
     );
   }
 
-  /** The first start. A command that cannot say hello is no subject. */
+  /**
+   * Starts the command for the first time, and returns its answer to `hello`. Without that answer the subject
+   * is unavailable.
+   */
   async introduce(): Promise<Hello> {
     return await this.start().catch((error: unknown) => {
       throw error instanceof AdapterError ? new SubjectUnavailable(`${error.message}.`) : error;

@@ -39,11 +39,11 @@ export async function discoverNodes(
   bootstrap: readonly Endpoint[],
   routing: Routing,
 ): Promise<NodeAddress[]> {
-  const faults: Error[] = [];
+  const errors: Error[] = [];
   for (const address of bootstrap) {
     const metadata = await metadataAt(address, 15_000).catch(async (error: Error) => {
-      const cause = await securityFault(address, error);
-      faults.push(cause === undefined ? error : new SubjectUnavailable(cause));
+      const cause = await securityError(address, error);
+      errors.push(cause === undefined ? error : new SubjectUnavailable(cause));
       return undefined;
     });
     if (metadata === undefined) continue;
@@ -51,9 +51,9 @@ export async function discoverNodes(
     await reachAll(nodes, address, routing);
     return nodes;
   }
-  throw faults.length === 1
-    ? faults[0]
-    : new SubjectUnavailable(faults.map(({ message }) => message).join('\n'));
+  throw errors.length === 1
+    ? errors[0]
+    : new SubjectUnavailable(errors.map(({ message }) => message).join('\n'));
 }
 
 /** The broker has accepted the connection, and then closed it, been silent or sent no frame. */
@@ -68,8 +68,8 @@ export class NoMetadata extends SubjectUnavailable {}
 /** TLS or the login has failed. */
 class NoAccess extends SubjectUnavailable {}
 
-/** The sentence for an error of `metadataAt` that is caused by the security of the listener. */
-export async function securityFault(endpoint: Endpoint, error: Error): Promise<string | undefined> {
+/** Explains an error of `metadataAt`, if the security of the listener has caused it. */
+export async function securityError(endpoint: Endpoint, error: Error): Promise<string | undefined> {
   if (error instanceof NoAccess) return error.message;
   if (!(error instanceof NoAnswer)) return undefined;
   return await securityHint(
@@ -78,7 +78,7 @@ export async function securityFault(endpoint: Endpoint, error: Error): Promise<s
   );
 }
 
-/** The answer of one broker to Metadata. */
+/** Asks one broker for Metadata, and returns its response. */
 export async function metadataAt(
   bootstrap: Endpoint,
   answerTimeoutMs: number,
@@ -131,10 +131,10 @@ export async function reachAll(
   const likelyTarget = nodes.length === 1 ? hostAndPort(bootstrap.via ?? bootstrap) : '127.0.0.1:PORT';
   for (const node of nodes) {
     const endpoint = routed(node, routing);
-    const fault = await whyUnreachable(endpoint, routing, likelyTarget);
-    if (fault !== undefined)
+    const error = await whyUnreachable(endpoint, routing, likelyTarget);
+    if (error !== undefined)
       throw new SubjectUnavailable(
-        `${where} answers, but advertises node ${node.id} as ${endpointText(endpoint)}, which ${fault}`,
+        `${where} answers, but advertises node ${node.id} as ${endpointText(endpoint)}, which ${error}`,
       );
   }
 }

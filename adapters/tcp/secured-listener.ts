@@ -13,7 +13,10 @@ type Ask = (endpoint: Endpoint, api: string, version: number, body: Tree) => Pro
 const timeoutMs = 2_000;
 const unsupportedMechanism = 33;
 
-/** One sentence, or `undefined` if nothing shows that security is the cause. No credential is sent. */
+/**
+ * Returns a sentence that names the missing security, or `undefined` if nothing shows that this is the cause.
+ * No credential is sent.
+ */
 export async function securityHint(endpoint: Endpoint, ask: Ask): Promise<string | undefined> {
   const { tls, sasl } = endpoint;
   const where = hostAndPort(endpoint);

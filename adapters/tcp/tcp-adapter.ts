@@ -24,7 +24,7 @@ import {
   isPermitted,
   parseTcpAddresses,
   type TcpAddress,
-  tcpAddressFault,
+  tcpAddressError,
 } from './tcp-address.ts';
 
 /** A service may limit the new connections per second. */
@@ -32,8 +32,8 @@ const connectionAttempts = 8;
 
 /** Reads the bootstrap list and checks that the run may talk to the hosts at which it is reached. */
 export function permittedAddresses(address: string, routing: Routing): TcpAddress[] {
-  const fault = tcpAddressFault(address);
-  if (fault !== undefined) throw new SubjectUnavailable(fault);
+  const error = tcpAddressError(address);
+  if (error !== undefined) throw new SubjectUnavailable(error);
   const addresses = parseTcpAddresses(address);
   const remote = addresses
     .map((each) => targetOf(each, routing).host)
@@ -45,8 +45,8 @@ export function permittedAddresses(address: string, routing: Routing): TcpAddres
 }
 
 /**
- * The handlers. The address of a node is looked up for each new connection. `otherNode` finds those that are
- * no brokers, and have no login.
+ * Creates the handlers for connections to the nodes. The address of a node is looked up for each new
+ * connection. `otherNode` finds the nodes that are no brokers, and have no login.
  */
 export const operationsOn = (
   cluster: () => { readonly brokers: readonly NodeAddress[]; readonly routing: Routing },

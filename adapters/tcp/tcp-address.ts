@@ -1,8 +1,8 @@
 /**
- * The address of a broker that listens on TCP: `tcp:host:port`, an IPv6 address in brackets. A bootstrap list
- * has commas.
+ * Parses the address of a broker that listens on TCP, and decides whether ktck may connect to it. The address
+ * is `tcp:host:port`, with an IPv6 address in brackets, and a bootstrap list has commas.
  *
- * Errors  `tcpAddressFault` returns a message with the correct form.
+ * Errors  `tcpAddressError` returns a message with the correct form.
  */
 
 /** The address of a broker. */
@@ -24,22 +24,22 @@ export function parseTcpAddress(address: string): TcpAddress | undefined {
 const entriesOf = (list: string): string[] =>
   list.split(',').map((entry, at) => (at === 0 ? entry : `tcp:${entry.trim()}`));
 
-/** Parses a bootstrap list that has no fault. */
+/** Parses a bootstrap list that is well-formed. */
 export const parseTcpAddresses = (list: string): TcpAddress[] =>
   entriesOf(list).map((entry) => parseTcpAddress(entry)!);
 
 export const hostAndPort = ({ host, port }: TcpAddress): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
-/** Why an address or a bootstrap list is malformed, and how to write it. */
-export function tcpAddressFault(list: string): string | undefined {
+/** Says why an address or a bootstrap list is malformed, and how to write it. */
+export function tcpAddressError(list: string): string | undefined {
   const entries = entriesOf(list);
-  if (entries.length === 1) return entryFault(list);
+  if (entries.length === 1) return entryError(list);
   if (entries.every((entry) => parseTcpAddress(entry))) return undefined;
   return `"${list}" is not a bootstrap list: write it like tcp:127.0.0.1:9092,127.0.0.1:9093.`;
 }
 
-function entryFault(address: string): string | undefined {
+function entryError(address: string): string | undefined {
   if (parseTcpAddress(address)) return undefined;
   const rest = address.replace(/^(tcp:)?(\/\/)?/, '').replace(/\/$/, '');
   const lacksPort = parseTcpAddress(`tcp:${rest}:9092`) !== undefined;

@@ -9,8 +9,9 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ApacheBroker, freshId } from '../../adapters/apache-kafka/broker.ts';
+import { ApacheBroker } from '../../adapters/apache-kafka/broker.ts';
 import { resolveToolchain, type Toolchain } from '../../adapters/apache-kafka/toolchain.ts';
+import { freshId } from '../../adapters/common/fresh-id.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { referenceCommand } from './brokers.ts';

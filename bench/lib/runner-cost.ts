@@ -19,11 +19,11 @@ export interface RunnerCost {
 let [requests, connections] = [0, 0];
 subscribe('net.client.socket', () => connections++);
 
-const { Line }: typeof import('../../adapters/common/line.ts') = await import(
-  pathToFileURL('adapters/common/line.ts').href
+const { FramedSocket }: typeof import('../../adapters/common/framed-socket.ts') = await import(
+  pathToFileURL('adapters/common/framed-socket.ts').href
 );
-const { send } = Line.prototype;
-Line.prototype.send = function (bytes) {
+const { send } = FramedSocket.prototype;
+FramedSocket.prototype.send = function (bytes) {
   requests++;
   send.call(this, bytes);
 };

@@ -1,4 +1,7 @@
-/** The folder in which ktck keeps compiled code between its starts. */
+/**
+ * Chooses the folder in which ktck keeps compiled code between its starts. ktck runs the code that it finds
+ * there, so no other user may be able to write to it.
+ */
 import { lstatSync, mkdirSync, type Stats } from 'node:fs';
 import module from 'node:module';
 import { tmpdir } from 'node:os';

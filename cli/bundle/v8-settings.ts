@@ -1,4 +1,7 @@
-/** The settings of V8 for a process that ends before most of its optimized code would have paid off. */
+/**
+ * Tunes V8 for a short process. Most commands end before the optimized code of a function has saved the time
+ * that its compilation took.
+ */
 import v8 from 'node:v8';
 
 /**
@@ -6,7 +9,7 @@ import v8 from 'node:v8';
  */
 const commonModules = ['child_process', 'crypto', 'fs/promises', 'net', 'perf_hooks', 'timers/promises'];
 
-/** The calls after which each compiler takes a function: ten times as many as by default. */
+/** The number of calls after which each compiler optimizes a function. It is ten times the default. */
 const leastCalls = { maglev: 4_000, 'maglev-osr': 1_000, turbofan: 30_000, osr: 5_000 };
 
 /** Lets V8 optimize only the functions that are called very often. */

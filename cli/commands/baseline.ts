@@ -1,4 +1,7 @@
-/** `ktck baseline update|show|prune`: keeps the list of known failures for `ktck run --baseline`. */
+/**
+ * `ktck baseline update|show|prune`: maintains the file of a subject's known failures, so that a run in CI
+ * fails only for new ones.
+ */
 
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
@@ -141,7 +144,10 @@ function reportsOfOneSubject(paths: readonly string[]): Report[] {
   return reports;
 }
 
-/** Prints the tests that were removed and added, and what the new rows without tests leave unguarded. */
+/**
+ * Prints the tests that were removed and added, and warns about each new row that excuses its problem in all
+ * tests.
+ */
 function printChanges(before: Baseline, after: Baseline, path: string): void {
   const [old, now] = [new Set(linesOf(before)), new Set(linesOf(after))];
   const stillTested = new Set(

@@ -49,7 +49,7 @@ interface CompareFlags extends SelectionFlags, Omit<SubjectFlags, 'seed' | 'prog
   readonly out: string;
 }
 
-/** What is sent: the steps of a saved scenario, or else sequences of the lanes. */
+/** Says what to send: the steps of a saved scenario, or else random requests of the selected sets of APIs. */
 interface Plan extends CompareFlags {
   readonly seed: number;
   readonly selected: readonly ApiSet[];
@@ -57,7 +57,7 @@ interface Plan extends CompareFlags {
   readonly acceptedRows: ReadonlySet<string>;
 }
 
-/** So many findings are shrunk and printed. */
+/** The number of differences that are shrunk and printed. */
 const worstCount = 10;
 const progressMs = 5_000;
 
@@ -218,7 +218,7 @@ async function showingProgress(
   }).finally(() => clearInterval(timer));
 }
 
-/** Draws sequences of requests and compares them, until their number or the time is reached. */
+/** Generates sequences of requests and compares the responses, until their number or the time is reached. */
 async function addSequences(
   { comparison, recorders, setStage, interruption }: Work,
   { sessions }: Pair,
@@ -271,7 +271,7 @@ function resultText(comparison: Comparison, pair: Pair, { selected, out, seed }:
   ].join('\n');
 }
 
-/** Returns the lanes of requests that the selection flags choose. */
+/** Returns the sets of APIs that the selection flags choose. */
 function selectedApiSets({ model: names = [], ...flags }: CompareFlags): ApiSet[] {
   const select = [...flags.select, ...names.map((name) => `properties/${name}`)];
   const selectable = apiSets.map((apiSet) => {

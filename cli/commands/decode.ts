@@ -65,7 +65,7 @@ export function decodeCommand(): Command {
     });
 }
 
-/** Fields to bytes. */
+/** Defines `ktck encode`, which turns fields into bytes. */
 export function encodeCommand(): Command {
   return codecCommand('encode', 'turn JSON into bytes', 'JSON')
     .addHelpText('after', commandsAsTyped(encodeExamples))

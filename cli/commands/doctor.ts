@@ -1,5 +1,6 @@
 /**
- * `ktck doctor`: starts the subject, says what it offers, what is wrong with it, and what to do next.
+ * `ktck doctor`: checks a setup before the first long run. It starts the subject, prints what that offers and
+ * how many cases can run on it, and says what to add or to implement next.
  *
  * Errors  exit 2 if an answer of the adapter has a wrong form; `SubjectUnavailable` if the subject cannot be
  *         started.
@@ -91,7 +92,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   try {
     const subject = await adapter.open(address, options);
     try {
-      const isSound = await ('operations' in subject
+      const isUsable = await ('operations' in subject
         ? examineLibrary(subject)
         : watchingMachine(subject, tell, async () => {
             const { subject: broker, release } = await completedBroker(
@@ -102,7 +103,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
             const claims = claimsOf({ ...(release && { release }), ...claimed }, broker);
             return await examineBroker(broker, { claims, isSingle });
           }));
-      sayNext(isSound, 'operations' in subject ? [] : ['--quick']);
+      sayNext(isUsable, 'operations' in subject ? [] : ['--quick']);
     } finally {
       await subject.stop();
     }
@@ -123,17 +124,17 @@ async function examineLibrary(subject: LibrarySubject): Promise<boolean> {
   for (const [name, text] of offerRows(subject.operations)) row(name, text);
   row('cases', `${applicable.length} of ${libraryCases.length} apply`);
   const requests = await exampleRequests(applicable);
-  let isSound = subject.operations.size > 0;
+  let isUsable = subject.operations.size > 0;
   for (const [operation, { args }] of requests) {
     try {
       checkedAnswer(operation, await subject.call(operation, args as never), subject.source);
     } catch (error) {
       if (!(error instanceof AdapterError)) throw error;
       row('wrong', error.message);
-      isSound = false;
+      isUsable = false;
     }
   }
-  return isSound;
+  return isUsable;
 }
 
 /** Says what the adapter of a client offers, and checks the form of its answer to `events`. */
@@ -159,31 +160,31 @@ async function examineClient(address: string): Promise<void> {
   );
   row('', 'more are skipped where the library refuses a setting, or does not use a feature of Kafka');
   const adapter = subject.newProcess();
-  let isSound = applicable.length > 0;
+  let isUsable = applicable.length > 0;
   try {
     requireForm('events', clientOperations.events.ok, await adapter.call('events', {}), subject.source);
   } catch (error) {
     if (!(error instanceof AdapterError)) throw error;
     row('wrong', error.message);
-    isSound = false;
+    isUsable = false;
   }
   await adapter.kill();
-  sayNext(isSound);
+  sayNext(isUsable);
 }
 
-/** Prints the next command. If the subject is not sound, it sets the exit code 2. */
-function sayNext(isSound: boolean, flags: readonly string[] = []): void {
-  if (!isSound) process.exitCode = 2;
+/** Prints the next command. If the adapter has not answered correctly, it sets the exit code 2. */
+function sayNext(isUsable: boolean, flags: readonly string[] = []): void {
+  if (!isUsable) process.exitCode = 2;
   const words = [...process.argv.slice(3), ...flags].map(quoted).join(' ');
   tell(
-    `\nNext:  ${isSound ? asTyped(`ktck run ${words}`) : 'correct the adapter, and run this command again'}`,
+    `\nNext:  ${isUsable ? asTyped(`ktck run ${words}`) : 'correct the adapter, and run this command again'}`,
   );
 }
 
-/** What the command line and the subject file say about a broker. */
+/** The facts about a broker that the command line and the subject file state. */
 interface Stated {
   readonly claims: Claims;
-  /** The runner starts at most one node of it. */
+  /** Whether ktck starts at most one node of the broker. */
   readonly isSingle: boolean;
 }
 

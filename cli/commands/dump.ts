@@ -1,4 +1,4 @@
-/** `ktck dump`: the contents of a file or of all files of a data directory, decoded to the field. */
+/** `ktck dump`: prints a file of a data directory, or all its files, and decodes each of their fields. */
 
 import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';

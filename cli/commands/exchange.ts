@@ -1,4 +1,7 @@
-/** `ktck exchange`: partition directories of one product opened by another, in every direction. */
+/**
+ * `ktck exchange`: checks that brokers can read each other's files. Each product writes directories, and each
+ * product then starts on those of the others.
+ */
 
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +14,7 @@ import { newestRelease } from '../../spec/protocol/releases.ts';
 import { Exchange, type ExchangeOptions } from '../exchange/exchange.ts';
 import type { Stop } from '../exchange/partner.ts';
 import { type Exchanged, exchangePage, findingsOf, tableOf } from '../exchange/report.ts';
-import { exchangeWhole } from '../exchange/whole.ts';
+import { exchangeWhole } from '../exchange/whole-directories.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { requireTemporarySpace } from '../run/machine-watch.ts';
@@ -70,15 +73,18 @@ async function exchangeAction(flags: ExchangeFlags): Promise<void> {
   for (const finding of findings) process.stdout.write(`${finding}\n`);
   if (flags.json !== undefined)
     writeOutputFile(flags.json, `${JSON.stringify({ partitions, wholes }, null, 1)}\n`);
-  if (flags.write) commit({ partitions, wholes });
+  if (flags.write) writeResults({ partitions, wholes });
   process.exitCode = exitCodeOfData({
     harmed: findings.length > 0,
     untested: [...partitions, ...wholes].every(({ looks }) => looks === 0),
   });
 }
 
-/** Renews what was tried; the other half of the page stays as it was committed. */
-function commit({ partitions, wholes }: Exchanged): void {
+/**
+ * Writes the results into `docs/generated`. If only one kind of exchange has run, the other keeps its
+ * results.
+ */
+function writeResults({ partitions, wholes }: Exchanged): void {
   mkdirSync(generated, { recursive: true });
   const data = join(generated, 'exchange.json');
   const before: Exchanged = existsSync(data)

@@ -1,6 +1,6 @@
 /**
- * `ktck explain <id>`: an entry of a report, or a requirement, a case, a feature, an API, a setting, a word
- * or a subject file with everything that is linked to it.
+ * `ktck explain <id>`: prints an entry of a report, or explains a requirement, a case, a feature, an API, a
+ * setting, a term or a subject file with everything that is linked to it.
  *
  * Shape   code and mutants of a requirement are collected from the sources. The published package has the
  *         code, but no mutants.
@@ -148,8 +148,8 @@ function explainRequirement(id: RequirementId, suite: readonly Explained[]): str
     ...section(
       'Known bugs of Apache Kafka',
       knownBugs
-        .filter((fault) => violatedBy(fault).includes(id))
-        .map((fault) => `${bugTitle(fault)} (${fault.reproducedOn.join(', ')})`),
+        .filter((bug) => violatedBy(bug).includes(id))
+        .map((bug) => `${bugTitle(bug)} (${bug.reproducedOn.join(', ')})`),
     ),
     ...section(
       'Cases',

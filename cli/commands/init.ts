@@ -21,12 +21,12 @@ import {
 } from '../init/starter.ts';
 import { usualName } from '../subjects/subject-flags.ts';
 
-/** The example, the name that it gets, and how ktck is told to use it. */
+/** An example adapter, the name of its copy, and the arguments with which ktck uses that copy. */
 interface Template {
   readonly example: string;
   readonly file: string;
   readonly subject: string;
-  /** For a client: the commands that install or compile what the adapter needs. */
+  /** The commands that install or compile what the adapter of a client needs. */
   readonly prepare?: readonly string[];
   /** A second example that these commands need, and the name that it gets. */
   readonly buildFile?: { readonly example: string; readonly file: string };
@@ -67,7 +67,9 @@ const inCommonJs: Template = {
   subject: '--adapter ./adapter.mts',
 };
 
-/** The nearest file of this name, in the current folder or above it, where Go and Node.js look for it. */
+/**
+ * Finds the nearest file of this name, in the current folder or above it, where Go and Node.js look for it.
+ */
 function nearest(name: string, folder = process.cwd()): string | undefined {
   if (existsSync(join(folder, name))) return join(folder, name);
   return dirname(folder) === folder ? undefined : nearest(name, dirname(folder));

@@ -119,7 +119,7 @@ function listWithOperations(cases: readonly OperationsOutline[], flags: ListFlag
     );
 }
 
-/** Patterns select the requirements that their cases check. */
+/** Returns the requirements that the flags select. A pattern selects those that its cases check. */
 async function selectedRequirements({ select, skip, req, level }: SelectionFlags): Promise<RequirementId[]> {
   const unknown = req.find((id) => !Object.hasOwn(requirements, id));
   if (unknown !== undefined) throw new BadSelection(`There is no requirement ${unknown}.`);

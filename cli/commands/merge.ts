@@ -55,8 +55,8 @@ export const mergeCommand = (): Command =>
 function merge(paths: string[], { out, format, baseline }: MergeFlags): void {
   const parts = paths.map((path) => ({ path, report: readReport(path) }));
   const { invocation } = parts[0]!.report.header;
-  const fault = parts.length === 1 && invocation.shard === undefined ? undefined : whyNotOneRun(parts);
-  if (fault !== undefined) throw new CommandError(exitCodes.badData, fault);
+  const error = parts.length === 1 && invocation.shard === undefined ? undefined : whyNotOneRun(parts);
+  if (error !== undefined) throw new CommandError(exitCodes.badData, error);
   if (paths.some((path) => resolve(path) === resolve(out)))
     throw new CommandError(exitCodes.usage, `--out ${out} is one of the reports: choose another folder.`);
   const frames = new Map(parts.flatMap(({ path, report }) => [...readEvidence(path, report)]));

@@ -1,6 +1,6 @@
 /**
- * `ktck model`: searches all states that the replication rules can reach, and tells the shortest way to a
- * lost record.
+ * `ktck model`: searches all states that the rules of replication can reach, and prints the shortest way to a
+ * lost record if there is one.
  */
 
 import { Command, InvalidArgumentError } from 'commander';
@@ -24,7 +24,7 @@ interface ModelFlags {
   readonly epochs?: number;
 }
 
-/** About two gigabytes. */
+/** The search ends at this number of states, which take about two gigabytes. */
 const mostStates = 30_000_000;
 const historical: Readonly<Record<string, Variant>> = variants;
 const names = [...Object.keys(historical), ...Object.keys(durabilityVariants)];

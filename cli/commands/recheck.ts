@@ -1,4 +1,7 @@
-/** `ktck recheck <report>`: judges the cases of a report again from their evidence, without the subject. */
+/**
+ * `ktck recheck <report>`: runs the cases of a report again on their recorded responses, without the subject.
+ * That shows which verdicts a corrected case would give.
+ */
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';

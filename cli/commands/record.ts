@@ -1,4 +1,7 @@
-/** `ktck record <subject> <scenario>`: shows what the nodes of a cluster say to each other. */
+/**
+ * `ktck record <subject> <scenario>`: shows the requests that the nodes of a cluster send to each other, for
+ * example while a leader is killed.
+ */
 
 import { Argument, Command } from 'commander';
 import { commandsAsTyped } from '../../conformance/driver/as-typed.ts';

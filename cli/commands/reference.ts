@@ -20,9 +20,9 @@ import {
   wholeNumber,
 } from '../reference/flags.ts';
 import { runNodes } from '../reference/run-nodes.ts';
-import { usageFault } from '../reference/usage-faults.ts';
+import { usageError } from '../reference/usage-errors.ts';
 
-/** As commander gives them. */
+/** The flags as commander has parsed them, before a `server.properties` and the defaults are applied. */
 type AskedFlags = Omit<ReferenceFlags, 'data'> & { readonly data?: string[]; readonly settings?: string };
 
 const examples = `
@@ -207,8 +207,8 @@ async function referenceAction(file: string | undefined, asked: AskedFlags, comm
 
 /** Checks the flags, and runs the nodes until they end. */
 async function runAsAsked(flags: ReferenceFlags): Promise<void> {
-  const fault = usageFault(flags);
-  if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);
+  const complaint = usageError(flags);
+  if (complaint !== undefined) throw new CommandError(exitCodes.usage, complaint);
   try {
     const end = await runNodes(flags);
     if ('failed' in end) throw failure(end.failed);

@@ -1,5 +1,5 @@
 /**
- * `ktck repro <case>`: runs one case and tells what happened.
+ * `ktck repro <case>`: runs one case, and shows what it has sent, received and checked.
  *
  * Shape   a terminal gets the requests and responses that decide the checks. A pipe gets every frame,
  *         decoded, beside its bytes.
@@ -227,7 +227,7 @@ function shortStories(
   return `${stories.join('\n')}Add --frames for every frame. To read a requirement: ${asTyped(`ktck explain ${id}`)}\n`;
 }
 
-/** Orders results so that the last one has the first value of each axis, but the newest version. */
+/** Orders results so that the last one has the first value of each parameter, but the newest version. */
 function firstValuesLast(results: readonly CaseResult[]): CaseResult[] {
   const valuesOf = ({ axes: { version: _, ...others } }: CaseResult): string => JSON.stringify(others);
   return [...Map.groupBy(results, valuesOf).values()].reverse().flat();

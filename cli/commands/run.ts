@@ -150,8 +150,8 @@ const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());
 
 /** Parses the value of `--release`. */
 function release(value: string): string {
-  const fault = unknownRelease(value);
-  if (fault !== undefined) throw new InvalidArgumentError(fault);
+  const error = unknownRelease(value);
+  if (error !== undefined) throw new InvalidArgumentError(error);
   return value;
 }
 

@@ -1,5 +1,6 @@
 /**
- * `ktck shell`: the metadata of a KRaft cluster as a tree of directories, read from the files of one node.
+ * `ktck shell`: shows the metadata of a KRaft cluster as a tree of directories. It reads the files of one
+ * node.
  */
 
 import { existsSync, statSync } from 'node:fs';

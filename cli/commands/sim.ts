@@ -38,7 +38,7 @@ interface SimFlags {
   brokers?: number;
   controllers?: number;
   time?: number;
-  /** As given: `all` depends on `tiered`. */
+  /** The names as they were typed, because the meaning of `all` depends on `tiered`. */
   faults?: readonly string[];
   tiered?: boolean;
   secured?: boolean;
@@ -54,7 +54,7 @@ interface SimFlags {
 }
 
 const defaultMs = 600_000;
-/** Without other faults a migration is over by then. */
+/** The default duration of a migration. Without other faults it is over by then. */
 const migrationMs = 30_000;
 /** Without `--trials` the search for fewer faults ends after so many simulations, or after this time. */
 const defaultTrials = 200;
@@ -242,7 +242,7 @@ async function simAction(flags: SimFlags): Promise<void> {
   say(`\n${countsText(counts)}\n${coverageText(coverage)}\n${verdictText(mode, result.violation, missing)}`);
   const seen = { harmed: result.violation !== undefined, unread: false, untested: missing.length > 0 };
   process.exitCode = exitCodeOfData(seen);
-  if (result.violation !== undefined) explain(plan, result, flags);
+  if (result.violation !== undefined) shrinkAndSave(plan, result, flags);
   say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${commandOf(options, plan.seed)}`);
   say(`Trace: ${result.hash}`);
 }
@@ -302,8 +302,10 @@ function commandOf(
   return asTyped(`ktck sim ${flags.join(' ')}`);
 }
 
-/** Looks for the time, the faults and the clients that the violation needs, and saves what is left. */
-function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFlags): void {
+/**
+ * Shrinks a failed simulation to the time, the faults and the clients that its violation needs, and saves it.
+ */
+function shrinkAndSave(plan: RunPlan, found: SimulationResult, { out, trials }: SimFlags): void {
   const untilMs = performance.now() + (trials === undefined ? shrinkMs : Number.POSITIVE_INFINITY);
   say(`\nShrinking the failing run: ${planText(plan)} …`);
   const shrunk = shrink(plan, found, {
@@ -334,7 +336,7 @@ async function replay(path: string, flags: SimFlags): Promise<void> {
   say(`${countsText(result.counts)}\n${verdictText(plan.mode, result.violation)}`);
   if (result.hash !== trace)
     say('It was saved by a different version of the reference: the same plan now gives a different run.');
-  if (result.violation !== undefined && flags.trials !== undefined) explain(plan, result, flags);
+  if (result.violation !== undefined && flags.trials !== undefined) shrinkAndSave(plan, result, flags);
   say(`Trace: ${result.hash}`);
   process.exitCode = result.violation === undefined ? 0 : 1;
   if (flags.over !== undefined) await replayInProcesses(plan, result.violation?.faults ?? plan.faults);

@@ -1,4 +1,7 @@
-/** `ktck smoke`: five verdicts and the table of clients, to see within seconds what works. */
+/**
+ * `ktck smoke`: shows within seconds what works. It runs five basic cases, and prints a table of the features
+ * that each client library can use.
+ */
 
 import { Command } from 'commander';
 import { asTyped, commandsAsTyped } from '../../conformance/driver/as-typed.ts';
@@ -136,7 +139,7 @@ async function withRealClients(
   return { adapter: { ...adapter, open }, moreCases: realCases(commands, allowRemote), jobs: jobs.real };
 }
 
-/** One line for the verdict, and for a failure its cause and the command that repeats it. */
+/** Formats the verdict of a test, and for a failure its cause and the command that repeats it. */
 function textOf(result: CaseResult): string {
   const { caseId, axes, verdict, reqs, checks, reason, repro } = result;
   const line = `${verdictWords[verdict].padEnd(13)} ${caseName(caseId, axes).padEnd(38)} ${requirements[reqs[0] as RequirementId].title}\n`;

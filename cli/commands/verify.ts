@@ -1,4 +1,7 @@
-/** `ktck verify [entry…]`: repeats the tests of entries of a report, and says which of them are fixed. */
+/**
+ * `ktck verify [entry…]`: checks a fix without a whole run. It repeats only the tests that have shown the
+ * named entries of a report, and says which entries are fixed.
+ */
 
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -191,8 +194,8 @@ function canWrite(folder: string): boolean {
 }
 
 /**
- * Chooses the entries that one run can repeat in the time, and prints why others are skipped. A random
- * history needs the seed of its report.
+ * Chooses the entries that one run can repeat in the time, and prints why others are skipped. A test with
+ * random steps needs the seed of its report.
  */
 function entriesToRun(named: readonly ReportedEntry[], budgetMs: number, screen: Screen): ReportedEntry[] {
   const wanted = named.filter(isRepeatable);

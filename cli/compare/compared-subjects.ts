@@ -23,9 +23,10 @@ export interface SubjectFlags {
   progress(line: string): void;
 }
 
+/** The two running subjects of a comparison. */
 export interface Pair {
   readonly sessions: readonly [Session, Session];
-  /** As the user would name them. */
+  /** The addresses of the two subjects, as the user would type them. */
   readonly names: readonly [string, string];
   readonly machines: readonly MachineWatch[];
 }

@@ -1,4 +1,7 @@
-/** The result of `ktck compare` for a person. */
+/**
+ * Formats the result of `ktck compare`: each difference between the two brokers with its requests, and the
+ * totals.
+ */
 import type { Comparison } from '../../conformance/properties/compare/compare.ts';
 import { harms } from '../../conformance/properties/compare/differences.ts';
 import type { ReportedDifference } from '../../conformance/properties/compare/reported-differences.ts';
@@ -15,7 +18,7 @@ const cut = (text: string, length: number): string =>
   harmless(text.length > length ? `${text.slice(0, length)}…` : text);
 
 /**
- * Whether a requirement is about a situation that a generated request never meets: an ACL, a quota, a remote
+ * Whether a requirement is about something that a generated request never meets: an ACL, a quota, a remote
  * tier or a lost node.
  */
 const isAboutOtherSituation = (id: RequirementId, api: string): boolean =>
@@ -23,7 +26,7 @@ const isAboutOtherSituation = (id: RequirementId, api: string): boolean =>
   requirements[id].trigger === 'node-loss' ||
   (/^(ACL|AUN|QTA|TIR)/.test(id) && !/Acls|Quotas|Scram|Token|Sasl/.test(api));
 
-/** The requirements with a sentence that names the API together with one of the errors, or with the field. */
+/** Finds the requirements with a sentence that names the API together with one of the errors or the field. */
 export function requirementsAbout({ field, values }: Pick<ReportedDifference, 'field' | 'values'>): string[] {
   const [api = '', ...path] = field.split('.');
   const name = path.at(-1) ?? 'errorCode';

@@ -1,5 +1,5 @@
-/** The name of an error code, for findings; an unknown code is shown as its number. */
+/** Names error codes in the differences that `ktck exchange` prints. */
 import { errorName } from '../../spec/protocol/errors.ts';
 
-/** The name of an error code. */
+/** Returns the name of an error code, or its number if it is unknown. */
 export const errorText = (code: number): string => errorName(code) ?? `error ${code}`;

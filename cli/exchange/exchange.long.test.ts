@@ -15,7 +15,7 @@ import {
   withoutTrimmed,
 } from './partition-contents.ts';
 import { exchangePage, tableOf } from './report.ts';
-import { exchangeWhole } from './whole.ts';
+import { exchangeWhole } from './whole-directories.ts';
 
 test('the reference reads its own partitions after a clean stop and a kill, in both directions', {
   timeout: 120_000,

@@ -3,9 +3,9 @@
  * killed. Each reader opens a copy of the directories, must return the same contents, and appends to them.
  * Then the writer reads the result.
  *
- * Shape   `new Exchange(options).run()` returns one `Cell` for each writer, reader and stop. A reader opens
- *         the directories of all writers in one start.
- * Errors  `SubjectUnavailable` if a toolchain is missing; all other errors are findings of their cell.
+ * Shape   `new Exchange(options).run()` returns one `Cell` of the table of results for each writer, reader
+ *         and stop. A reader opens the directories of all writers in one start.
+ * Errors  `SubjectUnavailable` if a toolchain is missing; every other error becomes a difference in its cell.
  */
 import { join } from 'node:path';
 import { leaderEpochOf, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
@@ -14,7 +14,7 @@ import { type PartitionCopy, pack, unpack } from './copy-partition.ts';
 import { type Cell, inspect, writeAll } from './exchanged-topic.ts';
 import { createFor, type Kind, type Load } from './load.ts';
 import { type PartitionContents, readContents } from './partition-contents.ts';
-import { nameOf, Partner, type Stop, type Terms } from './partner.ts';
+import { nameOf, Partner, type ProductSettings, type Stop } from './partner.ts';
 
 /** The number of batches in flight when a writer is killed. */
 const inFlight = 3;
@@ -36,7 +36,7 @@ export interface ExchangeOptions {
   readonly stops: readonly Stop[];
   readonly progress: (line: string) => void;
   /** The settings of each product, by its address. */
-  readonly terms?: Readonly<Record<string, Terms>>;
+  readonly terms?: Readonly<Record<string, ProductSettings>>;
   /** Writes more records to topics that are not exchanged. */
   readonly alsoWrite?: (partner: Partner, stop: Stop) => Promise<void>;
   /** The writer does not read back the result of the readers; it only starts again on its own directories. */
@@ -45,7 +45,7 @@ export interface ExchangeOptions {
   readonly lookAt?: (partner: Partner, stop: Stop) => Promise<void>;
 }
 
-/** Runs all combinations. */
+/** Runs the exchange for all combinations of writers and readers. */
 export class Exchange {
   readonly #options: ExchangeOptions;
   readonly #partners = new Map<string, Partner>();
@@ -122,12 +122,13 @@ export class Exchange {
     const partner = await this.#partner(workDirectory, address);
     this.#options.progress(`${partner.name} reads ${copiedTopics.length} topics, then: ${stop}`);
     const topics = await this.#replaceDirectories(partner, stop, copiedTopics);
-    const goesOn: { topic: string; kind: Kind; load: Load; contents: PartitionContents; cell: Cell }[] = [];
+    const continued: { topic: string; kind: Kind; load: Load; contents: PartitionContents; cell: Cell }[] =
+      [];
     for (const [copiedTopic, topic] of topics) {
       const cell = this.#cell(copiedTopic.writer, partner.name, stop);
       const load = await inspect(partner, topic, copiedTopic, cell, 'read');
       if (load === undefined) continue;
-      goesOn.push({
+      continued.push({
         topic,
         kind: copiedTopic.kind,
         load,
@@ -137,7 +138,7 @@ export class Exchange {
     }
     await this.#down(partner, stop);
     const returned: CopiedTopic[] = [];
-    for (const { topic, ...rest } of goesOn) {
+    for (const { topic, ...rest } of continued) {
       returned.push({ ...rest, writer: partner.name, stop, copy: await pack(partner.disk, topic, 0) });
     }
     return returned;

@@ -1,5 +1,6 @@
 /**
- * Writes the topics of the exchange, compares them after they were copied, and continues their producers.
+ * Checks that a topic which one product has written survives the copy of its files to another product. It
+ * writes the topics, compares what the reader serves, and lets their producers continue there.
  *
  * Shape   `writeAll` creates one topic of each kind; `inspect` adds findings to a cell.
  * Errors  a partition that cannot be read is a finding.
@@ -20,7 +21,10 @@ import { endTransaction, hasMarkers, writeTransactions } from './transactions.ts
 const [firstBatches, laterBatches] = [22, 6];
 const trimmedTo = 11n;
 
-/** The result for one writer, reader and kind of stop, in both directions. */
+/**
+ * One cell of the table of results, for one writer, reader and kind of stop. `looks` counts the compared
+ * values, and `findings` has the differences.
+ */
 export interface Cell {
   readonly writer: string;
   readonly reader: string;
@@ -78,7 +82,7 @@ export async function inspect(
     cell.looks += looks(contents);
     const mine = load.fork();
     mine.catchUp(Number(found.end - contents.end));
-    for (const wrong of await goOn(partner, topic, mine, found.end)) tell(wrong);
+    for (const wrong of await continueProducer(partner, topic, mine, found.end)) tell(wrong);
     cell.looks += 3;
     return mine;
   } catch (error) {
@@ -98,7 +102,12 @@ async function trim({ client }: Partner, topic: string): Promise<void> {
 /**
  * Continues the producer: a repeated batch must be recognised, a gap rejected, and the next batch appended.
  */
-async function goOn({ client }: Partner, topic: string, load: Load, end: bigint): Promise<string[]> {
+async function continueProducer(
+  { client }: Partner,
+  topic: string,
+  load: Load,
+  end: bigint,
+): Promise<string[]> {
   const found: string[] = [];
   if (load.isNumbered) {
     const repeated = await client.produce(topic, 0, load.last);

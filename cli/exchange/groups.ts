@@ -1,9 +1,9 @@
 /**
- * Groups in an exchanged directory: the reader must know the offsets that were committed at the writer, and
- * the members of both protocols.
+ * Checks that groups survive when one product starts on the directory of another. The reader must know the
+ * offsets that were committed at the writer, and the members of both group protocols.
  *
- * Shape   `writeGroups` before the writer stops, `inspectGroups` at the reader.
- * Errors  what differs is a finding; a coordinator that never answers throws.
+ * Shape   `writeGroups` runs before the writer stops, and `inspectGroups` runs at the reader.
+ * Errors  a difference is added to the results. A coordinator that never answers throws.
  */
 
 import { findGroup, type Group } from '../../conformance/testkit/groups/classic-group.ts';
@@ -14,14 +14,14 @@ import { errorText } from './error-text.ts';
 import type { Cell } from './exchanged-topic.ts';
 import type { Partner } from './partner.ts';
 
-/** The members of the writer, as they would go on at the reader. */
+/** The members that have joined at the writer, and that continue at the reader. */
 export interface LeftMembers {
   readonly classic: Pick<Member, 'id' | 'generation' | 'joined'>;
   /** Absent where the writer has only the classic protocol. */
   readonly consumer?: Pick<Consumer, 'epoch' | 'owned'>;
 }
 
-/** Longer than an exchange takes. */
+/** The timeouts of the members, which must not expire during an exchange. */
 const times = { sessionTimeoutMs: 1_800_000, rebalanceTimeoutMs: 1_800_000 };
 const offsets = [3n, 900n, 17n] as const;
 const metadata = 'written by another broker';

@@ -1,18 +1,14 @@
-/** An open transaction. */
-export interface OpenTransaction {
-  readonly producerId: bigint;
-  readonly producerEpoch: number;
-}
-
 /**
- * The records of the exchange: every codec, keys, null values, headers, idempotent producers, decreasing
- * timestamps, several segments, a raised log start offset, and LogAppendTime.
+ * Generates the records that `ktck exchange` writes. They cover what the files of a log can contain: every
+ * codec, keys, null values, headers, idempotent producers, decreasing timestamps, several segments, a raised
+ * log start offset, and LogAppendTime.
  *
  * Shape   a `Load` writes its topic through one client and can continue through another, with the same
  *         producer and its next sequences.
  * Units   timestamps are milliseconds since 1970; sequences count records.
  * Errors  a rejected Produce request throws an error with topic and code.
  */
+
 import { produceBody } from '../../conformance/driver/client/data-requests.ts';
 import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { createInSmallSegments } from '../../conformance/testkit/files/partition-directory.ts';
@@ -20,6 +16,15 @@ import { type Codec, codecs } from '../../conformance/testkit/records/batches.ts
 import { buildBatch, type RecordSpec } from '../../conformance/wire/batch.ts';
 import { errorText } from './error-text.ts';
 
+/** The producer of an open transaction. */
+export interface OpenTransaction {
+  readonly producerId: bigint;
+  readonly producerEpoch: number;
+}
+
+/**
+ * The kinds of topics. A `numbered` one has producer ids and sequences, and a `stamped` one LogAppendTime.
+ */
 export const kinds = ['plain', 'numbered', 'stamped', 'trimmed', 'compacted', 'transactional'] as const;
 export type Kind = (typeof kinds)[number];
 

@@ -104,13 +104,14 @@ async function producersOf(client: KafkaClient, topic: string): Promise<Producer
     .sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** The number of compared values. */
+/** Counts the values that a comparison of these contents checks. */
 export const looks = ({ batches, byTime, epochEnds }: PartitionContents): number =>
   batches.length + byTime.size + epochEnds.size + 4;
 
 /**
- * The reader's contents without records before the writer's log start offset. If the writer was killed, the
- * raised offset may not have been written to its checkpoint, so the reader may still have these records.
+ * Removes the records before the writer's log start offset from the reader's contents. If the writer was
+ * killed, the raised offset may not have been written to its checkpoint, so the reader may still have these
+ * records.
  */
 export function withoutTrimmed(writer: PartitionContents, reader: PartitionContents): PartitionContents {
   if (reader.earliest >= writer.earliest) return reader;
@@ -124,8 +125,8 @@ export function withoutTrimmed(writer: PartitionContents, reader: PartitionConte
 }
 
 /**
- * The differences between writer and reader. After a kill the reader may have more batches at the end, which
- * were in flight.
+ * Lists the differences between writer and reader. After a kill the reader may have more batches at the end,
+ * which were in flight.
  */
 export function differences(writer: PartitionContents, reader: PartitionContents): string[] {
   const found: string[] = [];
@@ -160,8 +161,8 @@ export function differences(writer: PartitionContents, reader: PartitionContents
 }
 
 /**
- * The differences in a compacted topic: only the last value of each key and the log end offset are compared,
- * because older records may be cleaned.
+ * Lists the differences in a compacted topic. Only the last value of each key and the log end offset are
+ * compared, because older records may be cleaned.
  */
 export function compactedDifferences(writer: PartitionContents, reader: PartitionContents): string[] {
   const [before, after] = [lastByKey(writer), lastByKey(reader)];

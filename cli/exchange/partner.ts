@@ -1,5 +1,6 @@
 /**
- * One product in the exchange: its node, which is started and stopped as needed, and its files.
+ * Runs one of the products that exchange their files in `ktck exchange`. It starts and stops the product's
+ * only node, and gives access to its files while that is stopped.
  *
  * Shape   `Partner.open(address)`; between `down` and `up` its files may be read and written; `client`
  *         belongs to the last `up`.
@@ -31,7 +32,7 @@ const config = {
 };
 
 /** The settings of one product. */
-export interface Terms {
+export interface ProductSettings {
   /** Additional broker configurations. */
   readonly config?: Readonly<Record<string, string>>;
   /** The release, for products that support several. */
@@ -39,7 +40,7 @@ export interface Terms {
 }
 
 /** The working directory, and the receiver of progress messages. */
-export interface PartnerOptions extends Terms {
+export interface PartnerOptions extends ProductSettings {
   readonly workDirectory: string;
   readonly progress: (line: string) => void;
 }

@@ -7,7 +7,7 @@ import type { Cell } from './exchanged-topic.ts';
 const sign = ({ findings, looks }: Cell): string =>
   findings.length === 0 ? `✓ ${looks}` : `✗ ${findings.length} of ${looks}`;
 
-/** Lines of a Markdown table: a row for each writer and stop, a column for each reader. */
+/** Renders a table with a row for each writer and stop, and a column for each reader. */
 export function tableOf(cells: readonly Cell[]): string[] {
   const readers = [...new Set(cells.map(({ reader }) => reader))];
   const stopOf = ({ stop }: Cell): string => (stop === 'clean' ? 'clean stop' : 'kill -9');
@@ -21,7 +21,7 @@ export function tableOf(cells: readonly Cell[]): string[] {
   return markdownTable([head, ...rows], { align, alignDelimiters: false }).split('\n');
 }
 
-/** The findings of all cells. */
+/** Lists the differences of all cells, each with its writer and its reader. */
 export function findingsOf(cells: readonly Cell[]): string[] {
   return cells.flatMap(({ writer, reader, stop, findings }) =>
     findings.map((finding) => `${writer} → ${reader} (${stop}): ${finding}`),

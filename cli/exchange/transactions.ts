@@ -1,6 +1,7 @@
 /**
- * The transactions in the exchange: one committed, two aborted and one open. With read_committed the reader
- * must return the same records, and it must be able to end the open transaction.
+ * Checks that transactions survive when one product reads the files of another. The writer commits one,
+ * aborts two and leaves one open. With read_committed the reader must return the same records, and it must be
+ * able to end the open transaction.
  *
  * Shape   `writeTransactions` needs no coordinator; `endTransaction` writes the marker that a coordinator
  *         would send.

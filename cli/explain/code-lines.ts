@@ -1,10 +1,16 @@
-/** The lines of the reference that implement a requirement, in a clone and in the installed package. */
+/**
+ * Finds the lines of the reference that implement a requirement. Such a line has a comment with the
+ * requirement's id, which is called a mark here.
+ */
 import { join, relative } from 'node:path';
 import type { Mark } from '../../conformance/reports/traceability/model.ts';
 import { linesOf, readMarks } from '../../conformance/reports/traceability/sources.ts';
 import { isClone, packageFolder } from '../tool.ts';
 
-/** A file of the package as a user can open it from here. npm runs the commands of a clone in its root. */
+/**
+ * Returns the path by which the user can open a file of the package. npm runs the commands of a clone in its
+ * root.
+ */
 export function shownPath(path: string): string {
   if (isClone) return path;
   const absolute = join(packageFolder, path);
@@ -25,7 +31,8 @@ export function marksOfRequirement(id: string): Mark[] {
 export const placeOf = ({ path, line }: Mark): string => `${shownPath(path)}:${line}`;
 
 /**
- * The place of a mark, and below it the code: its own line, or the first one after the comment that has it.
+ * Formats the place of a mark, and below it the code: its own line, or the first one after the comment that
+ * has it.
  */
 export function codeLines(mark: Mark): string[] {
   const code = linesOf(packageFolder, mark.path)

@@ -1,4 +1,4 @@
-/** The parts of an explanation as text. */
+/** Formats the sections and paragraphs that `ktck explain` prints. */
 
 /** Formats a title with its indented lines; nothing if there are none. */
 export const section = (title: string, lines: readonly string[]): string[] =>

@@ -1,4 +1,4 @@
-/** One entry of a report, for `ktck explain 7`. */
+/** Prints one entry of a report in full, for a command such as `ktck explain 7`. */
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { numberedText } from '../../conformance/reports/terminal-failures.ts';
 import { entriesIn, entryAt } from '../run/numbered-entries.ts';

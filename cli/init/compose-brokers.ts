@@ -7,7 +7,7 @@
  *         nodes need is missing.
  */
 import { isIP } from 'node:net';
-import { hostAndPort, isLoopback, tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import { hostAndPort, isLoopback, tcpAddressError } from '../../adapters/tcp/tcp-address.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import {
   clientListener,
@@ -174,7 +174,7 @@ export function brokersOf(all: readonly Service[], named: readonly string[]): Br
       throw usage(
         `There is no service "${name}". The Compose file has ${all.map((each) => each.name).join(', ')}.`,
       );
-    if (address !== undefined && tcpAddressFault(`tcp:${address}`) !== undefined)
+    if (address !== undefined && tcpAddressError(`tcp:${address}`) !== undefined)
       throw usage(`"${address}" is not an address: write it like ${name}=127.0.0.1:9092.`);
     if (address === undefined) return brokerOf(service, all);
     return { service, address, target: service.ports.find((port) => addressOf(port) === address)?.target };

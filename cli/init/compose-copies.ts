@@ -1,5 +1,7 @@
 /**
- * Decides which mounted directories the tests get a copy of.
+ * Decides which mounted directories the tests get a copy of. The tests replace each directory of the host by
+ * a volume, so that they cannot change the user's files. A service may still need the keys or settings in
+ * such a directory, but it must not get the user's old data.
  *
  * Shape   the volume in place of a directory for data stays empty. Any other gets the directory's files.
  */

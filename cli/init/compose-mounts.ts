@@ -1,5 +1,6 @@
 /**
- * The writable mounts of a service, and what the tests mount in their place.
+ * Keeps the tests from writing to the user's files through the mounts of a Compose service. It finds the
+ * writable mounts, and says what the tests mount in their place.
  *
  * Shape   the tests write to nothing of the host. A file becomes read-only. A directory becomes a volume of
  *         the tests, and compose-copies.ts says which of these get a copy of its files.

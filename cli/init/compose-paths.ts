@@ -7,7 +7,7 @@ import { isFile } from '../subjects/subject-flags.ts';
 
 const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
-/** Returns those of COMPOSE_FILE, or else the nearest file with a usual name, and its override file. */
+/** Returns the paths in COMPOSE_FILE, or else the nearest file with a usual name, and its override file. */
 export function defaultComposePaths(): string[] {
   const variables = { ...(isFile('.env') && parseEnv(readText('.env', 'The file'))), ...process.env };
   if (variables.COMPOSE_FILE) return variables.COMPOSE_FILE.split(delimiter);

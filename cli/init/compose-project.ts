@@ -1,5 +1,6 @@
 /**
- * The services of a Compose project, as `docker compose config` resolves them. That needs no Docker engine.
+ * Reads the services of the user's Compose project, as `docker compose config` resolves them. That needs no
+ * Docker engine.
  *
  * Shape   Compose merges the files, replaces the variables, and prints each key in its long syntax.
  * Errors  `CommandError` 69 without Docker Compose; 65 for files that it refuses, or that use volumes,
@@ -60,7 +61,7 @@ interface ServiceKeys {
 }
 
 export interface Port {
-  /** Absent if it is published on all addresses. */
+  /** The address on which the port is published. It is absent for all addresses. */
   readonly host: string | undefined;
   readonly published: string;
   readonly target: string;
@@ -78,12 +79,12 @@ export interface Service {
   /** A fixed name, which is the same in all projects. */
   readonly containerName: string | undefined;
   readonly hostname: string | undefined;
-  /** Empty with a `network_mode`. */
+  /** The networks of the service. With a `network_mode` it has none. */
   readonly networks: readonly Attachment[];
   /** It has `deploy.restart_policy`, which wins over `restart`. */
   readonly hasRestartPolicy: boolean;
   readonly image: string | undefined;
-  /** Equal for services that are built from the same source, whatever their arguments. */
+  /** A key that is equal for services that are built from the same source, whatever their arguments. */
   readonly build: string | undefined;
   readonly profiles: readonly string[];
   /**
@@ -114,7 +115,7 @@ export interface ComposeProject {
   /** The absolute path of the first file's folder, from which relative paths start. */
   readonly folder: string;
   readonly networks: readonly string[];
-  /** Those of the active profiles, and those of other profiles. */
+  /** The services of the active profiles. `inactive` has the services of the other profiles. */
   readonly services: readonly Service[];
   readonly inactive: readonly Service[];
   readonly volumes: readonly string[];
@@ -163,7 +164,7 @@ export function readComposeProject(
   };
 }
 
-/** Why the tests would not stay within their own project, or `undefined`. */
+/** Says why the tests would not stay within their own project, if that is so. */
 function sharedPart({ volumes, networks, services }: ComposeFile): string | undefined {
   const firstExternal = (resources: ComposeFile['networks']): string | undefined =>
     Object.entries(resources ?? {}).find(([, keys]) => keys?.external)?.[0];
@@ -240,7 +241,10 @@ function serviceOf(name: string, keys: ServiceKeys, file: ComposeFile, folder: s
   };
 }
 
-/** Lists the settings of a service. Those of the Compose file replace those of `server.properties`. */
+/**
+ * Lists the settings of a service. A setting in the Compose file replaces the same one in
+ * `server.properties`.
+ */
 function settingsOf({ environment = {}, command, volumes = [] }: ServiceKeys): string[] {
   const variables = Object.entries(environment).map((pair) => pair.join('='));
   const stated = [...variables, ...(command ?? []).join(' ').split(/\s(?=-)/)];

@@ -1,5 +1,6 @@
 /**
- * Writes the script `compose-node`, which has the commands of the subject file.
+ * Writes the script `compose-node`, with which ktck starts, stops, isolates and wipes the containers of a
+ * Compose project. Each command of the subject file calls it.
  *
  * Shape   each service starts with --no-deps, so that none starts a broker that a case has stopped. The
  *         script waits for `depends_on` itself.

@@ -1,10 +1,10 @@
 /**
- * The files of `ktck init compose`, made from the user's Compose file, and the advice that goes with them.
+ * Makes the files of `ktck init compose` from the user's Compose file, and the advice that goes with them.
  *
  * Errors  `CommandError` 64 if a wipe is wanted and not possible; those of reading the Compose file.
  */
 import { CommandError, exitCodes } from '../exit.ts';
-import { derivationFault } from '../subjects/releases.ts';
+import { derivationError } from '../subjects/releases.ts';
 import { type Broker, reachesHost } from './compose-brokers.ts';
 import { nodeIdOf, valuesOf } from './compose-listeners.ts';
 import { shownPath } from './compose-mounts.ts';
@@ -14,8 +14,8 @@ import { commandsOf, namesOf, scriptOf } from './compose-script.ts';
 import { headOf, type Starter } from './starter.ts';
 
 /**
- * `paths` are the Compose files, if the user has named any. `named` has the values of `--services`, and
- * `canWipe` is `--wipe`.
+ * Returns the subject file, the script and the override file. `paths` are the Compose files, if the user has
+ * named any. `named` has the values of `--services`, and `canWipe` is `--wipe`.
  */
 export function composeStarter(
   paths: readonly string[],
@@ -142,7 +142,7 @@ function derivationOf({ nodes }: ComposePlan): string {
   const [release, ...others] = new Set(
     nodes.map((node) => (node.build ? undefined : image.exec(node.image ?? '')?.[1])),
   );
-  if (release === undefined || others.length > 0 || derivationFault(release) !== undefined) return '';
+  if (release === undefined || others.length > 0 || derivationError(release) !== undefined) return '';
   return `# Uncomment to accept the known bugs of this release of Apache Kafka, including those that lose data.\n# derivedFrom: ${release}\n`;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The files of `ktck init broker`, `cluster`, `zookeeper`, `shared-storage` and `proxy`. They start the
- * reference or an example until the user edits them.
+ * The templates of the subject files and scripts that `ktck init` writes for a broker, a cluster or a proxy.
+ * They start the reference or an example, so that they work before the user has edited them.
  */
 
 /** A subject file with its script, and what to tell the user. */

@@ -68,8 +68,8 @@ export function readBaseline(path: string): Baseline {
   );
   for (const [at, row] of stored.failures.entries()) {
     const line = lineOf(document, ['failures', `${at}`], lines);
-    const fault = faultOfRow(row);
-    if (fault !== undefined) throw refusalAt(path, line, fault);
+    const error = errorOfRow(row);
+    if (error !== undefined) throw refusalAt(path, line, error);
 
     // Another release of ktck may have it, and the user's own requirements are not always loaded.
     const { requirement: id } = row;
@@ -82,7 +82,7 @@ export function readBaseline(path: string): Baseline {
 }
 
 /** Says what is wrong with a row, if anything. */
-function faultOfRow(row: BaselineRow): string | undefined {
+function errorOfRow(row: BaselineRow): string | undefined {
   const { api, error, requirement, outcome, clause, harm, fault, cases } = row;
   const names: string[] = apis.map(({ name }) => name);
   if (api !== undefined && !names.includes(api))

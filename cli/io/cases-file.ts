@@ -90,8 +90,8 @@ async function addCasesOf(file: string): Promise<void> {
   for (const definition of own.cases) {
     if ('limitMs' in definition && !('operations' in definition))
       throw refuse('only a case for clients can have limitMs');
-    const fault = ids.has(definition.id) ? 'is defined twice' : faultOf(definition);
-    if (fault !== undefined) throw refuse(`${definition.id} ${fault}`);
+    const error = ids.has(definition.id) ? 'is defined twice' : errorOf(definition);
+    if (error !== undefined) throw refuse(`${definition.id} ${error}`);
     ids.add(definition.id);
   }
   const cases = own.cases.map(withFailingProperties);
@@ -113,9 +113,9 @@ export function readScenario(file: string): Scenario {
   const content = contentOf(() => JSON.parse(readText(file, 'The scenario')), refuse);
   const isOfClient = (content as Partial<Scenario> | null)?.model === scenarioModel;
   const scenario = checked<Scenario>(isOfClient ? clientScenario.schema : scenarioSchema(), content, refuse);
-  const fault =
+  const error =
     scenario.model === requests.name && (scenario.steps as RequestStep[]).map(errorInStep).find(Boolean);
-  if (fault) throw refuse(fault);
+  if (error) throw refuse(error);
   return scenario;
 }
 
@@ -134,7 +134,7 @@ function scenarioIn(file: string): OwnCases | LibraryCase {
 }
 
 /** Says what is wrong with a user's case, if anything. */
-function faultOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, 'needs'>): string | undefined {
+function errorOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, 'needs'>): string | undefined {
   if (typeof run !== 'function') return 'has no function `run`';
   const unknown = checks.find((id) => !Object.hasOwn(requirements, id));
   if (unknown !== undefined)

@@ -76,8 +76,8 @@ function mayLackParameters(result: CaseResult, { header, summary, footer }: Repo
 }
 
 /**
- * Returns the test for a check that is really about a missing response. Earlier releases charged that to the
- * next requirement of its case. The verdict of the case stays, and with it the exit code.
+ * Returns a predicate for the checks that have failed only because a response was missing. Earlier releases
+ * charged that to the next requirement of the case. The verdict of the case stays, and with it the exit code.
  */
 const lacksResponse =
   ({ surface }: CaseResult) =>

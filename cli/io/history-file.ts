@@ -1,4 +1,4 @@
-/** Writes the file of `ktck soak --history`. */
+/** Writes the file of `ktck soak --history`, which has one line for each operation of the clients. */
 
 import { openSync, truncateSync, writeFileSync } from 'node:fs';
 import type { Operation } from '../../conformance/judging/history/operations.ts';

@@ -47,7 +47,7 @@ export function readReportSoFar(path: string): Report {
   return withCheckedRest(path, schemaChecked(events, report));
 }
 
-/** Adds to the report of a folder what a killed continuation has found. */
+/** Adds to a report the results of a run with `--continue` that was killed before it could join them. */
 function withCheckedRest(folder: string, report: Report): Report {
   const rest = readRest(folder);
   return withRest(report, rest && schemaChecked(restFolder(folder), rest));
@@ -98,8 +98,8 @@ function jsonIn(file: string): unknown {
 }
 
 /**
- * The frames of a report by their path in its folder. Files that were not copied with it are left out; a file
- * whose digest is another one is refused.
+ * Reads the evidence of a report, by its paths in the folder. It leaves out files that were not copied with
+ * the report, and refuses a file with a wrong digest.
  */
 export function readEvidence(
   path: string,

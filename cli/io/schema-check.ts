@@ -1,7 +1,7 @@
 /**
  * Checks files that a user names against their JSON Schema.
  *
- * Errors  what `refuse` makes of one clause that says what was expected.
+ * Errors  the caller's function `refuse` builds the error from a clause that says what was expected.
  */
 
 import { Ajv2020, type ErrorObject, type ValidateFunction } from 'ajv/dist/2020.js';
@@ -36,7 +36,7 @@ export function validatorOf<Content>(schema: object, others: object[] = []): Val
   return validate as ValidateFunction<Content>;
 }
 
-/** The parsed content; a syntax error is refused. */
+/** Returns the result of the parser `read`, and refuses a syntax error. */
 export function contentOf(read: () => unknown, refuse: Refuse): unknown {
   try {
     return read();
@@ -45,7 +45,10 @@ export function contentOf(read: () => unknown, refuse: Refuse): unknown {
   }
 }
 
-/** The content, if it matches the schema; `others` are those that it refers to. */
+/**
+ * Returns the content if it matches the schema, and otherwise refuses it. `others` are the schemas to which
+ * that one refers.
+ */
 export function checked<Content>(
   schema: object,
   content: unknown,

@@ -1,8 +1,9 @@
 /**
- * Kafka's `server.properties` as options of `ktck reference`.
+ * Converts Kafka's `server.properties` into the options of `ktck reference`, so that the reference can start
+ * with the file of an existing broker.
  *
- * Shape   settings that say where a node stands become options; all others stay settings, the listeners among
- *         them.
+ * Shape   the settings for the id, the roles, the directories and the controllers of a node become options.
+ *         All others, such as the listeners, stay settings.
  * Errors  `CommandError` (64) or `StartRefused` for a file that cannot be read or honoured.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala#getPropsFromArgs,
  *         server/KafkaConfig.scala#listeners
@@ -131,7 +132,7 @@ function nodeIdOf(settings: Settings, isZk: boolean): number | undefined {
   return undefined;
 }
 
-/** Where other nodes reach the controller of this node. */
+/** Finds the listener at which other nodes reach the controller of this node. */
 function controllerListener(settings: Settings): Listener | undefined {
   const names = itemsOf(settings.peek('controller.listener.names')).map((name) => name.toUpperCase());
   const all = ['advertised.listeners', 'listeners'].flatMap((setting) => {
@@ -146,7 +147,7 @@ const lacksListener = 'A controller needs one of its listeners in controller.lis
 interface Member {
   readonly roles: readonly string[];
   readonly nodeId: number | undefined;
-  /** That of `controller.listener.names`. */
+  /** The listener that `controller.listener.names` names. */
   readonly listener: Listener | undefined;
 }
 

@@ -1,5 +1,7 @@
 /**
  * Guards standard output and standard error for all commands, and for the adapters and cases that they load.
+ * Text from a broker could otherwise send escape sequences to the terminal, and a closed pipe could end a run
+ * without its report.
  *
  * Shape   everything that is written stays text, and has no password of a command or an address. Only a
  *         terminal gets ktck's colours and its progress line.

@@ -1,6 +1,7 @@
 /**
- * Removes from a stored report the fields that reports/result-fields.ts derives. Earlier releases have kept
- * facts only in these fields, and those are recovered first.
+ * A stored report has fields that are only derived from its other fields, for readers of the JSON. This file
+ * removes them when a report is read, so that they are derived anew. Earlier releases have kept some facts
+ * only in these fields, and those are recovered first.
  *
  * Shape   pure functions.
  */
@@ -31,7 +32,8 @@ export function withoutDerivedFields(report: Report): Report {
 }
 
 /**
- * Earlier releases have made a test inconclusive if it saw a wrong answer, and kept its own verdict apart.
+ * Removes the derived fields of a result, and restores its own verdict. Earlier releases have made a test
+ * inconclusive if it saw a wrong answer, and kept its own verdict apart.
  */
 function factsOf(stored: StoredResult): CaseResult {
   const { expectation: _expectation, baselineRow: _row, explanations: _rows, ownVerdict, ...result } = stored;

@@ -12,12 +12,12 @@ import { CommandError, exitCodes } from '../exit.ts';
 
 const utf8 = new TextDecoder();
 
-/** The file as text; `what` names it in messages, such as "The subject file". */
+/** Reads a file as text. `what` names it in messages, such as "The subject file". */
 export function readText(path: string, what: string): string {
   return textOf(readBytes(path, what), `${what} ${path}`);
 }
 
-/** The bytes of a file, or of standard input for the descriptor 0. */
+/** Reads the bytes of a file, or of standard input for the descriptor 0. */
 export function readBytes(path: string | 0, what: string): Uint8Array {
   try {
     return readFileSync(path);
@@ -32,7 +32,7 @@ export function readBytes(path: string | 0, what: string): Uint8Array {
 /** Whether the bytes are UTF-8 text. UTF-16 and UTF-32 can be valid UTF-8, but have zero bytes. */
 const isText = (bytes: Uint8Array): boolean => isUtf8(bytes) && !bytes.includes(0);
 
-/** Whole content as text; `name` begins the sentence of an error, which counts lines from `firstLine`. */
+/** Decodes bytes as UTF-8. `name` begins the sentence of an error, which counts lines from `firstLine`. */
 export function textOf(bytes: Uint8Array, name: string, firstLine = 1): string {
   if (isText(bytes)) return utf8.decode(bytes);
 
@@ -46,7 +46,7 @@ export function textOf(bytes: Uint8Array, name: string, firstLine = 1): string {
   );
 }
 
-/** The lines of a stream of bytes. */
+/** Yields the lines of a stream of bytes as text. */
 export async function* textLines(input: Readable, name: string): AsyncGenerator<string> {
   // Latin-1 keeps each byte, so that a line is decoded when its number is known.
   const lines = createInterface({ input: input.setEncoding('latin1'), crlfDelay: Number.POSITIVE_INFINITY });
@@ -54,7 +54,7 @@ export async function* textLines(input: Readable, name: string): AsyncGenerator<
   for await (const line of lines) yield textOf(Buffer.from(line, 'latin1'), name, ++number);
 }
 
-/** The lines of a file without empty ones, and without comments, which begin with #. */
+/** Reads the lines of a file, without empty ones and without comments, which begin with #. */
 export const readPatterns = (path: string, what: string): string[] =>
   readText(path, what)
     .split(/\r\n|\n|\r/)

@@ -57,7 +57,7 @@ function collectTarget(value: string, previous: FormatTarget[]): FormatTarget[] 
   return [...previous, { name: name as FormatName, file }];
 }
 
-/** `--format` of every command that writes a report. */
+/** Defines the flag `--format`, which every command has that writes a report. */
 export const formatOption = (): Option =>
   new Option(
     '--format <name=file>',

@@ -7,7 +7,7 @@ import { type Document, isMap, isNode, LineCounter, parseDocument } from 'yaml';
 import { CommandError, exitCodes } from '../exit.ts';
 import { oneLine } from './schema-check.ts';
 
-/** A document, and what finds the lines of its nodes. */
+/** A parsed document, and the counter that finds the lines of its nodes. */
 export interface YamlFile {
   readonly document: Document;
   readonly lines: LineCounter;
@@ -39,7 +39,7 @@ function pasted(line: string): string | undefined {
 export const refusalAt = (path: string, line: number, reason: string): CommandError =>
   new CommandError(exitCodes.badData, `${path}:${line}: ${reason}.`);
 
-/** The line of the key at a place in the document, or of the nearest place above it. */
+/** Finds the line of the key at a place in the document, or of the nearest place above it. */
 export function lineOf(document: Document, path: readonly string[], lines: LineCounter): number {
   for (let depth = path.length; depth > 0; depth--) {
     const parent = depth === 1 ? document.contents : document.getIn(path.slice(0, depth - 1), true);

@@ -1,6 +1,6 @@
 /**
- * The OAUTHBEARER settings of a client configuration: a token from an endpoint (KIP-768) or a file, or an
- * unsecured one (KIP-255).
+ * Gets the token for an OAUTHBEARER login as a client configuration says: from an endpoint (KIP-768), from a
+ * file, or as an unsecured token (KIP-255).
  */
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
@@ -27,7 +27,7 @@ const endpoint = 'sasl.oauthbearer.token.endpoint.url';
 const handler = 'sasl.login.callback.handler.class';
 const defaultLifetimeSeconds = 3600;
 
-/** The options whose names begin with the prefix, without it. */
+/** Returns the options whose names begin with the prefix, without that prefix. */
 const withPrefix = (options: JaasOptions, prefix: string): Record<string, string> =>
   Object.fromEntries(
     [...options]
@@ -80,7 +80,7 @@ export async function bearerOf(
   return { token, extensions, unusedOptions: [...unknown, ...ofTls.unused] };
 }
 
-/** Reads the file for each login, because another program may renew it. */
+/** Returns a source of tokens that reads the file for each login, because another program may renew it. */
 const inFile = (url: URL) => async (): Promise<string> => {
   try {
     const token = readFileSync(fileURLToPath(url), 'utf8').trim();

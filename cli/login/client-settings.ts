@@ -35,7 +35,10 @@ export class ClientSettings {
   /** Names that were asked for, and that the file lacks. */
   readonly #missing = new Set<string>();
 
-  /** `values` are given for the options of a login module, which have the same names. */
+  /**
+   * Reads the file, unless `values` are given. Those are the options of a login module, which have the same
+   * names.
+   */
   constructor(path: string, values?: ReadonlyMap<string, string>) {
     const settings = values ? { values, notAscii: [] } : settingsAt(path);
     this.path = path;
@@ -44,7 +47,7 @@ export class ClientSettings {
     keepPasswordsIn(Object.fromEntries(settings.values));
   }
 
-  /** The value of the first of these names that the file has. */
+  /** Returns the value of the first of these names that the file has. */
   get(...names: readonly string[]): string | undefined {
     const name = names.find((each) => this.#values.has(each));
     if (name === undefined) {
@@ -72,8 +75,8 @@ export class ClientSettings {
   }
 
   /**
-   * The path that a setting names. A relative one begins at the working directory, as for Kafka's tools, or
-   * else beside this file.
+   * Returns the path that a setting names. A relative one begins at the working directory, as for Kafka's
+   * tools, or else beside this file.
    */
   location(name: string): string | undefined {
     const named = this.get(name);

@@ -1,5 +1,6 @@
 /**
- * The file of `--command-config` as a login.
+ * Turns the file of `--command-config` into the TLS and SASL login with which ktck connects to a secured
+ * broker.
  *
  * Errors  `CommandError` 65 for a file that cannot be honoured, before any connection is made.
  */

@@ -1,4 +1,4 @@
-/** The SASL settings of a client configuration as a login. */
+/** Turns the SASL settings of a client configuration into a login. */
 import { randomUUID } from 'node:crypto';
 import { type MechanismName, mechanismNames } from '../../conformance/driver/sasl/mechanism.ts';
 import { oauthBearer } from '../../conformance/driver/sasl/oauth-bearer.ts';
@@ -14,9 +14,12 @@ export interface SaslLogin {
   readonly sasl: NonNullable<Login['sasl']>;
   readonly user?: string;
   readonly password?: string;
-  /** Absent where only the adapter can log in: with a delegation token, or a token of an endpoint. */
+  /**
+   * The mechanism with which a case can log in by itself. It is absent for a delegation token or a token of
+   * an endpoint.
+   */
   readonly mechanism?: MechanismName;
-  /** Of the login module. */
+  /** The options of the login module that ktck does not use. */
   readonly unusedOptions: readonly string[];
 }
 

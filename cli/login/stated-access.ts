@@ -1,5 +1,6 @@
 /**
- * Reads the client configurations that the command line and the subject file name.
+ * Reads the logins for a secured broker: that of ktck itself, and those of the users with which the cases
+ * test permissions. The command line and the subject file name their client configurations.
  *
  * Errors  `CommandError` 65.
  */

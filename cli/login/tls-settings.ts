@@ -1,6 +1,6 @@
 /**
- * The TLS settings of a client configuration as options of Node.js. Certificate and host name are verified
- * unless the file says otherwise.
+ * Turns the TLS settings of a client configuration into options of Node.js. The certificate and the host name
+ * are verified unless the file says otherwise.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const storeTypes = ['JKS', 'PKCS12', 'PEM'];
 const versions = ['TLSv1.2', 'TLSv1.3'] as const;
 const identification = 'ssl.endpoint.identification.algorithm';
 
-/** The content of each of these settings that the file has, with its name. */
+/** Reads the content of each of these settings that the file has, and returns it with its name. */
 const contentsOf = (
   settings: ClientSettings,
   files: readonly string[],

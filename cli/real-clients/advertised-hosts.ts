@@ -1,4 +1,7 @@
-/** Finds the hosts to which a broker would send a client library, which ktck cannot keep from connecting. */
+/**
+ * Finds the hosts that a broker advertises. A real client library connects to them by itself, so ktck must
+ * check before its start that all of them are allowed.
+ */
 import type { CaseContext } from '../../conformance/case.ts';
 import type { Reply } from '../../conformance/driver/client/client.ts';
 import { asList } from '../../conformance/driver/client/destinations.ts';

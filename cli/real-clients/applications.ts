@@ -32,9 +32,9 @@ import { aBatch } from '../../conformance/testkit/records/waiting-fetch.ts';
 import type { Command } from './libraries.ts';
 import { RunningProgram } from './running-program.ts';
 
-/** For each step. Clients retry many errors for minutes. */
+/** The time limit for each step. Without it clients would retry many errors for minutes. */
 const limitMs = 40_000;
-/** For records that a program has sent before its end. */
+/** The time in which the records of a program that has ended must arrive in the log. */
 const arrivalMs = 5_000;
 const intervalMs = 200;
 
@@ -46,7 +46,9 @@ export interface Application {
   readonly topic: string;
 }
 
-/** Prepares the topic with `client`, which must have a real clock. */
+/**
+ * Prepares the topic with `client`, which must have a real clock, and then runs and checks the application.
+ */
 export async function runApplication(client: Client, application: Application): Promise<void> {
   await prepareTopic(client, application.feature, application.topic);
   const run = new ApplicationRun(client, application);
@@ -178,7 +180,7 @@ class ApplicationRun {
       });
   }
 
-  /** Returns the offset after the record. */
+  /** Appends a record, and returns the offset after it. */
   async #append(partition: number, value: string): Promise<bigint> {
     const timestamp = BigInt((await this.#client.now()).wallMs);
     const stored = await this.#client.store(

@@ -1,6 +1,6 @@
 /**
- * The real libraries of the known clients: how each is installed into the cache, and the command of its
- * applications.
+ * Installs the real client libraries for `ktck smoke --real-clients` into a cache, and returns the command
+ * that runs the test application of each.
  *
  * Errors  a missing toolchain is `SubjectUnavailable`, in a sentence that says what to install.
  */
@@ -13,7 +13,7 @@ import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts'
 import type { ClientKey } from '../../conformance/testkit/emulated-clients/clients.ts';
 import { cached, runTool } from './tool-cache.ts';
 
-/** Feature, server and topic follow it. */
+/** The command of an application. The feature, the server and the topic are appended to it. */
 export type Command = readonly string[];
 type Note = (line: string) => void;
 

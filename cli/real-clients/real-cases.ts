@@ -1,6 +1,6 @@
 /**
- * The cases of the table of clients, with the real library in place of each emulated client that can be
- * installed.
+ * Defines the cases of `ktck smoke --real-clients`. They are those of the table of clients, but run the real
+ * library in place of each emulated client that can be installed.
  *
  * Shape   if a real application fails, the emulated one runs too: it can name a missing version or the
  *         request that fails.

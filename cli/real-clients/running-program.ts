@@ -1,9 +1,12 @@
-/** One process of an application, with what it has printed. */
+/** Runs one process of an application that uses a real client library, and keeps what it prints. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 const longestError = 300;
-/** When its standard input closes, also because ktck was killed, this ends the program with its children. */
+/**
+ * A shell script that runs the program. It kills the program with its children when its standard input
+ * closes, which also happens if ktck is killed.
+ */
 const guarded = 'exec 3<&0; (read _ <&3; kill -s KILL 0) >/dev/null 2>&1 & exec "$@" </dev/null 3<&-';
 
 export class RunningProgram {

@@ -1,5 +1,5 @@
 /**
- * Programs of other projects, installed or compiled once into `$XDG_CACHE_HOME/kafka-tck/clients`.
+ * Installs or compiles client libraries only once, into `$XDG_CACHE_HOME/kafka-tck/clients`.
  *
  * Shape   each installation fills a folder of its own, and then points a link to it. So two of them can run
  *         at once, and a Python environment, which cannot be renamed, stays where it was made.
@@ -25,7 +25,7 @@ import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts'
 const cacheFolder = (): string =>
   join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kafka-tck', 'clients');
 
-/** Runs an installer or a compiler; its last words are the error. */
+/** Runs an installer or a compiler. If that fails, it throws an error with the end of its output. */
 export function runTool(
   tool: string,
   args: readonly string[],
@@ -71,8 +71,8 @@ function install(link: string, fill: Step, verify: Step): string {
 }
 
 /**
- * A folder whose content depends on these files alone. `fill` writes it once, and again if `verify` throws
- * for the cached one.
+ * Returns a cached folder whose content depends on these files alone. `fill` writes it once, and again if
+ * `verify` throws for the cached one.
  */
 export function cached(
   name: string,

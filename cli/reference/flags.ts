@@ -20,7 +20,7 @@ export interface ReferenceFlags {
   zookeeper?: string;
   clusterId?: string;
   config: Record<string, string>;
-  /** Some come from a file or a config provider, so any of them can be a secret. */
+  /** Whether some settings come from a file or a config provider, so that any of them can be a secret. */
   hasPrivateSettings?: boolean;
   controller?: readonly ControllerAddress[];
   standalone?: boolean;

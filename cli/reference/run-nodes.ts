@@ -18,8 +18,8 @@ import { newestRelease } from '../../spec/protocol/releases.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
 
 /**
- * When a whole cluster stops, nobody can take over from the last broker. By Kafka's default it would ask
- * three times in 10 seconds.
+ * Shortens the stop of the last broker, from which no other one can take over. By Kafka's default it would
+ * ask three times in 10 seconds.
  */
 const QUICK_STOP = { 'controlled.shutdown.retry.backoff.ms': '200' };
 const INTERNAL_REPLICAS = 'offsets.topic.replication.factor';

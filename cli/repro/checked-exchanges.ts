@@ -1,5 +1,6 @@
 /**
- * The checks of one attempt, each with the exchange that it has examined.
+ * Chooses what `ktck repro` shows in a terminal. A test may make thousands of checks, so this file picks the
+ * few that say most, each with the exchange (a request and its response) that it has examined.
  *
  * Shape   a failed check names its exchange. One that has passed does not, so it gets the last response
  *         before it, or a slightly earlier one that has the error it has seen.
@@ -16,7 +17,10 @@ import type { JudgedRun } from '../../conformance/runner/execution/run-options.t
 
 export interface ShownCheck
   extends Pick<Observation, 'requirement' | 'passed' | 'at' | 'actual' | 'expected'> {
-  /** Absent for raw bytes, and for a check before the first response. */
+  /**
+   * The examined request and response. They are absent for raw bytes, and for a check before the first
+   * response.
+   */
   readonly exchange?: ShownExchange;
 }
 
@@ -25,7 +29,7 @@ export interface ShownExchange
     Pick<TranscriptFrame, 'ordinal' | 'node' | 'atMs' | 'what'> {}
 
 export interface CheckedAttempt {
-  /** In their order; the most telling ones only. */
+  /** The checks that say most, in the order in which they were made. */
   readonly checks: readonly ShownCheck[];
   /** The number of all checks. */
   readonly count: number;
@@ -33,7 +37,7 @@ export interface CheckedAttempt {
   readonly needsTimeline: boolean;
 }
 
-/** As many as fit on a screen. */
+/** The number of checks that fit on a screen. */
 const mostChecks = { alone: 7, belowTimeline: 4 };
 /** How many responses before a check are searched for its error. */
 const searchedResponses = 12;
@@ -115,28 +119,28 @@ function exchangesOf(
 }
 
 /**
- * Chooses at most `count` entries, in their order. First come failures, then one check of each requirement,
+ * Chooses at most `count` checks, in their order. First come failures, then one check of each requirement,
  * then the refusals that the case has asked for, then the others. A check that repeats an earlier one is left
  * out.
  */
-function mostTelling<Entry>(
-  entries: readonly Entry[],
+function mostTelling<Item>(
+  items: readonly Item[],
   count: number,
-  checkOf: (entry: Entry) => ShownCheck,
-): Entry[] {
+  checkOf: (item: Item) => ShownCheck,
+): Item[] {
   const seen = new Set<string>();
   const isFirst = (...parts: readonly unknown[]): boolean => seen.size < seen.add(JSON.stringify(parts)).size;
-  const ranked = entries.flatMap((entry, index) => {
-    const { requirement, passed, at, actual, exchange } = checkOf(entry);
+  const ranked = items.flatMap((item, index) => {
+    const { requirement, passed, at, actual, exchange } = checkOf(item);
     if (!isFirst(requirement, passed, at, actual)) return [];
     const isNew = isFirst(requirement, passed);
     const isRefusal = showsError(actual, exchange);
     const reasons = [!passed && isNew, !passed, isNew, isRefusal, isFirst(requirement, at), true];
-    return [{ entry, index, rank: reasons.indexOf(true) }];
+    return [{ item, index, rank: reasons.indexOf(true) }];
   });
   return ranked
     .sort((a, b) => a.rank - b.rank)
     .slice(0, count)
     .sort((a, b) => a.index - b.index)
-    .map(({ entry }) => entry);
+    .map(({ item }) => item);
 }

@@ -1,5 +1,6 @@
 /**
- * The test and the subject that `ktck repro 7` takes from an entry of a report.
+ * Finds the test, the seed and the subject with which a command such as `ktck repro 7` repeats an entry of a
+ * report.
  *
  * Errors  `CommandError` 64 for an entry that has no test, or whose case is not loaded.
  */

@@ -1,5 +1,6 @@
 /**
- * The Java programs that show known bugs of Apache Kafka without this kit.
+ * Assembles and runs the Java programs that show known bugs of Apache Kafka without this kit, so that its
+ * maintainers can reproduce them.
  *
  * Shape   `programs/Fault9.java` belongs to FAULT-9. The other classes of that folder are helpers. A program
  *         gets those that it uses as nested classes, so that it is one file, which `java` runs from source.

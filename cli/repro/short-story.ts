@@ -1,6 +1,6 @@
 /**
- * What happened in one run of a case, on about one screen: its timeline, the exchanges that decide its
- * checks, and its requirements.
+ * Formats one test for `ktck repro` on about one screen: its timeline, the requests and responses that decide
+ * its checks, and its requirements.
  */
 
 import type { CaseResult } from '../../conformance/judging/result.ts';
@@ -21,7 +21,7 @@ const shownLogLines = 10;
 
 export interface Story {
   readonly result: CaseResult;
-  /** Absent for libraries and clients. */
+  /** The chosen checks of a test on a broker. Libraries and clients have none. */
   readonly attempt: CheckedAttempt | undefined;
   readonly frames: ReadonlyMap<string, Uint8Array>;
 }
@@ -95,7 +95,8 @@ const logLines = ({ evidence }: CaseResult, frames: Story['frames'], screen: Scr
     });
 
 /**
- * Each requirement that has not passed, and those of the shown checks, each with its line in the reference.
+ * Lists each requirement that has not passed, and those of the shown checks, each with its line in the
+ * reference.
  */
 function requirementLines({ checks }: CaseResult, shown: readonly ShownCheck[], screen: Screen): string[] {
   const byRequirement = [...Map.groupBy(checks, ({ req }) => req)].map(([id, own]) => ({

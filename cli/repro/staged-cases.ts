@@ -1,5 +1,6 @@
 /**
- * Cases that stage a race of Apache Kafka, so that `ktck repro` shows its known bug in each run.
+ * Some known bugs of Apache Kafka need a rare race. The cases in this file arrange that race, so that `ktck
+ * repro` shows the bug in each run.
  *
  * Shape   they are not part of the suite, because they rely on how Apache Kafka works. For example, a broker
  *         that flushes a segment before it rolls never has the files that `emptySegment` makes.

@@ -1,4 +1,4 @@
-/** The text of a ticket about a known bug, for the issue tracker of Apache Kafka. */
+/** Writes the text of a ticket about a known bug, for the issue tracker of Apache Kafka. */
 import type { BugEntry } from '../../conformance/reports/bug-entries.ts';
 import type { JavaProgram } from './java-program.ts';
 

@@ -1,4 +1,4 @@
-/** The cases of a run: those that the flags select, or one shard of them. */
+/** Chooses the cases of a run by the flags `--select`, `--skip`, `--quick` and `--shard`. */
 import type { CaseDefinition, CaseFacts, CaseOutline } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/judging/claims.ts';
 import { type Durations, recordedDurations } from '../../conformance/runner/durations.ts';
@@ -19,13 +19,13 @@ import {
 import { loadCases, outlineSuite } from '../../conformance/runner/suite.ts';
 import { withPrerequisites } from '../../spec/features/index.ts';
 
-/** What a command line says about the cases. */
+/** The flags that choose the cases. */
 export interface CaseRequest {
   readonly selection: Selection;
   readonly shard?: Shard;
-  /** Only the quick tests among the selected ones. */
+  /** Whether only the quick tests among the selected ones run. */
   readonly quick?: boolean;
-  /** Those that a subject file claims. */
+  /** The features that the subject file claims. */
   readonly features?: Claims['features'];
   /** How long each case takes; by default as recorded. */
   readonly durations?: Durations;

@@ -1,6 +1,7 @@
 /**
- * Continues an earlier run: the cases that its report lacks, that have changed since, or that did not pass
- * run now, and one report has the results of both.
+ * `ktck run --continue`: finishes a run that was cut short, without repeating what it has decided. Only the
+ * cases run that its report lacks, that have changed since, or that did not pass. They are called the rest
+ * here. One report then has the results of both runs.
  *
  * Shape   the rest has a folder of its own, below the output folder, until both are joined. The output folder
  *         has the earlier results meanwhile. So after a kill it has those of both, as unended-run.ts reads
@@ -43,11 +44,14 @@ import { restFolder } from './unended-run.ts';
 
 type AnyCase = CaseFacts & Pick<CaseDefinition, 'axes'>;
 
-const sound: readonly Verdict[] = ['pass', 'warn', 'inapplicable', 'untestable'];
-/** The verdicts that stay as they are. A released product would fail again. */
+const withoutFailure: readonly Verdict[] = ['pass', 'warn', 'inapplicable', 'untestable'];
+/**
+ * The sets of verdicts whose cases do not run again. A released product would fail again, so its failures
+ * stay too.
+ */
 export const settledVerdicts = {
-  sound,
-  ofReleased: [...sound, 'fail', 'timeout'],
+  withoutFailure,
+  ofReleased: [...withoutFailure, 'fail', 'timeout'],
   all: verdicts,
 } as const satisfies Record<string, readonly Verdict[]>;
 
@@ -55,7 +59,7 @@ export const settledVerdicts = {
 export async function continuedRun(
   given: RunRequest,
   path: string,
-  settled: readonly Verdict[] = settledVerdicts.sound,
+  settled: readonly Verdict[] = settledVerdicts.withoutFailure,
 ): Promise<SubjectRun> {
   const out = reportPath(given);
   const { folder, earlier } = sourceOf(path, out);
@@ -168,7 +172,7 @@ function stepsOf(
   begun: readonly CaseResult[],
   open: ReadonlySet<string>,
 ): Set<string>[] | undefined {
-  const failed = begun.filter(({ verdict }) => !sound.includes(verdict)).map(({ caseId }) => caseId);
+  const failed = begun.filter(({ verdict }) => !withoutFailure.includes(verdict)).map(({ caseId }) => caseId);
   const tried = new Set([...failed, ...(summary.leftOut?.unfinished ?? [])].filter((id) => open.has(id)));
   const partly = new Set(summary.leftOut?.partly.filter((id) => open.has(id) && !tried.has(id)));
   return [tried.size, partly.size].includes(open.size) || tried.size + partly.size === 0
@@ -176,7 +180,7 @@ function stepsOf(
     : [partly, tried];
 }
 
-/** The earlier results of unchanged cases for which this run had no time. */
+/** Returns the earlier results of the unchanged cases for which this run had no time. */
 function unrepeated(
   { summary, footer }: Report,
   renewed: readonly CaseResult[],
@@ -218,7 +222,7 @@ function withLeftOut(
   return lacking.length === 0 ? rest : { ...rest, leftOut: joined };
 }
 
-/** The id of the quickest case that has passed among these, or else of the quickest of all. */
+/** Returns the id of the quickest case that has passed among these, or else of the quickest of all. */
 function quickest({ cases }: Report, among: ReadonlySet<string>): string {
   const ran = cases.filter(({ caseId, verdict }) => verdict === 'pass' && among.has(caseId));
   return (ran.length > 0 ? ran : cases.filter(({ caseId }) => among.has(caseId))).reduce((a, b) =>
@@ -226,7 +230,7 @@ function quickest({ cases }: Report, among: ReadonlySet<string>): string {
   ).caseId;
 }
 
-/** The report with these cases only, and without a word about the cases that it lacks. */
+/** Reduces a report to these cases, and removes its notes about the cases that it lacks. */
 function resultsOf(report: Report, kept: ReadonlySet<string>): Report {
   const { header, summary, footer } = report;
   const cases = report.cases.filter(({ caseId }) => kept.has(caseId));
@@ -256,7 +260,7 @@ function isSettled(
  * Returns the verdict of a test, but `inconclusive` if it has passed or was skipped and is still undecided.
  */
 const verdictToSettle = (result: CaseResult): Verdict =>
-  sound.includes(result.verdict) && openProblemsOf(result).some(({ kind }) => kind === 'undecided')
+  withoutFailure.includes(result.verdict) && openProblemsOf(result).some(({ kind }) => kind === 'undecided')
     ? 'inconclusive'
     : result.verdict;
 

@@ -1,5 +1,6 @@
 /**
- * `--keep-data` and `--hold` in a run of cases.
+ * Lets the user examine a cluster at a failure. Normally ktck removes it and goes on. `--keep-data` first
+ * copies the data of its nodes, and `--hold` stops the run and leaves the cluster running.
  *
  * Shape   data is copied for the first failure of each requirement. With `--hold` one case runs at a time,
  *         and ends at its first failed check; the run then writes its report without touching the cluster.
@@ -15,7 +16,7 @@ import { copyData, holdCluster } from './debug-flags.ts';
 import type { RunRequest } from './run-request.ts';
 import type { StopSignal } from './stop-signal.ts';
 
-/** Beyond this number only lost records are worth the disk space. */
+/** The number of copies after which only lost records are worth the disk space. */
 const mostCopies = 10;
 
 export class DebuggedRun {

@@ -1,6 +1,6 @@
 /**
- * How many cases work at the same time unless `--jobs` says it: as many as the processors and the free memory
- * allow.
+ * Chooses how many tests run at the same time unless `--jobs` says it: as many as the processors and the free
+ * memory allow.
  *
  * Units   bytes.
  */

@@ -27,7 +27,7 @@ export interface Fuzzing {
   readonly firstSeed: number;
   readonly shard: Shard;
   readonly timeMs: number;
-  /** For the results. */
+  /** The screen on which the results are printed. */
   readonly screen: Screen;
 }
 
@@ -41,7 +41,7 @@ const failed = 1;
 /** The exit code of a known failure that did not occur, which says nothing about one seed. */
 const knownFailureGone = 3;
 
-/** Shards take the seeds in turn. */
+/** Returns the seed of a run. The shards take the seeds in turn. */
 const seedOf = ({ firstSeed, shard }: Fuzzing, run: number): number =>
   firstSeed + shard.index - 1 + (run - 1) * shard.count;
 

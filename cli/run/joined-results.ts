@@ -1,4 +1,7 @@
-/** Joins the results of a continuation with those of the run before it. */
+/**
+ * Joins the results of `ktck run --continue` with those of the run before it. A test that has failed once and
+ * passes now may have a race, so its earlier attempts still count.
+ */
 
 import { attemptOf, hasFailed } from '../../conformance/judging/attempts.ts';
 import { type CaseResult, caseName } from '../../conformance/judging/result.ts';
@@ -16,8 +19,8 @@ export const isUnsettled = (result: CaseResult): boolean =>
   problemsOf(result).some(({ kind }) => kind === 'data' || kind === 'wrong-answer');
 
 /**
- * Joins the new results with the unsettled ones of the earlier run. The judge gets the earlier attempts of a
- * case, as within a run. Only a case that has changed since begins anew.
+ * Joins the new results with the unsettled ones of the earlier run. The verdict of a test considers its
+ * earlier attempts, as within one run. Only a case that has changed since begins anew.
  */
 export function withEarlier(now: readonly CaseResult[], unsettled: readonly CaseResult[]): CaseResult[] {
   const results = new Map(now.map((result) => [testNameOf(result), result]));

@@ -1,6 +1,7 @@
 /**
- * Notices when the temporary directory, where started subjects keep their data, becomes full, and when the
- * runner itself stalls, as after Ctrl-Z or on an overloaded machine.
+ * A broker must not be blamed for a problem of the machine. This file notices when the temporary directory,
+ * where started nodes keep their data, becomes full, and when ktck itself stands still, as after Ctrl-Z or on
+ * an overloaded machine.
  *
  * Units   times are those of `performance.now()`.
  * Errors  `CommandError` 64 if the directory is full from the start.
@@ -41,7 +42,10 @@ export function requireTemporarySpace(): void {
   if (why !== undefined) throw new CommandError(exitCodes.usage, `Nothing was tested, because ${why}.`);
 }
 
-/** Watches the machine during the work. Its trouble does not reach a subject on a virtual clock. */
+/**
+ * Watches the machine during the work. A subject on a virtual clock is not watched, because the machine
+ * cannot affect it.
+ */
 export async function watchingMachine<Result>(
   { clock, capabilities }: Pick<Subject, 'clock' | 'capabilities'>,
   note: (line: string) => void,
@@ -73,7 +77,10 @@ export class MachineWatch {
     this.#note = note;
   }
 
-  /** Stays true when space is freed, because a broker may have taken its log directory offline. */
+  /**
+   * Whether the disk has been full. It stays true when space is freed, because a broker may have taken its
+   * log directory offline.
+   */
   get wasFull(): boolean {
     return this.#full !== undefined;
   }
@@ -89,7 +96,7 @@ export class MachineWatch {
     this.#note(`Warning: ${cause}.`);
   }
 
-  /** The cause of a trouble since the start of the process that explains the symptom. */
+  /** Returns a problem of the machine, since the start of the process, that explains this symptom. */
   readonly excuseFor = (symptom: string): string | undefined => {
     const trouble = this.troubleBetween(0, performance.now());
     return trouble && explains(trouble, symptom) ? trouble.cause : undefined;

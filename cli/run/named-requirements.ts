@@ -1,4 +1,4 @@
-/** The requirements and cases that a user means by a requirement's id or by the name of an API. */
+/** Finds the requirements and cases that a user means by the id of a requirement or by the name of an API. */
 import type { CaseOutline } from '../../conformance/case.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
@@ -27,7 +27,8 @@ const demandsOf = ({ needs = [], apis: used = {}, config, controllers, isDrawn }
   needs.length + Object.keys(used).length + 5 * [config, controllers, isDrawn].filter(Boolean).length;
 
 /**
- * The cases that check one of the requirements: first those that need least of a broker, then the quickest.
+ * Lists the cases that check one of the requirements: first those that need least of a broker, then the
+ * quickest.
  */
 export const simplestCases = (suite: readonly CaseOutline[], ids: readonly string[]): CaseOutline[] =>
   suite

@@ -1,4 +1,7 @@
-/** The command that the summary of a run proposes. */
+/**
+ * Chooses the command in the row `Next` of a run's summary, such as the one that checks a fix or that runs
+ * the remaining tests.
+ */
 
 import { asTyped } from '../../conformance/driver/as-typed.ts';
 import type { Report } from '../../conformance/judging/report.ts';
@@ -16,10 +19,12 @@ import {
 
 const [failed, undecided, knownFailureGone] = [1, 2, 3];
 
-/** A command with a comment that a shell ignores, so that the whole line can be pasted. */
+/**
+ * Appends the purpose to a command as a comment that a shell ignores, so that the whole line can be pasted.
+ */
 const line = (command: string, purpose: string): string => `${command}  # ${purpose}`;
 
-/** The report of a run has the selection that these flags make. */
+/** The flags that `--continue` does not need, because the report has the selection that they have made. */
 const selecting = ['--budget', '--select', '--skip', '--rerun-failed', '--continue'];
 
 /**

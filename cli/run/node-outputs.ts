@@ -1,6 +1,6 @@
 /**
- * The folder `output` beside a report, with a file for the whole output of each node and service that ktck
- * starts.
+ * Keeps the whole output of each node and service that ktck starts, in one file each in the folder `output`
+ * beside the report.
  *
  * Shape   the first file of a run removes those of the run before it. They are recognised by their first
  *         line.

@@ -1,5 +1,6 @@
 /**
- * The numbered entries of a report, for `ktck list failures`, `ktck explain 7` and `ktck repro 7`.
+ * Looks up the entries of a report by their numbers, for `ktck list failures`, `ktck explain 7` and `ktck
+ * repro 7`.
  *
  * Errors  `CommandError` 64 for a number without an entry, and 65 if there is no report.
  */

@@ -1,6 +1,7 @@
 /**
- * Keeps the failures of earlier runs in a report folder until a later run has decided them, for
- * `ktck verify`.
+ * A run replaces the report in its folder, even if it tests less than the run before it. So that `ktck
+ * verify` still finds the earlier failures, this file keeps them in that folder until a later run has decided
+ * them.
  *
  * Shape   a list of reports, the newest first, each with only its open failures.
  * Errors  `CommandError` 64 if the file cannot be written, and 65 if `readOpenFailures` finds it damaged.
@@ -97,7 +98,7 @@ function withNewProblems(stored: Report): Report {
   return { ...report, cases: report.cases.map((result) => withProblems(result, report.header)) };
 }
 
-/** Like `storedIn` for the report of a folder, with the results of runs that were killed. */
+/** Reads the report of a folder like `storedIn`, with the results of runs that were killed. */
 function storedSoFar(folder: string): Report | undefined {
   try {
     const [finished] = storedIn(join(folder, 'report.json'));

@@ -1,9 +1,10 @@
 /**
- * Decides by the CPU and memory of the run's own processes whether more work may start.
+ * Decides whether another test may start. Too many clusters at once would slow each other down until their
+ * timeouts expire, so this file measures the CPU time and the memory of the run's own processes.
  *
- * Shape   the own processes are this one and its descendants. Nodes in containers are none, so whatever load
- *         the machine has gained since the start also counts as the run's. Under a CPU quota, only the load
- *         within that quota counts.
+ * Shape   the own processes are this one and its descendants. Nodes in containers are not among them, so
+ *         whatever load the machine has gained since the start also counts as the run's. Under a CPU quota,
+ *         only the load within that quota counts.
  * Units   loads are numbers of busy processors; times are real milliseconds.
  */
 import { cpus, loadavg } from 'node:os';
@@ -15,7 +16,10 @@ import { processTable } from '../../adapters/common/process-table.ts';
 const sampleMs = 300;
 /** A load counts for about this long, because a cluster is idle while it waits for a failover. */
 const fadingMs = 2_000;
-/** The rest is for the moments in which several cases stop waiting. */
+/**
+ * The share of the processors above which no test starts. The rest is for the moments in which several tests
+ * stop waiting.
+ */
 const mostBusyShare = 0.85;
 
 export interface Load {
@@ -29,9 +33,9 @@ export interface Load {
 }
 
 /**
- * The share of its processors that the run uses. It may take those that others leave, or half of them. On an
- * overloaded machine nodes get little CPU time however much they need, so there the run may take as much as
- * one thread on each processor gets.
+ * Returns the share of its processors that the run uses. It may take those that others leave, or half of
+ * them. On an overloaded machine nodes get little CPU time however much they need, so there the run may take
+ * as much as one thread on each processor gets.
  */
 export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): number =>
   Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));

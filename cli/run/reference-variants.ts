@@ -1,6 +1,7 @@
 /**
- * The reference broker has both modes and two releases. `builtin:reference` without a release runs each case
- * in the first of them that the case applies to.
+ * Lets one run test all of the reference broker, which has KRaft mode, ZooKeeper mode and two releases.
+ * `builtin:reference` without a release runs each case in the first of these variants to which the case
+ * applies.
  *
  * Shape   the runs of all variants go into one report, whose header describes the first; the other results
  *         have `testedAs`.
@@ -35,8 +36,8 @@ const variants: readonly Variant[] = [
 type Share = Variant & { readonly cases: readonly CaseDefinition[] };
 
 /**
- * Runs the variants one after the other. `given.subject` is the first; `forRelease` may leave out axis
- * values.
+ * Runs the variants one after the other. `given.subject` is the first, and `forRelease` may leave out values
+ * of parameters.
  */
 export async function runInVariants(
   given: RunOptions,
@@ -95,7 +96,10 @@ async function runShare(
   }
 }
 
-/** The variants with their cases. The first is always there, and has the cases that apply to none. */
+/**
+ * Divides the cases among the variants. The first variant is always there, and has the cases that apply to
+ * none.
+ */
 function sharesOf(cases: readonly CaseDefinition[]): Share[] {
   const homeOf = (definition: CaseDefinition): Variant =>
     variants.find((variant) => applies(definition, variant)) ?? variants[0]!;

@@ -1,5 +1,6 @@
 /**
- * The runs of `ktck verify`: one for all entries, and further ones for the entries that it has not decided.
+ * Performs the runs of `ktck verify`. The first one has the quickest test of each entry. One pass does not
+ * prove the fix of a race, so further runs follow for the entries that are not decided yet.
  *
  * Shape   each run starts the subject anew. One report has them all, as attempts of their cases.
  */
@@ -15,7 +16,10 @@ import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
 import type { ReportedEntry } from './verified-entries.ts';
 
-/** Three stages of tests, and the ten passes that a rare race needs, fit into this many further runs. */
+/**
+ * The limit on further runs. It leaves room for three sets of tests, and for the ten passes that a rare race
+ * needs.
+ */
 const mostRuns = 12;
 
 /**
@@ -73,7 +77,7 @@ export async function verifyingRun(
   }
 }
 
-/** By case, the most rounds of faults that one of these failures has taken. */
+/** Returns for each case the most rounds of faults that one of these failures has needed. */
 function roundsOf(entries: readonly ReportedEntry[]): Record<string, number> {
   const most: Record<string, number> = {};
   for (const result of entries.flatMap(({ members }) => members.flatMap((each) => each.result ?? [])))

@@ -47,7 +47,10 @@ export function discardReport(path: string): void {
   removeIfEmpty(path);
 }
 
-/** Locks the folder and returns it. In `.ktck`, where the default folders are, another one will do. */
+/**
+ * Locks the folder and returns it. If another run has locked a default folder in `.ktck`, it takes a folder
+ * beside it.
+ */
 export function claimFolder(path: string): string {
   if (lock(resolve(path))) return path;
   if (dirname(path) !== '.ktck') throw new Error('another run of ktck is writing there');

@@ -1,6 +1,6 @@
 /**
- * The case that `ktck repro` runs for a requirement or an API: one that has failed, or else the simplest
- * ones.
+ * Chooses the cases that `ktck repro` runs for a requirement or an API: one that has failed, or else the
+ * simplest ones.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ import type { RunRequest } from './run-request.ts';
 
 export interface ReproChoice extends Pick<RunRequest, 'seed' | 'profiles' | 'release' | 'debugged'> {
   readonly select: readonly string[];
-  /** Why these cases; absent if the user has named them. */
+  /** A sentence that says why these cases were chosen. It is absent if the user has named them. */
   readonly note?: string;
 }
 

@@ -120,7 +120,7 @@ const fileFacts = ({ path, file }: Described): NonNullable<RunRequest['subjectFi
   sha256: digest(canonical(file)),
 });
 
-/** The patterns with which this report was made. */
+/** Reads the patterns of `--select` and `--skip` with which a report was made. */
 function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
   const { select, skip } = readReportSoFar(report).header.invocation;
   return { select, skip };

@@ -14,7 +14,10 @@ import { inspected, refuseInside } from '../inspect.ts';
 import { chosenCases } from './chosen-cases.ts';
 import { type ReportRequest, RunReport, reportPath, type SubjectRun } from './run-report.ts';
 
-/** Log directories of a node, their partitions, and the files in these. */
+/**
+ * The depth to which files are listed: the log directories of a node, their partitions, and the files in
+ * these.
+ */
 const deepest = 4;
 const aroundBytes = 32;
 const mostBytes = 512;

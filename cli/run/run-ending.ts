@@ -1,4 +1,6 @@
-/** The end of a run on the terminal: the worst entries, with a baseline what has changed, and the summary. */
+/**
+ * Formats what a run prints at its end: the worst entries, the changes since the baseline, and the summary.
+ */
 
 import type { Report, Summary } from '../../conformance/judging/report.ts';
 import { caseName } from '../../conformance/judging/result.ts';
@@ -132,7 +134,7 @@ function knownBugsText({ cases, header }: Report, screen: Screen, verbose: boole
   const shown = cases.filter(({ knownFault, caseId }) => knownFault && (verbose || named.includes(caseId)));
   const entries = knownBugsIn(shown).flatMap(({ id }) => {
     const own = shown
-      .filter((result) => bugsShownBy(result).some((fault) => fault.id === id))
+      .filter((result) => bugsShownBy(result).some((bug) => bug.id === id))
       .map((result) => ({
         ...withoutKnownBugs(result),
         checks: result.checks.filter((check) => (bugBehind(check, result)?.id ?? id) === id),
@@ -145,7 +147,7 @@ function knownBugsText({ cases, header }: Report, screen: Screen, verbose: boole
   return entriesText(entries, screen);
 }
 
-/** The last lines of a command that shows no summary, and why it has tested nothing if that is so. */
+/** Formats the last lines of a command that shows no summary. If it has tested nothing, they say why. */
 export function totalLines({ report, summary, folder }: SubjectRun, screen: Screen): string {
   const { exitCode, exitReason } = summary;
   const results = report?.cases ?? [];

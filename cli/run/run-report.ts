@@ -2,7 +2,7 @@
  * Writes the report of a run while it goes on: the folder, the progress on the terminal, and the comparison
  * with known failures.
  *
- * Shape   `opened` once, `judged` for each result, `finish` at the end.
+ * Shape   a run calls `opened` once, `judged` for each result, and `finish` at its end.
  */
 
 import type { CaseOutline } from '../../conformance/case.ts';
@@ -38,7 +38,8 @@ export interface ReportRequest extends CaseRequest {
   readonly subjectFile?: NonNullable<Header['subject']['file']>;
   readonly out?: string;
   /**
-   * It is one of several runs from which a command makes its report, and writes nothing outside its folder.
+   * Whether this is one of several runs from which a command makes its report. It then writes nothing outside
+   * its folder.
    */
   readonly isPart?: boolean;
   readonly strict?: boolean;
@@ -52,7 +53,7 @@ export interface ReportRequest extends CaseRequest {
   readonly onOpened?: (report: RunReport) => void;
 }
 
-/** What came of it. */
+/** The report and the exit code of a finished run. */
 export interface SubjectRun {
   readonly report: Report | undefined;
   readonly summary: Summary;
@@ -63,11 +64,11 @@ export interface SubjectRun {
   readonly exitCode: number;
 }
 
-/** Where the report is written. */
+/** Returns the folder to which the report is written. */
 export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'address'>): string =>
   out ?? defaultFolder(address);
 
-/** Writes the end of a report. */
+/** Summarises the results, and writes the end of the report and its HTML page. */
 function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, header?: Header): SubjectRun {
   const { leftovers, notRun, leftOut, stoppedEarly } = outcome;
   const results = outcome.results.map((result) => withProblems(result, header));

@@ -1,3 +1,7 @@
+/**
+ * Describes a run for `runSubject`: its subject, its cases and its options. Each command that runs cases
+ * builds such a request from its flags.
+ */
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/subject.ts';
 import type { Evidence } from '../../conformance/judging/result.ts';
@@ -9,14 +13,16 @@ import type { AnySubject } from '../subjects/subjects.ts';
 import type { DebugFlags } from './debug-flags.ts';
 import type { ReportRequest } from './run-report.ts';
 
-/** Everything a run is asked for. */
 export interface RunRequest extends ReportRequest, DebugFlags, BrokerFlags {
-  /** For a run that is one of several with one report. By default the files are beside its own report. */
+  /**
+   * Creates the files for the output of nodes, if several runs share one report. By default they are beside
+   * the run's own report.
+   */
   readonly outputFile?: NonNullable<AdapterOptions['outputFile']>;
   /** Opens the subject in place of the adapter that belongs to the address. */
   readonly adapter?: Adapter<AnySubject>;
   readonly profiles?: readonly Profile[];
-  /** What the subject calls itself, where a subject file says so. */
+  /** The name and the version of the subject, if a subject file states them. */
   readonly name?: string;
   readonly version?: string;
   readonly release?: string;
@@ -35,20 +41,22 @@ export interface RunRequest extends ReportRequest, DebugFlags, BrokerFlags {
   readonly keepEveryFrame?: boolean;
   /** Further evidence of each attempt of a case on a broker. */
   readonly moreEvidence?: (run: JudgedRun, store: FrameStore) => readonly Evidence[];
-  /** `all`: keep what `ktck recheck` needs of cases that pass too. */
+  /** With `all`, the report keeps what `ktck recheck` needs for the tests that pass too. */
   readonly evidence?: 'failures' | 'all';
-  /** Only the first value of each axis. */
+  /** Whether a case runs only with the first value of each parameter. */
   readonly briefly?: boolean | ((caseId: string) => boolean);
   /** Long cases run in their short forms. */
   readonly hasShortForms?: boolean;
-  /** No drawn sequence is cut short for lack of time. */
+  /** No case with random steps is cut short for lack of time. */
   readonly hasWholeForms?: boolean;
   readonly wholeUntilMs?: RunOptions['wholeUntilMs'];
   readonly skipsRestarts?: RunOptions['skipsRestarts'];
   readonly leastRounds?: RunOptions['leastRounds'];
-  /** Only a few quick cases: these of a broker, or as many of a library. */
+  /**
+   * The ids of the few cases that run on a broker in place of the suite. A library gets as many quick cases.
+   */
   readonly few?: readonly string[];
-  /** They run on a broker besides `few`. */
+  /** Further cases that run on a broker besides those of `few`. */
   readonly moreCases?: readonly CaseDefinition[];
   /** The address of the brokers behind the proxy of a client; by default the reference in this process. */
   readonly cluster?: string;

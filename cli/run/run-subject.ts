@@ -1,9 +1,8 @@
 /**
- * Runs the cases on the subject at an address and writes the report; used by `ktck run`, `npm start` and the
- * external tests.
+ * Performs a whole run: it opens the subject at an address, selects the cases, passes them to the runner, and
+ * writes the report. `ktck run`, `npm start` and the external tests use it.
  *
- * Shape   `runSubject(request)` opens the subject, runs the selection, writes the folder, stops the subject,
- *         returns the report. A broker gets the suite, a library and a client their own cases.
+ * Shape   a broker gets the cases of the suite. A library, a client and a directory each have their own.
  * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`. An interrupted run still has its
  *         footer, unless its subject was not ready.
  */
@@ -260,8 +259,9 @@ async function runOnBroker(
 }
 
 /**
- * Returns `whole` for a run of all cases in their usual forms, also with `--skip` or `--shard`. A simulation
- * gets that scope only with a budget, because otherwise its order does not matter.
+ * Tells the scheduler which kind of run it orders: `quick`, or `whole` for all cases in their usual forms,
+ * also with `--skip` or `--shard`. A simulation counts as `whole` only with a budget, because otherwise its
+ * order does not matter.
  */
 function scopeOf(request: RunRequest, { clock }: Subject): RunOptions['scope'] {
   const { quick, selection, budget, few, briefly, hasShortForms, hasWholeForms } = request;

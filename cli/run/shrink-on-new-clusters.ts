@@ -1,6 +1,7 @@
 /**
- * Shrinks a saved scenario whose failure may have damaged the whole cluster, so that new topics do not give a
- * new attempt.
+ * Shrinks the scenario of a failure that may have damaged the whole cluster. The usual shrinking tries
+ * shorter scenarios on new topics of the same cluster, which proves nothing then. So here each shorter
+ * scenario gets a new cluster.
  *
  * Shape   each attempt is a run of its own, as with `--cases`. A shorter scenario is saved at once, so an
  *         interruption keeps it.
@@ -28,12 +29,12 @@ import type { SubjectRun } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
 
 const shownSteps = 3;
-/** Including those that are not played, because they were tried before. */
+/** The limit on shorter scenarios, including those that do not run because they were tried before. */
 const mostCandidates = 200;
 
 let attempts = 0;
 
-/** Plays the steps on a new cluster, and returns the causes of their failures, the most serious first. */
+/** Runs the steps on a new cluster, and returns the causes of their failures, the most serious first. */
 async function causesOf(request: RunRequest, model: Model, steps: readonly Step[]): Promise<string[]> {
   if (request.signal?.aborted) return [];
   const id = `own/attempt-${++attempts}`;

@@ -1,6 +1,6 @@
 /**
- * Runs a soak as passes. Each is an ordinary run, with a seed of its own, of the rounds of faults, a load
- * or both, and is short enough that its records fit into memory.
+ * Divides a long soak into passes, because the records of hours would not fit into memory. Each pass is an
+ * ordinary run with a seed of its own. It has rounds of quick faults, a steady load with kills, or both.
  *
  * Shape   the report's folder has the last pass that has a result, and `passes` in it the earlier ones.
  * Units   real milliseconds.
@@ -25,7 +25,7 @@ import { restFolder } from './unended-run.ts';
 
 export type PassRequest = Omit<RunRequest, 'selection' | 'progress' | 'argv'>;
 
-/** What a soak has to do. A number that only the time limits is infinite. */
+/** The amount of work in a soak. A number that only the time limits is infinite. */
 export interface SoakPlan {
   /** The brokers that ktck starts, or none for a running cluster. */
   readonly brokers: number | undefined;
@@ -61,8 +61,8 @@ export const runOnly = (
   });
 
 /**
- * Makes a case of rounds play so many, within this time from its first round and until an interruption, and
- * tell how far it is.
+ * Limits a case of rounds to this number of rounds, and to this time from its first round. It also ends after
+ * an interruption, and prints its progress.
  */
 function limited(
   definition: CaseDefinition,
@@ -71,14 +71,14 @@ function limited(
   progress: PassProgress,
 ): CaseDefinition {
   let endMs = 0;
-  let played = 0;
+  let done = 0;
   const run: CaseDefinition['run'] = async (context) => {
     const openEnded = context.openEnded!;
     if (openEnded.firstRound === 1) endMs = performance.now() + ms;
     const leftMs = (): number => endMs - performance.now();
     const evidence: typeof context.evidence = (counter, amount) => {
       context.evidence(counter, amount);
-      if (counter === 'rounds' && ++played % roundsPerLine === 0) progress.note(`${played} rounds played`);
+      if (counter === 'rounds' && ++done % roundsPerLine === 0) progress.note(`${done} rounds done`);
     };
     const mustEnd: typeof openEnded.mustEnd = (hasWrongData) =>
       openEnded.mustEnd(hasWrongData) || progress.interruption.aborted;

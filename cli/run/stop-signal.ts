@@ -9,14 +9,17 @@ const [closingMs, closingShare] = [1_000, 0.1];
 /** Node.js fires a longer timer at once. */
 const longestTimerMs = 2 ** 31 - 1;
 
-/** `check` ends it too: a subject in this process may leave no time for timers. */
+/**
+ * The signal that ends a run. `check` aborts it if the time is up, because a subject in this process may
+ * leave no time for timers.
+ */
 export interface StopSignal {
   readonly signal: AbortSignal;
   check(): void;
   end(reason: string): void;
 }
 
-/** The time at which cases must end, so that the report is written within the budget. */
+/** Returns the time at which cases must end, so that the report is written within the budget. */
 export const endOfBudget = (budgetMs: number): number =>
   budgetMs - Math.max(closingMs, budgetMs * closingShare);
 

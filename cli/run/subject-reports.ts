@@ -34,7 +34,10 @@ function canonicalAddress(address: string): string {
   return `tcp:${nodes.sort().join()}`;
 }
 
-/** Whether two addresses name one subject. Of an address from another machine only the program is known. */
+/**
+ * Whether two addresses name one subject. A report from another machine has only the program of a command,
+ * without its arguments.
+ */
 function isSameAddress(one: string, other: string): boolean {
   const full = [one, other].flatMap((address) => fullAddressIfKnown(address) ?? []);
   const [first, second] = (full.length === 2 ? full : [one, other].map(programAddress)).map(canonicalAddress);
@@ -103,7 +106,10 @@ export function withoutRepeats(folders: readonly string[]): string[] {
   return folders.filter((folder) => folders.length === 1 || resolve(folder) !== resolve(repeatFolder));
 }
 
-/** The folders with a report of the subject, or of any subject, except those of `ktck verify`. */
+/**
+ * Lists the folders with a report of the subject, or of any subject. It leaves out the reports of `ktck
+ * verify`.
+ */
 export const reportFoldersOf = (subject?: SubjectName): string[] =>
   [...new Set([...foldersIn('.', depth), ...notedFolders()])].filter((folder) =>
     orNone(() => headerIn(folder)).some((header) => !subject || isSameSubject(header.subject, subject)),

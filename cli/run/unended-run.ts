@@ -1,5 +1,6 @@
 /**
- * The report of a run that was killed, from the events that it had written by then.
+ * Rebuilds the report of a run that was killed, from the events that it had written by then, so that
+ * `--continue` and `ktck verify` can use its results.
  *
  * Shape   a line that was not written whole is left out. A finished run has its `report.json` instead. A
  *         continuation, and a later pass of a soak, write to a folder below the report that they will

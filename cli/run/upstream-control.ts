@@ -1,6 +1,7 @@
 /**
- * Repeats the cases that fail through a proxy on a cluster without it. A failure that this cluster has too is
- * not the proxy's, and counts only if it harms data.
+ * A proxy must not be blamed for a bug of the brokers behind it. So, as a control experiment, each test that
+ * fails through the proxy is repeated on a cluster without it. A failure that this cluster has too counts
+ * only if it harms data.
  *
  * Shape   the repetitions run beside the other cases, on one cluster at a time. The listener gets the failed
  *         results at the end.
@@ -10,14 +11,14 @@ import { type Subject, SubjectUnavailable } from '../../conformance/driver/subje
 import { hasFailed, isGone } from '../../conformance/judging/attempts.ts';
 import { isViolation } from '../../conformance/judging/diagnosis/checks.ts';
 import type { CaseResult, CheckResult } from '../../conformance/judging/result.ts';
-import { caseName, idOf, restartTest, testsToRepeat } from '../../conformance/judging/result.ts';
+import { idOf, restartTest, testsToRepeat } from '../../conformance/judging/result.ts';
 import { harmsData } from '../../conformance/judging/verdict/data-rule.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { runCases } from '../../conformance/runner/scheduling/run.ts';
 import type { RunOutcome } from '../../conformance/runner/scheduling/run-outcome.ts';
+import { testNameOf } from './joined-results.ts';
 
-const testNameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 const ignore = (): void => undefined;
 const silent: RunListener = {
   opened: ignore,
@@ -60,6 +61,7 @@ export async function runWithControl(options: RunOptions): Promise<RunOutcome> {
   return { ...outcome, results };
 }
 
+/** Runs failed tests without the proxy, one batch after the other. */
 class Control {
   readonly #options: RunOptions;
   readonly #added = new Set<string>();
@@ -129,10 +131,7 @@ class Control {
 const kindOf = ({ req, clause, diag, consequence, exchange }: CheckResult): string =>
   JSON.stringify([req, clause, diag, consequence, exchange?.api, exchange?.error]);
 
-/**
- * The result without the failures that `direct`, the same case without the proxy, has too and that harm no
- * data.
- */
+/** Removes the failures that harm no data and that `direct`, the same test without the proxy, has too. */
 function withoutSharedFailures(result: CaseResult, direct: CaseResult | undefined): CaseResult {
   if (direct === undefined || !needsControl(direct)) return result;
   const shared = new Set(direct.checks.filter(isViolation).map(kindOf));

@@ -1,6 +1,6 @@
 /**
- * The entries that the arguments of `ktck verify` name, in the reports of a subject and among the open
- * failures of earlier runs.
+ * Finds the entries that the arguments of `ktck verify` name. It searches the reports of the subject, and the
+ * failures of earlier runs that no later run has decided.
  *
  * Errors  `CommandError` 64 for a name without an entry, and 65 if the subject has no report.
  */
@@ -26,10 +26,10 @@ export interface ReportedEntry extends Entry {
 
 /** The reports in which entries are looked up. */
 export interface Sources {
-  /** The first has the entries with the numbers. */
+  /** The folders of the reports. An entry's number refers to the first one, whose report is `numbered`. */
   readonly folders: readonly string[];
   readonly numbered: Report;
-  /** The newest first, each without what a newer one has decided. */
+  /** The reports, the newest first, each without the failures that a newer one has decided. */
   readonly open: readonly Report[];
 }
 
@@ -115,7 +115,9 @@ const reportedEntries = (report: Pick<Report, 'header' | 'cases'>, hasNumbers = 
     name: hasNumbers ? entry.name : (entry.requirement ?? entry.cases[0]?.id ?? 'clients'),
   }));
 
-/** The results of these cases, or the checks of a requirement that is listed under another entry. */
+/**
+ * Returns the results of the named cases, or the checks of a requirement that is listed under another entry.
+ */
 function resultsOf(name: string, results: readonly CaseResult[]): CaseResult[] {
   if (isCase(name)) {
     const patterns = parsePatterns([name]);

@@ -1,6 +1,6 @@
 /**
- * A space-time diagram as SVG: a line for each node, time from top to bottom, arrows for messages, and bars
- * where a process stood still or was away. Time without events is shortened.
+ * Draws a failed simulation as a space-time diagram in SVG. It has a line for each node with time from top to
+ * bottom, arrows for messages, and bars where a process was paused or down. Time without events is shortened.
  *
  * Units   virtual milliseconds; pixels.
  */
@@ -10,7 +10,7 @@ import { layoutOf, type Size } from '../../reference/simulation/layout.ts';
 import type { SentMessage } from '../../reference/simulation/message-log.ts';
 import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
 
-export interface Scene {
+export interface DiagramInput {
   readonly plan: Size;
   readonly title: string;
   readonly fromMs: number;
@@ -25,9 +25,9 @@ const LEFT = 110;
 const TOP = 70;
 const NOTES = 620;
 const LINE = 14;
-/** Between two events. */
+/** The vertical distance between two events, in pixels. */
 const GAP = { least: 4, most: 24 };
-/** They come all the time and say little. */
+/** The APIs that are not drawn, because their requests come all the time and say little. */
 const QUIET = new Set([
   'BrokerHeartbeat',
   'Metadata',
@@ -43,24 +43,24 @@ const STYLE = `text{font:11px sans-serif;fill:#444}.title{font-size:14px}.node{f
 .pause{fill:#e0a800aa}.crash,.disk,.directory,.files,.start{fill:#c0392baa}.request{stroke:#1f6feb}.response{stroke:#2a8c4a}.quiet{stroke:#9996}
 .lost{stroke:#c0392b;stroke-dasharray:4 3}.note{stroke:#8884}`;
 
-/** Returns the whole file. */
-export function spaceTimeDiagram(scene: Scene): string {
-  return new Drawing(scene).svg();
+/** Returns the text of the SVG file. */
+export function spaceTimeDiagram(input: DiagramInput): string {
+  return new Drawing(input).svg();
 }
 
 class Drawing {
-  readonly #scene: Scene;
-  /** Time → height, for each time at which something happens. */
+  readonly #input: DiagramInput;
+  /** The height in the drawing of each time at which something happens. */
   readonly #heights = new Map<number, number>();
 
-  constructor(scene: Scene) {
-    const { fromMs, untilMs, entries, faults, messages } = scene;
-    this.#scene = { ...scene, entries: entries.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs) };
+  constructor(input: DiagramInput) {
+    const { fromMs, untilMs, entries, faults, messages } = input;
+    this.#input = { ...input, entries: entries.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs) };
     const times = [
       fromMs,
       untilMs,
       ...messages.flatMap(({ sentMs, arrivesMs }) => [sentMs, arrivesMs]),
-      ...this.#scene.entries.map(({ atMs }) => atMs),
+      ...this.#input.entries.map(({ atMs }) => atMs),
       ...faults.flatMap((fault) => [fault.fromMs, fault.untilMs]),
     ];
     const sorted = [...new Set(times)].filter((at) => at >= fromMs && at <= untilMs).sort((a, b) => a - b);
@@ -72,7 +72,7 @@ class Drawing {
   }
 
   svg(): string {
-    const { plan, title, untilMs } = this.#scene;
+    const { plan, title, untilMs } = this.#input;
     const nodes = layoutOf(plan).nodes.length;
     const notes = this.#notes();
     const height = Math.max(this.#y(untilMs), notes.endY) + 20;
@@ -95,7 +95,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
     return this.#heights.get(ms)!;
   }
 
-  /** As many as fit. */
+  /** Draws as many labels of times as fit. */
   #times(): string[] {
     let last = 0;
     return [...this.#heights].flatMap(([ms, y]) => {
@@ -105,9 +105,9 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
     });
   }
 
-  /** Where a process is paused, is away, or has a disk that fails. */
+  /** Draws a bar where a process is paused, is down, or has a disk that fails. */
   #bars(): string[] {
-    const { fromMs, untilMs, faults } = this.#scene;
+    const { fromMs, untilMs, faults } = this.#input;
     return faults.flatMap((fault) => {
       if (!('node' in fault) || fault.untilMs < fromMs || fault.fromMs > untilMs) return [];
       const top = this.#y(Math.max(fromMs, fault.fromMs));
@@ -118,7 +118,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
   }
 
   #arrows(): string[] {
-    const { untilMs, messages } = this.#scene;
+    const { untilMs, messages } = this.#input;
     return messages.map(({ from, to, sentMs, arrivesMs, api, isRequest, sizeBytes }) => {
       const isLost = arrivesMs > untilMs;
       const [x1, y1] = [xOf(from), this.#y(sentMs)];
@@ -133,9 +133,9 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
     });
   }
 
-  /** What the journal says, beside its time; lines that would cover each other move down. */
+  /** Draws the text of each event beside its time. Lines that would cover each other move down. */
   #notes(): { readonly lines: string[]; readonly endY: number } {
-    const { plan, entries } = this.#scene;
+    const { plan, entries } = this.#input;
     const x = xOf(layoutOf(plan).nodes.length) + 50;
     let endY = TOP - LINE;
     const lines = entries.map(({ atMs, event }) => {
@@ -150,7 +150,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
 
 const xOf = (node: number): number => LEFT + (node - 1) * LANE;
 
-function nameOf(node: number, plan: Scene['plan']): string {
+function nameOf(node: number, plan: DiagramInput['plan']): string {
   if (node <= plan.brokers) return `broker ${node}`;
   const { clients, zookeeper } = layoutOf(plan);
   if (node === clients) return 'clients';

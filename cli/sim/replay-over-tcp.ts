@@ -1,6 +1,6 @@
 /**
- * `ktck sim --replay FILE --over tcp`: the faults of a saved simulation on reference brokers as processes,
- * with real sockets and files.
+ * `ktck sim --replay FILE --over tcp`: shows whether a failure in the simulator also occurs with real sockets
+ * and files. It injects the faults of a saved simulation into reference brokers that run as processes.
  *
  * Shape   the faults come at the same times, and the clients are those of `ktck soak`. The messages take
  *         other ways than in the simulation, so that a violation may need several attempts.
@@ -74,7 +74,7 @@ function scripted(fault: PlannedFault, nodes: readonly number[]): ScriptedFault[
     : [{ kind: 'stop', how, node, fromMs, untilMs }];
 }
 
-/** Why the cluster of processes does not meet all faults of the plan. */
+/** Lists the kinds of faults of the plan that cannot be injected into processes, each with its number. */
 export function notOverTcp({ brokers, controllers = 1 }: RunPlan, faults: readonly PlannedFault[]): string[] {
   const clients = brokers + controllers + 1;
   const isAtClients = (link: string): boolean => link.split('→').includes(String(clients));

@@ -1,5 +1,5 @@
 /**
- * Simulations in which a rule was broken, as files.
+ * Saves a simulation in which a rule was broken, and reads it again for `ktck sim --replay`.
  *
  * Errors  `CommandError` 65 for a file of another form, 64 for a folder that cannot be written.
  * Source  spec/schemas/simulation.schema.json

@@ -1,10 +1,10 @@
 /**
- * Faults at given times, several at once, for a case that repeats what happened in a simulation.
+ * Injects faults at given times, also several at once, for a case that repeats what happened in a simulation.
  *
  *     await performScript(cluster, [{ kind: 'pause', node: 2, fromMs: 500, untilMs: 2_000 }], wait, tell);
  *
- * Shape   one step after the other: a node that starts slowly delays what follows. A node has one fault at a
- *         time; another one is left out.
+ * Shape   the steps run in order, so a node that starts slowly delays the next ones. A node has one fault at
+ *         a time; another one is left out.
  * Units   real milliseconds since the call.
  */
 import type { Cluster } from '../../conformance/driver/subject/cluster.ts';
@@ -58,7 +58,7 @@ async function changeNode(cluster: Cluster, fault: NodeFault, isBegin: boolean):
   else await cluster.start(node);
 }
 
-/** Faults of one link add up. */
+/** Sets the state of a link by all its active faults, whose delays add up. */
 async function changeLink(
   cluster: Cluster,
   { from, to }: LinkFault,

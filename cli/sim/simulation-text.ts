@@ -1,4 +1,4 @@
-/** Results of simulations in words. */
+/** Formats the results of `ktck sim`, and finds out whether a simulation was too quiet to prove anything. */
 
 import { type CountName, type Counts, countNames } from '../../reference/simulation/counts.ts';
 import { countOfFault } from '../../reference/simulation/faults.ts';
@@ -24,7 +24,7 @@ const successes: Readonly<Record<Mode, string>> = {
   migration: 'The cluster has migrated to KRaft mode with all acknowledged records and topics.',
 };
 
-/** Says who loses power, and when. */
+/** Says which node loses power, and when. */
 export function powerLossText({ victim, at, afterChanges }: PowerLoss): string {
   const later = afterChanges === 0 ? '' : `, znode changes since then: ${afterChanges}`;
   return `${victim === 'ZooKeeper' ? victim : `a ${victim}`} loses power in ${at}${later}`;
@@ -56,7 +56,7 @@ export function verdictText(
   return successes[mode];
 }
 
-/** What each kind of fault has to cause among brokers; a run without it shows nothing. */
+/** The events that each kind of fault must cause among the brokers. A run without them shows nothing. */
 const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
   crash: ['elections', 'isrShrinks', 'isrExpands'],
   pause: ['elections', 'isrShrinks', 'isrExpands', 'truncations'],
@@ -98,7 +98,7 @@ export function missingIn(
     .map((name) => `${counts[name]} ${countNames[name]}, not ${least}`);
 }
 
-/** How many transitions of each state table were taken, and which were not. */
+/** Says how many transitions of each state table were taken, and which were not. */
 export function coverageText(coverage: StateCoverage): string {
   const lines = Object.entries(coverage).map(([table, counts]) => {
     const all = Object.entries(counts);
@@ -109,7 +109,7 @@ export function coverageText(coverage: StateCoverage): string {
   return `Transitions of the state tables:\n${lines.join('\n')}`;
 }
 
-/** The counts of several simulations together. */
+/** Adds up the counts of two simulations. */
 export const sumOf = (one: Counts, other: Counts): Counts =>
   Object.fromEntries(
     Object.entries(other).map(([name, count]) => [name, count + one[name as CountName]]),

@@ -19,7 +19,7 @@ import {
 
 interface Answer {
   readonly result: SimulationResult;
-  /** Of all simulations of this thread so far. */
+  /** The transitions that all simulations of this thread have taken so far. */
   readonly coverage: StateCoverage;
 }
 
@@ -30,9 +30,7 @@ export interface Simulations {
   readonly ended: (plan: RunPlan, result: SimulationResult) => boolean;
 }
 
-/**
- * Takes each plan when its turn has come. Returns how often each transition of the state tables was taken.
- */
+/** Runs a simulation for each plan, and returns how often each transition of the state tables was taken. */
 export async function runAll(plans: Iterable<RunPlan>, options: Simulations): Promise<StateCoverage> {
   const { jobs, progress, ended } = options;
   if (jobs > 1) return await runOnThreads(plans[Symbol.iterator](), options);

@@ -1,5 +1,6 @@
 /**
- * What a user can add to a subject file, and how many more requirements then get a verdict.
+ * Many cases cannot run until the subject file offers more, such as a kill or a second node. This file tells
+ * `ktck doctor` what the user can add to it, and how many more requirements then get a verdict.
  *
  * Shape   pure functions. Each step takes the cheapest addition that gains something after the steps before
  *         it; of equally cheap ones that which gains most. Those that find lost records come first.
@@ -20,23 +21,23 @@ interface Addition {
   readonly text: string;
   /** The text for nodes that `commands` start, if it differs; `false` if the addition does not suit them. */
   readonly withCommands?: string | false;
-  /** It suits only such nodes. */
+  /** Whether the addition suits only nodes that `commands` start. */
   readonly needsCommands?: true;
   readonly capabilities?: readonly Capability[];
   readonly waits?: Waits;
   readonly profile?: Profile;
-  /** What else it changes about the subject. */
+  /** The other properties of the subject that the addition changes. */
   readonly facts?: Pick<
     Subject,
     'hasOwnControllers' | 'linksCarryMetadata' | 'controllerCounts' | 'mostBrokers' | 'configFault'
   >;
-  /** It is of no use without this capability. */
+  /** The capability that the subject must already have for this addition. */
   readonly after?: Capability;
   /** It is about nodes that keep replicas on their own disks, so it does not suit shared storage. */
   readonly needsDisks?: true;
 }
 
-/** They only state what the broker does anyway. */
+/** The cheapest additions, which only state what the broker does anyway. */
 const statements: readonly Addition[] = [
   { text: 'waits: {retentionMs: …}: the longest time until retention applies', waits: { retentionMs: 1 } },
   { text: 'waits: {compactionMs: …}: the longest time until a log is compacted', waits: { compactionMs: 1 } },
@@ -79,7 +80,7 @@ const statements: readonly Addition[] = [
   },
 ];
 
-/** They need a start script, or another set-up of the broker. */
+/** The additions that need a start script, or another set-up of the broker. */
 const setUps: readonly Addition[] = [
   { text: 'launch or commands: how to start, stop and kill a node', capabilities: ['restart', 'kill'] },
   {
@@ -134,7 +135,7 @@ const setUps: readonly Addition[] = [
   },
 ];
 
-/** They need a broker that is like Apache Kafka in more than its protocol for clients. */
+/** The additions that need a broker which is like Apache Kafka in more than its protocol for clients. */
 const features: readonly Addition[] = [
   {
     text: "control: [config]: it applies Kafka's broker settings in KTCK_CONFIG",
@@ -174,7 +175,7 @@ export interface Step {
   readonly findsLoss: boolean;
 }
 
-/** The enforced requirements of the cases that can run, once for each case. */
+/** Lists the enforced requirements of the cases that can run, once for each case. */
 function checksOf(suite: readonly CaseOutline[], subject: Subject, claims: Claims): string[] {
   return suite
     .filter((outline) => canRun(outline, subject, claims))
@@ -187,7 +188,7 @@ const canRun = (outline: CaseOutline, subject: Subject, claims: Claims): boolean
   lackOfEveryForm(outline, subject) === undefined &&
   refusalOf(outline, subject, { ...claims, allowCrash: false }) === undefined;
 
-/** The additions that gain something, in the order in which to make them. */
+/** Lists the additions that gain something, in the order in which to make them. */
 export function stepsFor(suite: readonly CaseOutline[], subject: Subject, claims: Claims): Step[] {
   const before = checksOf(suite, subject, claims);
   const [reach, lossChecks] = [new Set(before).size, before.filter(isAboutDurability).length];
@@ -226,7 +227,7 @@ export function stepsFor(suite: readonly CaseOutline[], subject: Subject, claims
   return [{ text, gain, findsLoss }, ...stepsFor(suite, extended, claimed)];
 }
 
-/** How many cases can run, and what to add for more. */
+/** Formats how many cases can run, and what to add for more. */
 export function reachLines(suite: readonly CaseOutline[], subject: Subject, claims: Claims): string[] {
   const refusals = suite
     .map((each) => refusalOf(each, subject, { ...claims, allowCrash: false }))

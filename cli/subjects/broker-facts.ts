@@ -1,6 +1,7 @@
 /**
- * Completes an opened broker before a run is planned: with the release of Apache Kafka from which it derives,
- * and, if it already runs, with the waits that follow from its settings.
+ * Finds out two facts about a broker that the plan of a run needs. One is the release of Apache Kafka from
+ * which it derives, whose known bugs are excused. The other is how long a broker that already runs takes for
+ * retention and compaction, which follows from its settings.
  *
  * Errors  `CommandError` 64 for a flag that has no effect on the subject.
  */
@@ -16,7 +17,7 @@ import { describedWaits } from '../../conformance/runner/described-waits.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { derivationFault, knownAsOf } from './releases.ts';
+import { derivationError, knownAsOf } from './releases.ts';
 
 export interface BrokerFlags {
   /** The release of Apache Kafka whose known bugs do not count, or `none`. */
@@ -31,7 +32,10 @@ interface CompletedBroker {
   readonly release: string | undefined;
 }
 
-/** It covers the cleaner of Apache Kafka, but not its retention, which runs every five minutes. */
+/**
+ * The default of `--max-wait`. It covers the cleaner of Apache Kafka, but not its retention, which runs every
+ * five minutes.
+ */
 const defaultMaxWaitMs = 30_000;
 
 /** Adds the flags `--derived-from` and `--max-wait`. */
@@ -50,8 +54,8 @@ export const addBrokerFlags = (command: Command): Command =>
 
 /** Parses the value of `--derived-from`. */
 function checkedDerivation(value: string): string {
-  const fault = derivationFault(value);
-  if (fault !== undefined) throw new InvalidArgumentError(fault);
+  const error = derivationError(value);
+  if (error !== undefined) throw new InvalidArgumentError(error);
   return value;
 }
 
@@ -102,7 +106,7 @@ function withKnownAs(subject: Subject, knownAs: string): Subject {
   };
 }
 
-/** Adds the waits that follow from the brokers' settings. Those of a subject file take precedence. */
+/** Adds the waits that follow from the brokers' settings. The waits in a subject file take precedence. */
 async function withDescribedWaits(
   session: Session,
   maxWaitMs: number,

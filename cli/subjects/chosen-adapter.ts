@@ -1,5 +1,5 @@
 /**
- * The adapter that the flags `--adapter` and `--subject` choose for an address.
+ * Chooses the adapter for a subject by its address and by the flags `--adapter` and `--subject`.
  *
  * Shape   the command line wins over the subject file; a note names the settings of the file that it leaves
  *         without effect. Only the chosen adapter is loaded.
@@ -20,11 +20,11 @@ import { type AnySubject, anyAdapterFor, isLibraryAddress } from './subjects.ts'
 export interface Described {
   readonly path: string;
   readonly file: SubjectFile;
-  /** The command line does not name it: it lies beside the program. */
+  /** Whether ktck has found the file itself, in the working directory or beside the program. */
   readonly isFound?: boolean;
 }
 
-/** What the command line says about the subject. */
+/** The address and the flags with which the command line names the subject. */
 export interface Choice {
   readonly address: string | undefined;
   /** The file of `--adapter`. */
@@ -41,8 +41,8 @@ interface Chosen {
 }
 
 /**
- * The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the
- * broker.
+ * Returns the adapter and the address that it opens. The user need name no address for a plug-in, or for a
+ * subject file that starts the broker.
  */
 export async function chosenAdapter(choice: Choice): Promise<Chosen> {
   const { described } = choice;

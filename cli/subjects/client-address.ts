@@ -11,7 +11,7 @@ const ofMutants = 'builtin:mutant/';
 export const isClientAddress = (address = ''): boolean =>
   address.startsWith(scheme) || address.startsWith(`${ofMutants}CLT-`);
 
-/** The command that starts the adapter. */
+/** Returns the command that starts the adapter of a client. */
 export function clientCommand(address: string): string {
   if (address.startsWith(ofMutants)) {
     const file = isClone ? '../../adapters/client/mutant-client.ts' : 'mutant-client.js';

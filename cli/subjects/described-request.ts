@@ -1,4 +1,7 @@
-/** The part of a run's request that the subject's address, flags and file give. */
+/**
+ * Fills in the part of a run's request that describes the subject, from its address, its flags and its
+ * subject file.
+ */
 import type { RunRequest } from '../run/run-request.ts';
 import { chosenAdapter } from './chosen-adapter.ts';
 import { isClientAddress } from './client-address.ts';

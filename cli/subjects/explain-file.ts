@@ -1,9 +1,10 @@
 /**
- * `ktck explain FILE`: what a subject file lets the runner test, as far as that is known without starting it.
+ * `ktck explain FILE`: says which cases a subject file lets ktck run, as far as that is known without
+ * starting the broker.
  */
 import { subjectOf } from '../../adapters/common/subject.ts';
 import { capabilitiesOf, hasSeveralNodes, topologyOf } from '../../adapters/launch/cluster-handlers.ts';
-import { configFault } from '../../adapters/launch/config-names.ts';
+import { whyNoSetting } from '../../adapters/launch/config-names.ts';
 import { runCommand } from '../../conformance/runner/command-line.ts';
 import { outlineSuite } from '../../conformance/runner/suite.ts';
 import { claimsOf } from '../run/run-subject.ts';
@@ -29,7 +30,7 @@ export async function explainFile(path: string): Promise<string> {
       (each) => each !== 'nodes' || hasSeveralNodes(options),
     ),
     ...topologyOf(options, false),
-    configFault: (setting) => configFault(options, setting),
+    configFault: (setting) => whyNoSetting(options, setting),
     handlers: {},
     diagnostics: () => '',
     stop: async () => undefined,

@@ -20,7 +20,7 @@ export function adapterOfFile(address: string): Adapter {
   return withStatedFacts(withAccess(startingAdapter(path, file), { described: { path, file } }), file);
 }
 
-/** The adapter that starts the nodes, without what else the file states. */
+/** Returns the adapter that starts the nodes, without the logins and facts that the file also states. */
 export function startingAdapter(path: string, file: SubjectFile): Adapter {
   const launch = launchOf(path, file);
   if (launch) return launchAdapter(launch);

@@ -1,6 +1,6 @@
 /**
- * The kinds of subjects for which `--cases` has added cases. Only an opened adapter shows whether it is a
- * broker or a library.
+ * Remembers whether the user's own cases (`--cases`) are for brokers, libraries or clients, so that a run on
+ * another kind of subject is refused. The check comes later, because only an opened adapter shows its kind.
  */
 import { CommandError, exitCodes } from '../exit.ts';
 

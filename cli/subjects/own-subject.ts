@@ -17,10 +17,10 @@ import { adapterFor } from './subjects.ts';
 
 interface Wanted {
   readonly address: string;
-  /** In place of the one that belongs to the address. */
+  /** Replaces the adapter that belongs to the address. */
   readonly adapter?: Adapter;
   readonly seed?: number;
-  /** In place of the one that belongs to the address. */
+  /** Replaces the release that belongs to the address. */
   readonly release?: string;
   readonly allowRemote?: readonly string[];
   readonly timeoutScale?: number;

@@ -1,4 +1,8 @@
-/** Gives the addresses of a command line their public form, before any code of the command sees them. */
+/**
+ * An address such as `exec:COMMAND` may contain passwords, and reports repeat the command line. So this file
+ * replaces each such address by a form without its arguments and variables, before any code of the command
+ * sees it.
+ */
 import type { Command } from 'commander';
 import { hasCommand, publicAddress } from '../../conformance/driver/security/public-address.ts';
 

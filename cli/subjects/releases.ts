@@ -16,7 +16,7 @@ const minorVersions: readonly (readonly [first: number, last: number])[] = [
   [0, Number(kafkaReleases.at(-1)!.name.split('.')[1])],
 ];
 
-/** Why this is not a release of Kafka, with the next step. */
+/** Says why this is not a release of Kafka, and what to write instead. */
 export function unknownRelease(release: string): string | undefined {
   if (!/^\d+(\.\d+){0,3}$/.test(release))
     return `"${release}" is not a release of Kafka: write it like ${newestRelease}.`;
@@ -27,8 +27,8 @@ export function unknownRelease(release: string): string | undefined {
   return `Kafka ${release} is not a known release: give one from 0.7 to ${newest}, such as ${newestRelease}.`;
 }
 
-/** Why this is no value for `--derived-from` or `derivedFrom`, with the next step. */
-export function derivationFault(value: string): string | undefined {
+/** Says why this is no value for `--derived-from` or `derivedFrom`, and what to write instead. */
+export function derivationError(value: string): string | undefined {
   if (value === 'none') return undefined;
   if (/^\d+\.\d+\.\d+$/.test(value)) return unknownRelease(value);
   return 'Write a release with three numbers, such as 4.3.1, or none.';

@@ -1,4 +1,7 @@
-/** What `ktck doctor` says about the services of a cluster, and about nodes without state. */
+/**
+ * Tells the user of `ktck doctor` which faults the cluster does not get, and how to change that. It also
+ * recognises nodes that keep their records in shared storage.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import type { BoundaryKind } from '../../conformance/driver/subject/boundary-faults.ts';
 import type { NodeDescription, Subject } from '../../conformance/driver/subject/subject.ts';
@@ -6,7 +9,8 @@ import type { NodeDescription, Subject } from '../../conformance/driver/subject/
 const isService = ({ name }: NodeDescription): boolean => name.startsWith('service-');
 
 /**
- * The nodes and services that are processes of the runner. Those of `commands` keep their files elsewhere.
+ * Lists the nodes and services that are processes of ktck. Nodes that `commands` start keep their files
+ * elsewhere.
  */
 const processesOf = (subject: Subject): NodeDescription[] =>
   (subject.describeNodes?.() ?? []).filter(({ pid }) => pid !== undefined);

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
-import { derivationFault, unknownRelease } from './releases.ts';
+import { derivationError, unknownRelease } from './releases.ts';
 import { parseSubjectFile } from './subject-file.ts';
 import { launchOf } from './subject-settings.ts';
 
@@ -104,9 +104,9 @@ test.each([
 });
 
 test.each([
-  ['derivedFrom: 3.9', derivationFault('3.9')],
-  ['derivedFrom: "4.0"', derivationFault('4.0')],
-  ['derivedFrom: 9.9.9', derivationFault('9.9.9')],
+  ['derivedFrom: 3.9', derivationError('3.9')],
+  ['derivedFrom: "4.0"', derivationError('4.0')],
+  ['derivedFrom: 9.9.9', derivationError('9.9.9')],
   ['claims: {profiles: [protocol], release: latest}', unknownRelease('latest')],
 ])('%s gets the message of its flag', (line, message) => {
   expect(() => parseSubjectFile('f', `${head}${line}\n`)).toThrow(message);

@@ -14,9 +14,9 @@ import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' 
 import { validatorOf } from '../io/schema-check.ts';
 import { readText } from '../io/text-input.ts';
 import { lineOf, parseYaml, refusalAt } from '../io/yaml-file.ts';
-import { schemaFault } from './schema-fault.ts';
+import { schemaError } from './schema-error.ts';
 import type { SubjectFile } from './subject-keys.ts';
-import { type SettingFault, settingFault, upstreamRelease } from './subject-settings.ts';
+import { type SettingError, settingError, upstreamRelease } from './subject-settings.ts';
 
 /** Reads and checks the file. */
 export const readSubjectFile = (path: string): SubjectFile =>
@@ -30,11 +30,11 @@ export function parseSubjectFile(path: string, text: string): SubjectFile {
   const file = contentOf(path, document);
   keepPasswordsIn(file);
   const validate = validatorOf<SubjectFile>(schema);
-  const refusal = ({ place, reason }: SettingFault): Error =>
+  const refusal = ({ place, reason }: SettingError): Error =>
     refusalAt(path, lineOf(document, place, lines), reason);
-  if (!validate(file)) throw refusal(schemaFault(validate.errors![0]!));
-  const fault = settingFault(file);
-  if (fault !== undefined) throw refusal(fault);
+  if (!validate(file)) throw refusal(schemaError(validate.errors![0]!));
+  const error = settingError(file);
+  if (error !== undefined) throw refusal(error);
   return withResolvedDirectory(path, withDefaultRelease(file));
 }
 

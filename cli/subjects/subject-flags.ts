@@ -1,6 +1,6 @@
 /**
- * The argument and flags with which `ktck doctor`, `ktck smoke` and `ktck soak` name a subject, as `ktck run`
- * does.
+ * Defines the argument and the flags that name a subject, for all commands that take one, and finds its
+ * subject file.
  */
 import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -43,8 +43,8 @@ export const addSubjectFlags = (command: Command): Command =>
 export const usualName = 'ktck.subject.yaml';
 
 /**
- * The subject that the command line names. Its file may also be named by the address, or lie beside the
- * program.
+ * Returns the subject that the command line names. Its file may also be named by the address, or lie beside
+ * the program.
  */
 export function choiceOf(
   address: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * What the settings of a subject file mean: those that cannot be honoured, and how the others start the
- * nodes.
+ * Finds the settings of a subject file that its schema permits but that cannot work, such as a power loss
+ * without a kill. It also converts the settings into the options with which the nodes are launched.
  */
 import { dirname, resolve } from 'node:path';
 import type { ExecOptions } from '../../adapters/exec/exec-adapter.ts';
@@ -15,15 +15,15 @@ import {
 } from '../../adapters/launch/launch-options.ts';
 import { upstreamBrokers } from '../../adapters/launch/upstream.ts';
 import { providedZooKeeper } from '../../adapters/launch/zookeeper-server.ts';
-import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import { tcpAddressError } from '../../adapters/tcp/tcp-address.ts';
 import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { featureNamed, features } from '../../spec/features/index.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
-import { derivationFault, unknownRelease } from './releases.ts';
+import { derivationError, unknownRelease } from './releases.ts';
 import type { ServiceKeys, SubjectFile } from './subject-keys.ts';
 
 /** A setting that cannot be honoured: its place in the file, and the reason with the next step. */
-export interface SettingFault {
+export interface SettingError {
   readonly place: readonly string[];
   readonly reason: string;
 }
@@ -32,26 +32,26 @@ export interface SettingFault {
 const commandOf = { kill: 'kill', restart: 'stop', pause: 'pause', wipe: 'wipe' } as const;
 
 /** Finds the first setting of a subject file that the schema permits, but that cannot work. */
-export function settingFault(file: SubjectFile): SettingFault | undefined {
+export function settingError(file: SubjectFile): SettingError | undefined {
   return (
-    proxyFault(file) ??
-    sizeFault(file) ??
-    rolesFault(file) ??
-    membersFault(file) ??
-    servicesFault(file) ??
-    processFault(file) ??
-    commandsFault(file) ??
-    powerFault(file) ??
-    claimsFault(file) ??
-    featuresFault(file) ??
-    listenersFault(file)
+    proxyError(file) ??
+    sizeError(file) ??
+    rolesError(file) ??
+    membersError(file) ??
+    servicesError(file) ??
+    processError(file) ??
+    commandsError(file) ??
+    powerError(file) ??
+    claimsError(file) ??
+    featuresError(file) ??
+    listenersError(file)
   );
 }
 
 const controlOfProxies: readonly string[] = ['restart', 'kill', 'pause', 'wipe'] satisfies Control[];
 
 /** Finds a setting that is not possible for a proxy. */
-function proxyFault(file: SubjectFile): SettingFault | undefined {
+function proxyError(file: SubjectFile): SettingError | undefined {
   const { upstream, launch, control = [], topology = { nodes: [1] } } = file;
   if (upstream === undefined) return undefined;
   if (launch === undefined) return { place: ['upstream'], reason: 'a proxy is started by launch: add it' };
@@ -74,7 +74,7 @@ function proxyFault(file: SubjectFile): SettingFault | undefined {
 export const upstreamRelease = ({ upstream }: SubjectFile): string | undefined => upstream?.split('@')[1];
 
 /** Finds a cluster size that is larger than ktck starts. */
-function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
+function sizeError({ topology }: SubjectFile): SettingError | undefined {
   if (!topology?.nodes.some((size) => size > mostNodes)) return undefined;
   return {
     place: ['topology', 'nodes'],
@@ -83,7 +83,7 @@ function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
 }
 
 /** Finds what keeps the subject from offering `powerLoss`. */
-function powerFault({ commands, control = [] }: SubjectFile): SettingFault | undefined {
+function powerError({ commands, control = [] }: SubjectFile): SettingError | undefined {
   if (!control.includes('powerLoss')) return undefined;
   const place = ['control'];
   if (commands) return { place, reason: 'powerLoss needs nodes that are started by launch: delete it' };
@@ -93,8 +93,8 @@ function powerFault({ commands, control = [] }: SubjectFile): SettingFault | und
 }
 
 /** Finds a contradiction between the roles of the nodes, ZooKeeper and `control`. */
-function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): SettingFault | undefined {
-  const at = (key: string, reason: string): SettingFault => ({ place: ['topology', key], reason });
+function rolesError({ topology, zookeeper, control = [] }: SubjectFile): SettingError | undefined {
+  const at = (key: string, reason: string): SettingError => ({ place: ['topology', key], reason });
   const hasControllers = topology?.controllers?.some((count) => count > 0) ?? false;
   if (topology?.kraft && !hasControllers)
     return at(
@@ -117,15 +117,15 @@ function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): Setting
 }
 
 /** Finds a malformed address in a list. */
-function addressFault(place: readonly string[], addresses: readonly string[] = []): SettingFault | undefined {
-  const wrong = addresses.find((each) => each.includes(',') || tcpAddressFault(`tcp:${each}`) !== undefined);
+function addressError(place: readonly string[], addresses: readonly string[] = []): SettingError | undefined {
+  const wrong = addresses.find((each) => each.includes(',') || tcpAddressError(`tcp:${each}`) !== undefined);
   return wrong === undefined
     ? undefined
     : { place, reason: `"${wrong}" is not an address: write it like 127.0.0.1:9092` };
 }
 
-/** Finds a fault in `topology.members`. */
-function membersFault({ topology, commands }: SubjectFile): SettingFault | undefined {
+/** Finds an error in `topology.members`. */
+function membersError({ topology, commands }: SubjectFile): SettingError | undefined {
   if (topology?.members === undefined) return undefined;
   const { members } = topology;
   const place = ['topology', 'members'];
@@ -155,14 +155,14 @@ function membersFault({ topology, commands }: SubjectFile): SettingFault | undef
   }
   if (commands?.addresses && members.brokers?.some(({ address }) => address !== undefined))
     return { place, reason: 'commands.addresses has the addresses of the brokers too: delete it' };
-  return addressFault(
+  return addressError(
     place,
     nodes.flatMap(({ address, advertised }) => [address ?? [], advertised ?? []].flat()),
   );
 }
 
-/** Finds a fault in the services or in ZooKeeper's keys. */
-function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault | undefined {
+/** Finds an error in the services or in ZooKeeper's keys. */
+function servicesError({ services = {}, zookeeper }: SubjectFile): SettingError | undefined {
   const placed = Object.entries(services).map(([name, keys]) => ({ place: ['services', name], keys }));
   if (typeof zookeeper === 'object') placed.push({ place: ['zookeeper'], keys: zookeeper });
   for (const { place, keys } of placed) {
@@ -174,7 +174,7 @@ function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault 
         place: [...place, 'control'],
         reason: 'only an entry of services with argv has control: delete it',
       };
-    const wrong = addressFault([...place, 'addresses'], keys.addresses);
+    const wrong = addressError([...place, 'addresses'], keys.addresses);
     if (wrong !== undefined) return wrong;
   }
   return undefined;
@@ -187,17 +187,17 @@ const hasNul = (value: unknown): boolean =>
     : String(value).includes('\0');
 
 /** Finds a command with which the operating system starts no process. */
-function processFault(file: SubjectFile): SettingFault | undefined {
+function processError(file: SubjectFile): SettingError | undefined {
   if (file.launch?.argv[0] === '')
     return { place: ['launch', 'argv'], reason: 'the name of the program is empty' };
   const key = (['launch', 'commands', 'services', 'zookeeper'] as const).find((each) => hasNul(file[each]));
   return key && { place: [key], reason: `${key} has a NUL character (\\0): delete it` };
 }
 
-/** Finds a fault in `commands`. */
-function commandsFault({ commands, launch, control = [], topology }: SubjectFile): SettingFault | undefined {
+/** Finds an error in `commands`. */
+function commandsError({ commands, launch, control = [], topology }: SubjectFile): SettingError | undefined {
   if (commands === undefined) return undefined;
-  const at = (reason: string, ...place: string[]): SettingFault => ({
+  const at = (reason: string, ...place: string[]): SettingError => ({
     place: ['commands', ...place],
     reason,
   });
@@ -210,7 +210,7 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   }
   const { addresses } = commands;
   if (addresses === undefined) return undefined;
-  const wrong = addressFault(['commands', 'addresses'], addresses);
+  const wrong = addressError(['commands', 'addresses'], addresses);
   if (wrong !== undefined) return wrong;
   const largest = Math.max(...(topology?.nodes ?? [addresses.length]));
   if (largest === addresses.length) return undefined;
@@ -218,7 +218,7 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
 }
 
 /** Finds a claim that is unknown or cannot be tested. */
-function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFile): SettingFault | undefined {
+function claimsError({ claims, derivedFrom, commands, control = [] }: SubjectFile): SettingError | undefined {
   const offersWipe = control.includes('wipe') || commands?.wipe !== undefined;
   if (claims?.survivesWipedVoter && !offersWipe)
     return {
@@ -231,7 +231,7 @@ function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFil
       reason: 'its tests cut the power of nodes: add powerLoss under control',
     };
 
-  const wrong = derivedFrom && derivationFault(derivedFrom);
+  const wrong = derivedFrom && derivationError(derivedFrom);
   if (wrong) return { place: ['derivedFrom'], reason: wrong.slice(0, -1) };
 
   const unknown = claims?.release === undefined ? undefined : unknownRelease(claims.release);
@@ -239,7 +239,7 @@ function claimsFault({ claims, derivedFrom, commands, control = [] }: SubjectFil
 }
 
 /** Finds a claimed feature that does not exist, or a list that claims none. */
-function featuresFault({ claims }: SubjectFile): SettingFault | undefined {
+function featuresError({ claims }: SubjectFile): SettingError | undefined {
   const place = ['claims', 'features'];
   if (claims?.features?.length === 0)
     return { place, reason: 'claims.features is empty: name a feature, or delete the key to test all' };
@@ -254,7 +254,7 @@ function featuresFault({ claims }: SubjectFile): SettingFault | undefined {
 }
 
 /** Finds a listener that names a port which the nodes do not have. */
-function listenersFault({ security, launch, commands }: SubjectFile): SettingFault | undefined {
+function listenersError({ security, launch, commands }: SubjectFile): SettingError | undefined {
   const { ports = [] } = launch ?? commands ?? {};
   const [protocol, name] =
     Object.entries(security?.listeners ?? {}).find(
@@ -265,7 +265,10 @@ function listenersFault({ security, launch, commands }: SubjectFile): SettingFau
   return { place: ['security', 'listeners', protocol], reason };
 }
 
-/** How the file at `path` has its nodes started, if it does; its folder is where a relative `cwd` begins. */
+/**
+ * Returns the options with which the nodes of a subject file are launched, if it starts any. A relative `cwd`
+ * begins at its folder.
+ */
 export function launchOf(path: string, file: SubjectFile): LaunchOptions | undefined {
   const { launch, commands, upstream } = file;
   const cwd = resolve(dirname(path), (launch ?? commands)?.cwd ?? '.');
@@ -280,7 +283,7 @@ export function launchOf(path: string, file: SubjectFile): LaunchOptions | undef
   };
 }
 
-/** What the file says about a broker whose command stands in an `exec:` address. */
+/** Returns the options for a broker whose command stands in an `exec:` address. */
 export function execOptionsOf(path: string, file: SubjectFile): ExecOptions {
   const { argv: _argv, cwd: _cwd, build: _build, ...settings } = file.launch ?? {};
   return { ...supportOf(path, file), settings };

@@ -1,5 +1,5 @@
 /**
- * The addresses of subjects, and the adapter for each.
+ * Parses the address of a subject, such as `tcp:HOST:PORT` or `exec:COMMAND`, and loads the adapter for it.
  *
  * Shape   `addressForms` lists them.
  * Errors  `CommandError` 64 for an unknown or malformed address, before anything is started. Adapters are
@@ -7,7 +7,7 @@
  */
 
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
-import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import { tcpAddressError } from '../../adapters/tcp/tcp-address.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../../conformance/driver/subject/subject.ts';
 import type { OpenReference } from '../../conformance/runner/execution/unusable-answers.ts';
@@ -38,7 +38,7 @@ const addressForms: Readonly<Record<string, string>> = {
   'builtin:self/<name>': 'a faulty broker that tests ktck',
 };
 
-/** The forms for help texts, one a line. */
+/** The forms of an address for the help, one in each line. */
 export const addressHelp: string = Object.entries(addressForms)
   .map(([form, meaning]) => `  ${form.padEnd(24)}${meaning}`)
   .join('\n');
@@ -79,8 +79,8 @@ const loaders: readonly [RegExp, () => Promise<Adapter>][] = [
 ];
 
 /**
- * The broker with which the runner tells a bug of a case from wrong answers. On the reference itself a case
- * must not throw at all.
+ * Returns a function that opens the reference. If a case throws, the runner repeats it there, to tell a bug
+ * of the case from a wrong response. On the reference itself a case must not throw at all.
  */
 export const referenceFor = (address: string): OpenReference | undefined =>
   /^(builtin:reference|reference-process)/.test(address)
@@ -94,17 +94,17 @@ export type AnySubject = Subject | LibrarySubject;
 export const isLibraryAddress = (address: string): boolean =>
   address.startsWith('stdio:') || address === 'builtin:library';
 
-/** The adapter of a broker's address. */
+/** Loads the adapter for the address of a broker, and refuses any other address. */
 export async function adapterFor(address: string): Promise<Adapter> {
   if (address.startsWith(fileScheme)) return await (await import('./file-adapter.ts')).adapterOfFile(address);
   if (address.startsWith('dir:') || isLibraryAddress(address) || isClientAddress(address))
     throw new CommandError(exitCodes.usage, `${address} is not a broker, and this command needs one.`);
-  const fault = addressFault(address);
-  if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);
+  const error = addressError(address);
+  if (error !== undefined) throw new CommandError(exitCodes.usage, error);
   return await loaders.find(([form]) => form.test(address))![1]();
 }
 
-/** The adapter of any address. */
+/** Loads the adapter for the address of a broker or of a library. */
 export async function anyAdapterFor(address: string): Promise<Adapter<AnySubject>> {
   if (address === 'builtin:library')
     return (await import('../../adapters/reference-library/reference-library.ts')).referenceLibrary;
@@ -122,9 +122,9 @@ const commandExamples: Readonly<Record<string, string>> = {
   'stdio:': "'stdio:python3 adapter.py'",
 };
 
-/** Why an address cannot be used, as far as its text shows it. */
-function addressFault(address: string): string | undefined {
-  if (address.startsWith('tcp:')) return tcpAddressFault(address);
+/** Says why an address cannot be used, as far as its text shows it. */
+function addressError(address: string): string | undefined {
+  if (address.startsWith('tcp:')) return tcpAddressError(address);
   if (/^(exec|stdio):\s*$/.test(address))
     return `"${address}" lacks the command: write it like ${commandExamples[address.trim()]}.`;
   if (address.startsWith('stdio:')) return undefined;
@@ -133,7 +133,7 @@ function addressFault(address: string): string | undefined {
     return typeof parsed === 'string' ? parsed : unknownRelease(parsed.release);
   }
   if (loaders.some(([form]) => form.test(address))) return undefined;
-  if (/^[^:/]+:\d+$/.test(address)) return tcpAddressFault(address);
+  if (/^[^:/]+:\d+$/.test(address)) return tcpAddressError(address);
   if (/\.ya?ml$/.test(address))
     return `"${address}" is not a subject address: for a subject file write file:${address}.`;
   const forms = Object.keys(addressForms);

@@ -1,5 +1,6 @@
 /**
- * What `ktck doctor` says about the timers of a cluster, on which the length of its faults depends.
+ * Tells the user of `ktck doctor` how the timers of a cluster affect a run. A fault lasts until they have
+ * expired, so long timers make a run slow.
  *
  * Units   milliseconds.
  */

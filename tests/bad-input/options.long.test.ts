@@ -5,13 +5,13 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { subjectFault } from '../../adapters/plug-in/check-subject.ts';
+import { subjectError } from '../../adapters/plug-in/check-subject.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { batch, defineLibrary, startCluster, subjectOf } from '../../index.ts';
 
 const facts = { name: 'a', version: '1', capabilities: [], handlers: {}, diagnostics() {}, stop() {} };
 const opened = (more: object) =>
-  Promise.reject(new Error(subjectFault(subjectOf({ ...facts, ...more } as never))));
+  Promise.reject(new Error(subjectError(subjectOf({ ...facts, ...more } as never))));
 const acl = { user: 'a', operations: ['All'], topic: 't' };
 
 test.each<[string, () => unknown]>([

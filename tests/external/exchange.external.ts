@@ -7,7 +7,7 @@
 
 import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';
 import { findingsOf } from '../../cli/exchange/report.ts';
-import { exchangeWhole } from '../../cli/exchange/whole.ts';
+import { exchangeWhole } from '../../cli/exchange/whole-directories.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';

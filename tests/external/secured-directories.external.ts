@@ -7,7 +7,7 @@
  *         log behind it.
  */
 import type { Partner } from '../../cli/exchange/partner.ts';
-import { manySnapshots, replace, SNAPSHOT } from '../../cli/exchange/whole.ts';
+import { manySnapshots, replace, SNAPSHOT } from '../../cli/exchange/whole-directories.ts';
 import type { Requester } from '../../conformance/driver/client/client.ts';
 import { saltedPassword, scramCodes } from '../../conformance/driver/sasl/scram.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';

@@ -10,7 +10,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
-import { ask } from '../../adapters/apache-kafka/asking.ts';
+import { ask } from '../../adapters/apache-kafka/raw-request.ts';
 import { ApacheBroker } from '../../adapters/apache-kafka/broker.ts';
 import { resolveToolchain, type Toolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { until } from '../../adapters/apache-kafka/until.ts';

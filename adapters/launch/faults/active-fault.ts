@@ -1,4 +1,6 @@
-/** A fault at a boundary of a node that has begun. */
+/**
+ * A fault that has begun in a connection, a service or the files of a node, and that has not been ended yet.
+ */
 export interface ActiveFault {
   /** Advances a fault that waits for its moment, and returns whether that has come. */
   hasStruck?(): Promise<boolean>;

@@ -1,4 +1,7 @@
-/** Faults of single connections that pass through the proxies of the runner. */
+/**
+ * Injects faults into single connections of a node, such as held bytes or lost responses. The connections
+ * pass through the proxies of `common/links.ts`.
+ */
 import { chanceOf } from '../../../conformance/driver/chance.ts';
 import type { Ends, Links, ProxiedConnection, Stream } from '../../common/links.ts';
 import type { ActiveFault } from './active-fault.ts';

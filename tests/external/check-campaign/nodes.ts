@@ -8,14 +8,14 @@
  * Errors  a node that ends before it answers, or does not answer in time, is an error with the end of its
  *         log.
  */
-import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ask } from '../../../adapters/apache-kafka/asking.ts';
+import { ask } from '../../../adapters/apache-kafka/raw-request.ts';
 import { BrokerJvms, type BrokerRun } from '../../../adapters/apache-kafka/broker-jvm.ts';
 import { prepareClassArchive } from '../../../adapters/apache-kafka/class-archive.ts';
 import { resolveToolchain } from '../../../adapters/apache-kafka/toolchain.ts';
+import { freshId } from '../../../adapters/common/fresh-id.ts';
 import { freePorts } from '../../../adapters/common/processes.ts';
 import type { NodeAddress } from '../../../conformance/driver/subject/operations.ts';
 import { remoteStorage, remoteStorageJar } from './remote-storage.ts';
@@ -179,6 +179,3 @@ export class Nodes {
 
 /** ApiVersions v0 as a whole frame: key 18, version 0, correlation id 1, client id "ktck". */
 const apiVersions = Buffer.from('0000000e001200000000000100046b74636b', 'hex');
-
-/** 22 base64url characters that begin with a letter. */
-const freshId = (): string => randomBytes(16).toString('base64url').replace(/^[-_]/, 'A');

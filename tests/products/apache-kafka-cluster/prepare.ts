@@ -5,13 +5,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeBootstrapCheckpoint } from '../../../adapters/apache-kafka/bootstrap-checkpoint.ts';
-import { freshId } from '../../../adapters/apache-kafka/broker.ts';
 import { quickStartFlags, shortLifeFlags } from '../../../adapters/apache-kafka/broker-jvm.ts';
 import { prepareClassArchive } from '../../../adapters/apache-kafka/class-archive.ts';
 import type { Config } from '../../../adapters/apache-kafka/cluster.ts';
 import { consoleLoggingFlags } from '../../../adapters/apache-kafka/logging.ts';
 import { resolveToolchain } from '../../../adapters/apache-kafka/toolchain.ts';
 import { zooKeeperMain, zooKeeperSettings } from '../../../adapters/apache-kafka/zookeeper.ts';
+import { freshId } from '../../../adapters/common/fresh-id.ts';
 import { nodeSettings } from './node-settings.ts';
 
 const { KTCK_NODE_ID, KTCK_CLUSTER_ID, KTCK_DATA_DIR, KTCK_PORT_CLIENT, KTCK_ROLES, KTCK_IS_NEW } =

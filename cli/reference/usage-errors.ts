@@ -1,4 +1,4 @@
-/** Flags of `ktck reference` that do not fit together. Each sentence says what to change. */
+/** Finds flags of `ktck reference` that do not fit together. Each message says what to change. */
 
 import { asTyped } from '../../conformance/driver/as-typed.ts';
 import { newestRelease } from '../../spec/protocol/releases.ts';
@@ -7,11 +7,11 @@ import { BOOTSTRAP_SERVERS, joins, MIGRATION, migrates, type ReferenceFlags } fr
 const MOST_BROKERS = 9;
 
 /** Says why the flags of `ktck reference` do not fit together, if they do not. */
-export const usageFault = (flags: ReferenceFlags): string | undefined =>
-  mutantFault(flags) ?? (flags.mode === 'zk' ? zkUsageFault(flags) : kraftUsageFault(flags));
+export const usageError = (flags: ReferenceFlags): string | undefined =>
+  mutantError(flags) ?? (flags.mode === 'zk' ? zkUsageError(flags) : kraftUsageError(flags));
 
 /** Refuses `--mutant` where the nodes may be child processes, which would run without the bug. */
-function mutantFault({
+function mutantError({
   mutant,
   mode,
   brokers,
@@ -27,10 +27,10 @@ function mutantFault({
 }
 
 /** Says which flags do not fit together in KRaft mode. */
-function kraftUsageFault(flags: ReferenceFlags): string | undefined {
+function kraftUsageError(flags: ReferenceFlags): string | undefined {
   const { mode, brokers, controllers, controller, data, nodeId, zookeeper } = flags;
   if (mode !== 'kraft') return `There is no mode ${mode}: use --mode kraft or --mode zk.`;
-  if (migrates(flags)) return migrationFault(flags);
+  if (migrates(flags)) return migrationError(flags);
   if (zookeeper !== undefined) return `--zookeeper needs --mode zk, or ${MIGRATION}=true.`;
   if (brokers < 1 || brokers > MOST_BROKERS)
     return `There can be 1 to ${MOST_BROKERS} brokers, not ${brokers}.`;
@@ -43,11 +43,11 @@ function kraftUsageFault(flags: ReferenceFlags): string | undefined {
     return 'With --brokers and --controllers the node ids count from 1: leave out --node-id and --controller.';
   const ids = controller?.map(({ id }) => id) ?? [];
   if (new Set(ids).size < ids.length) return 'Each --controller needs an id of its own.';
-  return voterFault(flags, isCluster);
+  return voterError(flags, isCluster);
 }
 
 /** Says what is wrong with the flags for a quorum whose voters can change. */
-function voterFault(flags: ReferenceFlags, isCluster: boolean): string | undefined {
+function voterError(flags: ReferenceFlags, isCluster: boolean): string | undefined {
   const { controller = [], nodeId, standalone = false } = flags;
   if (!standalone && !joins(flags)) return undefined;
   if (isCluster)
@@ -63,7 +63,7 @@ function voterFault(flags: ReferenceFlags, isCluster: boolean): string | undefin
  * Says what is wrong with the flags of a controller that migrates. A broker in KRaft mode does not have the
  * setting any more.
  */
-function migrationFault({
+function migrationError({
   combined,
   controller,
   nodeId,
@@ -77,7 +77,7 @@ function migrationFault({
 }
 
 /** Says which flags do not fit together in ZooKeeper mode. */
-function zkUsageFault(flags: ReferenceFlags): string | undefined {
+function zkUsageError(flags: ReferenceFlags): string | undefined {
   const { brokers, controllers, controller, combined, data, nodeId, release, zookeeper } = flags;
   const isOne = brokers === 1 && zookeeper !== undefined;
   if (migrates(flags) && (!isOne || controller === undefined))

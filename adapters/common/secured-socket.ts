@@ -1,5 +1,6 @@
 /**
- * A connection with TLS or a SASL login. It logs in again before its session ends (KIP-368).
+ * Secures a connection with TLS or a SASL login, and logs in again before its session ends (KIP-368). So the
+ * cases run on a secured broker without knowing of its security.
  *
  * Shape   what is sent during a login waits for its end, so the caller sees a connection like any other.
  * Errors  `ready` rejects if the first login fails. Later, a refused login is thrown by `receive`, and other
@@ -9,7 +10,7 @@ import type { Socket } from 'node:net';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import type { Endpoint } from './endpoint.ts';
 import { endsWithin } from './ends-within.ts';
-import { type Channel, Line } from './line.ts';
+import { type Channel, FramedSocket } from './framed-socket.ts';
 import { type LoginSession, logInOn } from './login.ts';
 import { Refused } from './subject.ts';
 import { withTls } from './tls.ts';
@@ -19,11 +20,11 @@ const shortestSessionMs = 1_100;
 /** A case may keep a node paused for as long as it runs. */
 const [timeoutMs, pausedTimeoutMs] = [30_000, 600_000];
 
-export class LoggedInLine implements Channel {
+export class SecuredSocket implements Channel {
   readonly ready: Promise<void>;
   readonly #socket: Socket;
   readonly #endpoint: Endpoint;
-  #line: Line | undefined;
+  #channel: FramedSocket | undefined;
   #session: LoginSession | undefined;
   #renewAtMs = Number.POSITIVE_INFINITY;
   #unanswered = 0;
@@ -45,7 +46,7 @@ export class LoggedInLine implements Channel {
       this.#hold(this.#logIn(timeoutMs));
     if (this.#session?.lifetimeMs !== 0 && this.#endpoint.sasl && isAnswered(bytes)) this.#unanswered += 1;
     if (this.#login) this.#waiting.push(bytes);
-    else this.#line?.send(bytes);
+    else this.#channel?.send(bytes);
   }
 
   async receive(withinMs: number, maxBytes?: number): ReturnType<Channel['receive']> {
@@ -53,18 +54,18 @@ export class LoggedInLine implements Channel {
     if (this.#login && !(await endsWithin(this.#login, withinMs))) return { timedOut: true };
     if (this.#failure instanceof Refused && this.#failure.code === 'LOGIN_REFUSED') throw this.#failure;
     if (this.#failure !== undefined) return { closed: true };
-    const answer = await this.#line!.receive(deadline - performance.now(), maxBytes);
+    const answer = await this.#channel!.receive(deadline - performance.now(), maxBytes);
     if ('frame' in answer) this.#unanswered = Math.max(0, this.#unanswered - 1);
     return answer;
   }
 
   close(): void {
-    this.#line?.close();
+    this.#channel?.close();
     this.#socket.destroy();
   }
 
   async #begin(withinMs: number): Promise<void> {
-    this.#line = new Line(
+    this.#channel = new FramedSocket(
       this.#endpoint.tls ? await withTls(this.#socket, this.#endpoint, withinMs) : this.#socket,
     );
     await this.#logIn(withinMs);
@@ -75,7 +76,7 @@ export class LoggedInLine implements Channel {
     if (!sasl) return;
     this.#renewAtMs = Number.POSITIVE_INFINITY;
     const options = { where: `${host}:${port}`, timeoutMs: withinMs, versions: this.#session?.versions };
-    this.#session = await logInOn(this.#line!, await sasl(), options);
+    this.#session = await logInOn(this.#channel!, await sasl(), options);
     const { lifetimeMs } = this.#session;
     if (lifetimeMs > 0) this.#renewAtMs = performance.now() + Math.max(lifetimeMs / 2, shortestSessionMs);
   }
@@ -88,12 +89,12 @@ export class LoggedInLine implements Channel {
       })
       .then(() => {
         this.#login = undefined;
-        for (const bytes of this.#waiting.splice(0)) this.#line?.send(bytes);
+        for (const bytes of this.#waiting.splice(0)) this.#channel?.send(bytes);
       });
   }
 }
 
-/** All but a Produce with acks=0 is. */
+/** Whether the broker responds to this request. It does to all but a Produce with acks=0. */
 function isAnswered(frame: Uint8Array): boolean {
   const isProduce = frame[4] === 0 && frame[5] === 0;
   try {

@@ -7,12 +7,12 @@ const largestScriptBytes = 1024 * 1024;
 /**
  * Explains why the command's script cannot run, as a clause ", because …". It is empty if no cause is found.
  */
-export function scriptFault([program = '', flag, line = '']: readonly string[], cwd: string): string {
+export function scriptError([program = '', flag, line = '']: readonly string[], cwd: string): string {
   const name =
     flag === '-c' && /\b(ba)?sh$/.test(program) ? line.replace(/^exec /, '').split(' ')[0]! : program;
   try {
-    const fault = name.includes('/') ? faultOf(name, cwd) : undefined;
-    return fault === undefined ? '' : `, because ${name} ${fault}`;
+    const error = name.includes('/') ? errorOf(name, cwd) : undefined;
+    return error === undefined ? '' : `, because ${name} ${error}`;
   } catch {
     return ''; // The error of the system already says that the file is missing or unreadable.
   }
@@ -21,7 +21,7 @@ export function scriptFault([program = '', flag, line = '']: readonly string[], 
 /**
  * Says that the script is not executable, has CRLF line ends or names a missing interpreter, if that is so.
  */
-function faultOf(name: string, cwd: string): string | undefined {
+function errorOf(name: string, cwd: string): string | undefined {
   const path = resolve(cwd, name);
   const { mode, size } = statSync(path);
   if ((mode & 0o111) === 0) return `is not executable: run chmod +x ${name}`;
@@ -37,4 +37,4 @@ function faultOf(name: string, cwd: string): string | undefined {
  * it adds the cause.
  */
 export const exitText = (code: number | null, argv: readonly string[], cwd: string): string =>
-  `ended with code ${code}${code === 126 || code === 127 ? scriptFault(argv, cwd) : ''}`;
+  `ended with code ${code}${code === 126 || code === 127 ? scriptError(argv, cwd) : ''}`;

@@ -3,17 +3,17 @@ import type { ErrorObject } from 'ajv/dist/2020.js';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { durationMs } from '../duration.ts';
 import { expectedForm } from '../io/schema-wording.ts';
-import { derivationFault, unknownRelease } from './releases.ts';
-import type { SettingFault } from './subject-settings.ts';
+import { derivationError, unknownRelease } from './releases.ts';
+import type { SettingError } from './subject-settings.ts';
 
 /** The keys that have a flag, with the function that words the refusals of that flag. */
-const faultsOfFlags: Readonly<Record<string, (value: string) => string | undefined>> = {
-  derivedFrom: derivationFault,
+const errorsOfFlags: Readonly<Record<string, (value: string) => string | undefined>> = {
+  derivedFrom: derivationError,
   'claims.release': unknownRelease,
 };
 
 /** Converts an error of the schema, which must be `verbose`, into the place of the key and the reason. */
-export function schemaFault(error: ErrorObject): SettingFault {
+export function schemaError(error: ErrorObject): SettingError {
   const { instancePath, params, parentSchema, propertyName, data } = error;
   const unknown = params.additionalProperty as string | undefined;
   const place = instancePath
@@ -26,7 +26,7 @@ export function schemaFault(error: ErrorObject): SettingFault {
     return { place, reason: `${key} is not a known key${hint}` };
   }
 
-  const ofFlag = faultsOfFlags[key]?.(String(data));
+  const ofFlag = errorsOfFlags[key]?.(String(data));
   if (ofFlag !== undefined) return { place, reason: `${key} is invalid. ${ofFlag.slice(0, -1)}` };
   return { place, reason: `${key} ${expectedForm(error) ?? expectedValue(key, error) ?? error.message}` };
 }
@@ -61,7 +61,7 @@ function expectedType(key: string, type: string, value: unknown): string | undef
   }
 }
 
-/** The end of a key names its unit. */
+/** Says how to write a whole number. The end of the key names its unit. */
 function expectedInteger(key: string, written: string): string {
   if (/^\d+$/.test(written)) return 'must be a whole number: remove the quotes';
   if (/bytes$/i.test(key)) return 'must be a whole number of bytes, such as 1048576';

@@ -1,5 +1,6 @@
 /**
- * Splits the byte stream of a socket into frames.
+ * Splits the byte stream of a socket into Kafka's frames, each of which begins with its length. A faulty
+ * broker may announce any length or send without end, so the memory for its frames is limited.
  *
  * Shape   it reads ahead of the case only up to a limit. A frame above the usual size is read only after a
  *         `receive` that allows this size has asked for it.
@@ -26,7 +27,7 @@ export interface Channel extends Frames {
 }
 
 /** One connection and what has arrived on it. */
-export class Line implements Channel {
+export class FramedSocket implements Channel {
   readonly #socket: Socket;
   readonly #frames: Buffer[] = [];
   #pieces: Buffer[] = [];

@@ -1,8 +1,8 @@
 /**
- * One question on a connection of its own, as a start is watched: bytes go out, the answer is kept until
- * there is enough of it.
+ * Sends bytes on a connection of their own, and collects the reply. The adapter uses this to find out whether
+ * a starting broker or ZooKeeper serves.
  *
- * Shape   `ask(port, bytes, isEnough)` gives the answer, or `undefined` when nobody answers in time; without
+ * Shape   `ask(port, bytes, isEnough)` returns the reply, or `undefined` if none comes in time; without
  *         `isEnough` the answer ends where the connection does.
  * Errors  none: a refused or broken connection is no answer.
  */
@@ -11,7 +11,7 @@ import { connected } from '../common/sockets.ts';
 const host = '127.0.0.1';
 const answerWithinMs = 5_000;
 
-/** Asks, and closes the connection. */
+/** Sends the bytes, waits for the reply, and closes the connection. */
 export async function ask(
   port: number,
   bytes: Uint8Array,

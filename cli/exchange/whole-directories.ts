@@ -19,12 +19,12 @@ import { inspectGroups, type LeftMembers, writeGroups } from './groups.ts';
 import { createPortable } from './load.ts';
 import { nameOf, Partner, type Stop } from './partner.ts';
 
-/** A directory then has snapshots of the metadata. */
+/** The setting with which a node writes snapshots of its metadata after a few records. */
 export const manySnapshots = { 'metadata.log.max.record.bytes.between.snapshots': '2000' };
 export const SNAPSHOT = /^__cluster_metadata-0\/0*[1-9]\d*-\d{10}\.checkpoint$/;
 
 /** The directory of a writer. */
-interface Left {
+interface WrittenDirectory {
   readonly writer: string;
   readonly stop: Stop;
   readonly files: MemoryDisk;
@@ -37,7 +37,7 @@ export async function exchangeWhole({ writers, readers, stops, progress }: Excha
   const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-exchange-');
   const cells: Cell[] = [];
   try {
-    const left: Left[] = [];
+    const left: WrittenDirectory[] = [];
     for (const address of writers) {
       for (const stop of stops) {
         progress(`${nameOf(address)} writes a whole directory, then: ${stop}`);
@@ -68,7 +68,7 @@ function isOlder(reader: string, writer: string): boolean {
 }
 
 /** Lets a product write topics and groups and stop, and returns a copy of its whole directory. */
-async function write(address: string, stop: Stop, surroundings: Surroundings): Promise<Left> {
+async function write(address: string, stop: Stop, surroundings: Surroundings): Promise<WrittenDirectory> {
   const place = inside(surroundings, `${nameOf(address)} ${stop}`);
   const partner = await Partner.open(address, { ...place, config: manySnapshots });
   try {
@@ -88,7 +88,11 @@ const inside = ({ workDirectory, progress }: Surroundings, name: string): Surrou
 });
 
 /** Lets one product start on the whole directory of each writer, and returns a cell for each. */
-async function readAll(address: string, left: readonly Left[], surroundings: Surroundings): Promise<Cell[]> {
+async function readAll(
+  address: string,
+  left: readonly WrittenDirectory[],
+  surroundings: Surroundings,
+): Promise<Cell[]> {
   const partner = await Partner.open(address, inside(surroundings, `reader ${nameOf(address)}`));
   const cells: Cell[] = [];
   try {
@@ -113,7 +117,11 @@ async function readAll(address: string, left: readonly Left[], surroundings: Sur
 }
 
 /** Starts a product on a writer's directory, and compares its topics and groups. */
-async function readOne(partner: Partner, { files, topics, members }: Left, cell: Cell): Promise<void> {
+async function readOne(
+  partner: Partner,
+  { files, topics, members }: WrittenDirectory,
+  cell: Cell,
+): Promise<void> {
   if (![...files.entries()].some(([path]) => SNAPSHOT.test(path)))
     cell.findings.push('the directory has no metadata snapshot');
   try {
