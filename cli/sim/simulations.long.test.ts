@@ -31,7 +31,7 @@ test('threads run the same simulations', async () => {
       return true;
     };
     const { connections } = await runAll(plans, { jobs, progress: () => undefined, ended });
-    expect(connections!['reading frame']).toBeGreaterThan(0);
+    expect(connections!['reading mute']).toBeGreaterThan(0);
     return plans.map(({ seed }) => found.get(seed)!);
   };
   const here = await hashes(1);

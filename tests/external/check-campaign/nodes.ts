@@ -11,9 +11,9 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ask } from '../../../adapters/apache-kafka/raw-request.ts';
 import { BrokerJvms, type BrokerRun } from '../../../adapters/apache-kafka/broker-jvm.ts';
 import { prepareClassArchive } from '../../../adapters/apache-kafka/class-archive.ts';
+import { ask } from '../../../adapters/apache-kafka/raw-request.ts';
 import { resolveToolchain } from '../../../adapters/apache-kafka/toolchain.ts';
 import { freshId } from '../../../adapters/common/fresh-id.ts';
 import { freePorts } from '../../../adapters/common/processes.ts';
