@@ -30,9 +30,7 @@ function lackFor(
   return api === undefined ? lackOf(needed, subject) : `the broker does not serve ${api}`;
 }
 
-/**
- * Returns a line for each lack with its requirements, or none if the subject does not claim `isr`.
- */
+/** Returns a line for each lack with its requirements, or none if the subject does not claim `isr`. */
 export function untestableLines(
   suite: readonly CaseOutline[],
   subject: Subject,

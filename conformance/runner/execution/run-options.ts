@@ -92,8 +92,7 @@ export interface RunOptions {
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Pass[];
   /**
    * Opens the reference, to tell a bug of a case from answers that it cannot use (unusable-answers.ts). It is
-   * absent where the subject is
-   * the reference.
+   * absent where the subject is the reference.
    */
   readonly openReference?: OpenReference | undefined;
   /** Without a probe, every advertised version is taken to work. */

@@ -13,9 +13,7 @@ import { execute } from './execute.ts';
 
 export const probingCase = 'metadata/usable-versions';
 
-/**
- * Gets each API with unanswered versions as soon as it is found, because each takes some seconds.
- */
+/** Gets each API with unanswered versions as soon as it is found, because each takes some seconds. */
 export interface ProbeListener {
   began?(session: Session): void;
   found(line: string): void;

@@ -92,10 +92,7 @@ async function recorded(session: Session, client: KafkaClient, scenario: Scenari
   return { exchanges: exchangesOf(frames, zookeeper), notes, controller, zookeeper, elected };
 }
 
-/**
- * Makes the last broker the controller in ZooKeeper mode, so that recordings can be
- * compared.
- */
+/** Makes the last broker the controller in ZooKeeper mode, so that recordings can be compared. */
 async function electLastBroker(client: Client, cluster: Cluster): Promise<void> {
   if (cluster.zookeeper === undefined) return;
   const last = cluster.nodes.at(-1);

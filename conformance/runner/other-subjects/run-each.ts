@@ -47,10 +47,7 @@ interface Surface<Case> {
   readonly resultOf: (definition: Case, axis: Axis, elapsedMs: () => number) => Promise<Outcome>;
 }
 
-/**
- * Runs or refuses each selected test, `jobs` at a time, and then runs the
- * postponed retries one by one.
- */
+/** Runs or refuses each selected test, `jobs` at a time, and then runs the postponed retries one by one. */
 export async function runEach<Case extends CaseFacts & WithAxes>(
   options: EachOptions<Case>,
   { surface, jobs, skipsAxes, refusalOf, resultOf }: Surface<Case>,

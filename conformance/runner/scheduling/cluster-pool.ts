@@ -81,10 +81,7 @@ export class ClusterPool {
     this.#queue.push(task);
   }
 
-  /**
-   * Runs the tasks in their order as room allows, and waits for all. None starts once
-   * `mayGoOn` is false.
-   */
+  /** Runs the tasks in their order as room allows, and waits for all. None starts once `mayGoOn` is false. */
   async runAll(tasks: readonly Task[], mayGoOn: () => boolean): Promise<void> {
     const queue = this.#queue;
     queue.push(...tasks);

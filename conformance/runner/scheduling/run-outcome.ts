@@ -29,9 +29,8 @@ export interface RunOutcome {
 const skipped: readonly Verdict[] = ['inapplicable', 'untestable'];
 
 /**
- * Returns the outcome with the cases that the budget has left out. If
- * none ran, the limit was too short and the outcome stays incomplete. The outcome of a run that has ended for
- * another reason stays as it is.
+ * Returns the outcome with the cases that the budget has left out. If none ran, the limit was too short and
+ * the outcome stays incomplete. The outcome of a run that has ended for another reason stays as it is.
  */
 export function endedInTime(
   outcome: RunOutcome,

@@ -82,8 +82,7 @@ export async function runCases(options: RunOptions): Promise<RunOutcome> {
     const ordinarySession = first.runs() && (!smallest || isOrdinary(smallest)) ? first.session : undefined;
 
     // 5. The pool gives each group a host, in the order of the list and as the machine has room. It prefers
-    //    an
-    // idle host whose cluster fits. `#runGroup` below prepares the cluster there, and runs the tests on it.
+    // an idle host whose cluster fits. `#runGroup` below prepares the cluster there, and runs the tests.
     const scheduler = new Scheduler({ run, pool, tests, jobs, leastNodes, ordinarySession });
     await stop.waitFor(pool.runAll(scheduler.tasksOf(list), () => stop.mayGoOn()));
 

@@ -1,6 +1,4 @@
-/**
- * Helpers that format the arguments and answers of a library as labelled lines, and mark the wrong one.
- */
+/** Helpers that format the arguments and answers of a library as labelled lines, and mark the wrong one. */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { LibraryCall } from '../../../judging/result.ts';
 
