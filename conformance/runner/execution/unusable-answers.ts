@@ -1,3 +1,10 @@
+/**
+ * A case that throws, or leaves a requirement unchecked, may have a bug. It may also have got responses that
+ * no correct broker gives. To tell which, it runs once more, on the reference broker.
+ *
+ * If it goes wrong there too, its verdict is `kit-fault`. Otherwise the subject's responses were the cause:
+ * the test fails if one of its checks or a check of its responses had failed, and is inconclusive if not.
+ */
 import type { Ending } from '../../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/subject/subject.ts';
 import { thresholds } from '../../driver/thresholds.ts';

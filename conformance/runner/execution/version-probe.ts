@@ -1,3 +1,11 @@
+/**
+ * An unfinished broker may advertise API versions that it does not answer, and every test that uses one would
+ * wait for its timeout. So a run tries the advertised versions once, and all its clusters then avoid the
+ * unusable ones.
+ *
+ * The probe runs the case `metadata/usable-versions`. A failure counts as the first attempt of that case,
+ * which runs again for its evidence. There is no probe if `--skip` names that case.
+ */
 import { digest } from '../../driver/chance.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { type UnservedVersions, usableRange } from '../../driver/subject/ranges.ts';

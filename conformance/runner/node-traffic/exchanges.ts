@@ -1,3 +1,8 @@
+/**
+ * Decodes the frames that were recorded between the nodes of a cluster, and pairs each request with its
+ * response. A request without a response was lost or is still waiting. A frame that cannot be read throws
+ * `WireError`, because nodes send each other only what the specification describes.
+ */
 import type { LinkFrame } from '../../driver/subject/operations.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,3 +1,11 @@
+/**
+ * Most tests inject no fault, but the records and offsets that they leave must survive a restart too. So one
+ * test of each case keeps its topics. After the last test on a shared cluster, all nodes are restarted and
+ * then killed, and that data is read back each time.
+ *
+ * What the reads find counts for one test of the whole run, `restartTest`. A run of only the case that has
+ * written the data repeats it.
+ */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { CaseDefinition, CaseFacts } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
