@@ -1,3 +1,7 @@
+/**
+ * In ZooKeeper mode a fake broker sends ControlledShutdown. With a wrong epoch or id nothing changes. With
+ * the right ones it gives up its leadership and its place in the ISR wherever another replica can take over.
+ */
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
@@ -30,7 +34,7 @@ export default defineCase({
       });
     const stored = async (partition: number): Promise<unknown> => {
       const state = await storedPartition(zookeeper, topic, partition);
-      return state && [state.leader, state.isr];
+      return state && { leader: state.leader, isr: state.isr };
     };
 
     await independently(
@@ -48,31 +52,31 @@ export default defineCase({
         );
       },
     );
-    expect('SHD-003', await stored(0), 'leader and ISR after the refused requests', 'cluster-state').equals([
-      stopping,
-      [stopping, node],
-    ]);
+    expect('SHD-003', await stored(0), 'leader and ISR after the refused requests', 'cluster-state').equals({
+      leader: stopping,
+      isr: [stopping, node],
+    });
 
     const accepted = await shutDown(stopping, fake.epoch);
     expect('SHD-002', accepted.errorCode, 'error code').isError('NONE');
     const remaining = accepted.remainingPartitions.map((one) => one.partitionIndex);
     expect('SHD-002', remaining, 'partitions that it still leads').equals([3]);
-    expect('SHD-002', await stored(0), 'leader and ISR of a partition that it led', 'cluster-state').equals([
-      node,
-      [node],
-    ]);
+    expect('SHD-002', await stored(0), 'leader and ISR of a partition that it led', 'cluster-state').equals({
+      leader: node,
+      isr: [node],
+    });
     expect(
       'SHD-002',
       await stored(1),
       'leader and ISR of a partition that it followed',
       'cluster-state',
-    ).equals([node, [node]]);
+    ).equals({ leader: node, isr: [node] });
     expect(
       'SHD-002',
       await stored(2),
       'leader and ISR of a partition without another replica',
       'cluster-state',
-    ).equals([stopping, [stopping]]);
+    ).equals({ leader: stopping, isr: [stopping] });
 
     await withoutController({ client, zookeeper }, cluster.nodes);
     const former = await shutDown(stopping, fake.epoch);

@@ -1,3 +1,8 @@
+/**
+ * In ZooKeeper mode a broker is lost that leads one partition, follows a second, and is the only replica of a
+ * third. The controller elects and shrinks the ISRs. When the broker returns, it follows, and rejoins an ISR
+ * once it has caught up.
+ */
 import { defineCase } from '../../case.ts';
 import {
   createAssigned,
@@ -34,15 +39,15 @@ export default defineCase({
       await Promise.all(
         replicas.map(async (_, partition) => {
           const state = await storedPartition(zookeeper, topic, partition);
-          return state && [state.leader, state.leaderEpoch, state.isr];
+          return state && { leader: state.leader, leaderEpoch: state.leaderEpoch, isr: state.isr };
         }),
       );
     for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);
     expect('FAI-001', await stored(), 'leaders, leader epochs and ISRs at first', 'cluster-state')
       .equals([
-        [node, 0, [node, lost]],
-        [lost, 0, [lost, other, node]],
-        [lost, 0, [lost]],
+        { leader: node, leaderEpoch: 0, isr: [node, lost] },
+        { leader: lost, leaderEpoch: 0, isr: [lost, other, node] },
+        { leader: lost, leaderEpoch: 0, isr: [lost] },
       ])
       .orStop();
 
@@ -54,20 +59,24 @@ export default defineCase({
         partition,
         ({ leaderEpoch }) => leaderEpoch > 0,
       );
-      return state && [state.leader, state.leaderEpoch, state.isr];
+      return state && { leader: state.leader, leaderEpoch: state.leaderEpoch, isr: state.isr };
     };
     const what = 'leader, leader epoch and ISR';
-    expect('FAI-001', await changed(1), `${what} of a partition that the lost broker led`).equals([
-      other,
-      1,
-      [other, node],
-    ]);
-    expect('FAI-002', await changed(0), `${what} of a partition that it followed`).equals([node, 1, [node]]);
-    expect('FAI-003', await changed(2), `${what} of a partition without another replica`).equals([
-      -1,
-      1,
-      [lost],
-    ]);
+    expect('FAI-001', await changed(1), `${what} of a partition that the lost broker led`, 'other').equals({
+      leader: other,
+      leaderEpoch: 1,
+      isr: [other, node],
+    });
+    expect('FAI-002', await changed(0), `${what} of a partition that it followed`, 'other').equals({
+      leader: node,
+      leaderEpoch: 1,
+      isr: [node],
+    });
+    expect('FAI-003', await changed(2), `${what} of a partition without another replica`, 'other').equals({
+      leader: -1,
+      leaderEpoch: 1,
+      isr: [lost],
+    });
 
     const returned = await FakeZkBroker.register(context, lost);
     const seen = await returned.eventually((requests) => requests.some(isApi('LeaderAndIsr')));

@@ -1,3 +1,8 @@
+/**
+ * A topic with cleanup.policy=compact,delete has old records with different keys, and new ones that repeat
+ * two keys. Retention deletes the old records, and the cleaner compacts the new ones. A second topic exceeds
+ * retention.bytes.
+ */
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
@@ -43,6 +48,8 @@ export default defineCase({
     await table.send(keyedRows(40, 2, 'young'));
     await table.closeSegment();
     const wanted = table.survivingOffsets.filter((offset) => offset >= start);
+
+    // Retention deletes by age, and in the second topic by size.
     await client.within(
       patienceFor(cluster.waits.retentionMs),
       () => earliest(context, table.topic),
@@ -63,6 +70,8 @@ export default defineCase({
       { timeoutMs: patienceFor(cluster.waits.retentionMs), intervalMs },
     );
     expect('CMP-024', kept, 'log start offset of a log above retention.bytes').atLeast(bySize.closedBelow);
+
+    // The cleaner works on the remaining records.
     const found = await client.eventually(
       async () => recordOffsets(await client.fetchAll(table.topic, 0, start)),
       ({ length }) => length <= wanted.length,

@@ -1,3 +1,8 @@
+/**
+ * Newer records replace all records of an idempotent producer. The cleaner keeps the header of its last
+ * batch. From that header the broker recognises a retry, even after a kill that has lost the producer
+ * snapshots.
+ */
 import { defineCase } from '../../case.ts';
 import { filesOf, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';

@@ -1,3 +1,7 @@
+/**
+ * The cleaner removes all records of an idempotent producer. With or without a restart, the broker still
+ * recognises a retry of its last batch, refuses a gap, and accepts the next sequence.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { independently } from '../../testkit/cluster/independent-steps.ts';

@@ -1,3 +1,7 @@
+/**
+ * Deletes /controller, which starts an election. The winner raises the controller epoch by one, and sends a
+ * fake broker its whole state again: the live brokers first, and then the partitions.
+ */
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';

@@ -1,3 +1,7 @@
+/**
+ * In ZooKeeper mode, sends six administrative requests to a broker that is not the controller. Each gets
+ * NOT_CONTROLLER, and changes no znode.
+ */
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';

@@ -1,3 +1,7 @@
+/**
+ * In ZooKeeper mode the controller is paused until its session ends, and another broker takes over with the
+ * next epoch. When the former controller continues, it must register again and act only as a broker.
+ */
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
@@ -46,6 +50,8 @@ export default defineCase({
       'controller in Metadata of the former controller',
       'cluster-state',
     ).equals(elected!.brokerId);
+
+    // It refuses a request that only the controller serves, and leaves the znodes of the election alone.
     const topics = [
       { name: topicName(), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ];

@@ -1,3 +1,7 @@
+/**
+ * While the cluster has no controller, the case writes the znodes of three unfinished operations: a deletion,
+ * a reassignment, and a topic without a state. The next controller must take up all three.
+ */
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { jsonOf } from '../../driver/client/zookeeper.ts';

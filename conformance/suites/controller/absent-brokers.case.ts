@@ -1,3 +1,7 @@
+/**
+ * Creates topics and partitions while one broker is fenced and another is shutting down. The fenced broker
+ * may get a replica, but neither of them may lead a new partition or be in its ISR.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
@@ -44,6 +48,7 @@ export default defineCase({
         ({ replicas }) => replicas.length > 0,
       );
 
+    // The controller places replicas on a fenced broker only if it must, and never on a stopping one.
     const unfenced = sorted([...cluster.nodes, serving]);
     await context.eachExample([unfenced, sorted([...unfenced, fenced])], async (wanted) => {
       const topic = topicName(`of-${wanted.length}`);
@@ -69,6 +74,7 @@ export default defineCase({
       );
     });
 
+    // A manual assignment needs an active broker in each partition, and partitions of one size.
     const refusals = [
       [
         'a topic on a fenced broker',
@@ -109,6 +115,7 @@ export default defineCase({
     for (const { leader, isr } of [await stateOf(manual, 0), await stateOf(grown, 1)])
       expect('TOP-051', [leader, isr], 'leader and ISR', 'cluster-state').equals([serving, [serving]]);
 
+    // Without any active broker no topic can be created.
     for (const brokerId of cluster.nodes) {
       await cluster.stop(brokerId, 'clean');
       await broker.call('UnregisterBroker', { brokerId });

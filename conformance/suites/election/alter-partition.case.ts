@@ -1,9 +1,23 @@
+/**
+ * A fake leader sends AlterPartition with wrong broker, leader and partition epochs, and with replicas that
+ * may not be in the ISR. The controller refuses each request, and accepts the one with all current epochs.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { eachRefusal } from '../../testkit/cluster/independent-refusals.ts';
 import { eventualIsr, partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
+
+/** How a request differs from a correct one, and the error that it must get. */
+interface Refusal {
+  readonly id: RequirementId;
+  readonly what: string;
+  readonly error: string;
+  readonly brokerEpoch?: bigint;
+  readonly leaderEpochChange?: number;
+  readonly fields?: Tree;
+}
 
 export default defineCase({
   id: 'election/alter-partition',
@@ -32,25 +46,49 @@ export default defineCase({
       ],
     });
 
-    const refusals: readonly [RequirementId, string, string, (leaderEpoch: number) => Tree, bigint?][] = [
-      ['FEN-002', 'an old broker epoch', 'STALE_BROKER_EPOCH', () => ({}), broker.epoch - 1n],
-      ['FEN-003', 'an old leader epoch', 'FENCED_LEADER_EPOCH', (epoch) => ({ leaderEpoch: epoch - 1 })],
-      ['FEN-003', 'a later leader epoch', 'NOT_CONTROLLER', (epoch) => ({ leaderEpoch: epoch + 1 })],
-      ['FEN-003', 'an old partition epoch', 'INVALID_UPDATE_VERSION', () => ({ partitionEpoch: -1 })],
-      ['FEN-003', 'a later partition epoch', 'NOT_CONTROLLER', () => ({ partitionEpoch: 1 })],
-      [
-        'FEN-004',
-        'a replica with another broker epoch',
-        'INELIGIBLE_REPLICA',
-        () => isrWith(follower, 1_000_000n),
-      ],
-      ['ELE-010', 'a replica on a fenced broker', 'INELIGIBLE_REPLICA', () => isrWith(fenced, absent.epoch)],
+    const refusals: readonly Refusal[] = [
+      {
+        id: 'FEN-002',
+        what: 'an old broker epoch',
+        error: 'STALE_BROKER_EPOCH',
+        brokerEpoch: broker.epoch - 1n,
+      },
+      { id: 'FEN-003', what: 'an old leader epoch', error: 'FENCED_LEADER_EPOCH', leaderEpochChange: -1 },
+      { id: 'FEN-003', what: 'a later leader epoch', error: 'NOT_CONTROLLER', leaderEpochChange: 1 },
+      {
+        id: 'FEN-003',
+        what: 'an old partition epoch',
+        error: 'INVALID_UPDATE_VERSION',
+        fields: { partitionEpoch: -1 },
+      },
+      {
+        id: 'FEN-003',
+        what: 'a later partition epoch',
+        error: 'NOT_CONTROLLER',
+        fields: { partitionEpoch: 1 },
+      },
+      {
+        id: 'FEN-004',
+        what: 'a replica with another broker epoch',
+        error: 'INELIGIBLE_REPLICA',
+        fields: isrWith(follower, 1_000_000n),
+      },
+      {
+        id: 'ELE-010',
+        what: 'a replica on a fenced broker',
+        error: 'INELIGIBLE_REPLICA',
+        fields: isrWith(fenced, absent.epoch),
+      },
     ];
     const { topic, topicId, current } = await eachRefusal(context, prepare, refusals, async (row, state) => {
-      const [id, what, name, change, brokerEpoch] = row;
-      const asked = { ...state.current, ...change(state.current.leaderEpoch) };
+      const { id, what, error, brokerEpoch, leaderEpochChange = 0, fields } = row;
+      const asked = {
+        ...state.current,
+        leaderEpoch: state.current.leaderEpoch + leaderEpochChange,
+        ...fields,
+      };
       const errorCode = await broker.alterPartition(state.topicId, asked, brokerEpoch);
-      expect(id, errorCode, `error code for ${what}`).isError(name);
+      expect(id, errorCode, `error code for ${what}`).isError(error);
       const { isr } = await partitionState(client, state.topic);
       expect(id, isr, `ISR after ${what}`, 'cluster-state').equals(state.before.isr);
       evidence('refused');

@@ -1,3 +1,8 @@
+/**
+ * Two replicas stop in turn, and min.insync.replicas is lowered to 1 while neither leads. The one that
+ * stopped last returns and commits a record alone. The other one now lacks that record, and must not be
+ * elected.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';

@@ -1,3 +1,7 @@
+/**
+ * Stops the only replica of two topics, and lowers min.insync.replicas of one and raises that of the other.
+ * When the replica returns, it must lead both again.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';

@@ -1,3 +1,8 @@
+/**
+ * A follower stops, the leader takes two more records and stops too, and the follower returns alone. It is
+ * elected uncleanly: in one topic by its setting, in another on request. The former leader then replaces its
+ * two records with those of the new one.
+ */
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
@@ -31,6 +36,8 @@ export default defineCase({
     }
     const single = topicName('single');
     await client.createTopic(single, { replicas: [last] });
+
+    // Only the leader gets the records `lost` and `gone`.
     await cluster.stop(behind, 'clean');
     for (const topic of topics) {
       await untilInSync(client, topic, [last]);
@@ -38,6 +45,8 @@ export default defineCase({
     }
     await cluster.stop(last, 'clean');
     await startStaleReplica(context, requested, { behind, last });
+
+    // The replica that is behind runs alone now.
     const elect = async (topic: string) => await errorOfElection(client, topic, 'unclean');
     expect('ELE-032', await elect(single), 'error code while no replica runs').isError(
       'ELIGIBLE_LEADERS_NOT_AVAILABLE',

@@ -1,3 +1,7 @@
+/**
+ * Fetches with the current leader epoch, with none, and with later and earlier ones. Only the first two get
+ * records.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
@@ -23,6 +27,7 @@ export default defineCase({
     const epoch = epochOf(
       await metadataUntil(client, asked, byName(asked, [topic]), (answer) => epochOf(answer) >= 0),
     );
+
     const version = Number(axis.version);
     const ask = (currentLeaderEpoch: number) =>
       client.fetch(topic, 0, 0n, { version, currentLeaderEpoch, maxWaitMs: 0 });
@@ -35,6 +40,7 @@ export default defineCase({
         ['error', 'records'],
       ).equals([NONE, 2]);
     });
+
     const refused: [number, string][] = [
       [epoch + 1, 'UNKNOWN_LEADER_EPOCH'],
       [epoch + 1_000, 'UNKNOWN_LEADER_EPOCH'],

@@ -1,3 +1,7 @@
+/**
+ * Fetches two partitions whose batches are smaller than the limits, with a limit for each partition and then
+ * one for the whole response. The records stay within the limit, and only their last batch may be incomplete.
+ */
 import { defineCase } from '../../case.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
@@ -29,6 +33,8 @@ export default defineCase({
       );
       return asked.map(({ index }) => partitionsOf(answer).get(index)?.records ?? new Uint8Array(0));
     };
+
+    // Only partition_max_bytes limits these requests.
     const each = await ask(1_000_000, limit, limit);
     for (const records of each) {
       expect('FET-005', records.length, 'bytes of one partition', 'detail').atMost(limit);
@@ -38,6 +44,8 @@ export default defineCase({
     expect('FET-005', second!.length, 'bytes of a partition after one with a higher limit', 'detail').atMost(
       limit,
     );
+
+    // Only max_bytes limits this one.
     const all = await ask(limit, 1_000_000, 1_000_000);
     for (const records of [...each, ...all]) {
       const offsets = offsetsIn({ records });

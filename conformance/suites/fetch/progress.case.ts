@@ -1,3 +1,7 @@
+/**
+ * Fetches three partitions with limits that are smaller than any batch. The first is at its end, the second
+ * must return a whole batch all the same, and the third gets nothing.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
@@ -20,6 +24,7 @@ export default defineCase({
     const [sent] = await fill(client, name, { batches: 1, recordsEach: 4, valueBytes: 2_000 });
     await client.store(name, atEnd, sent!);
     await client.store(name, withData, sent!);
+
     const version = versionAt(client, 'Fetch', axis.version);
     const limit = Number(axis.limit);
     const asked = [
@@ -35,6 +40,7 @@ export default defineCase({
     const partitions = partitionsOf(await client.call('Fetch', version, body));
     const bytesOf = (index: number): number =>
       ((partitions.get(index)?.records ?? new Uint8Array(0)) as Uint8Array).length;
+
     const served = offsetsIn(partitions.get(withData)).length;
     expect(
       'FET-004',

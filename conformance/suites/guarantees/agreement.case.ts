@@ -1,3 +1,7 @@
+/**
+ * Creates a topic and deletes it again, and asks each broker for Metadata after both steps. All must
+ * eventually show the same cluster id, brokers and topic.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';

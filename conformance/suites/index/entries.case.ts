@@ -1,3 +1,7 @@
+/**
+ * Fills several segments, and reads the offset index and the time index of each closed one from the disk.
+ * Their entries must ascend, keep the index interval, and agree with the batches of the segment.
+ */
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import {

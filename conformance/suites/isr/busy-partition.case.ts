@@ -1,3 +1,7 @@
+/**
+ * A fake follower of three partitions is silent on one that gets no records, stays at offset 0 of a second,
+ * and is always one record behind on a third. Only in the second partition does it lag, and leave the ISR.
+ */
 import { defineCase } from '../../case.ts';
 import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { createOn, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';

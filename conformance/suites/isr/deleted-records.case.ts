@@ -1,3 +1,7 @@
+/**
+ * Sends DeleteRecords while a follower in the ISR is held back, so it times out. Once the follower replicates
+ * again it succeeds, and every replica has the new log start offset.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { steadyReplicas } from '../../testkit/admin/move-leader.ts';

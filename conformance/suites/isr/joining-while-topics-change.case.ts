@@ -1,3 +1,7 @@
+/**
+ * Kills a follower, and starts it again while topics are created twice a second. It must rejoin the ISR
+ * although the metadata keeps changing.
+ */
 import { defineCase } from '../../case.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';

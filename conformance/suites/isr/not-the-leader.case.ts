@@ -1,3 +1,7 @@
+/**
+ * Sends Produce, ListOffsets, OffsetForLeaderEpoch and DeleteRecords to each follower of a partition. Each
+ * must answer NOT_LEADER_OR_FOLLOWER, and the log must not grow.
+ */
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { listOffsetsBody } from '../../driver/client/data-requests.ts';

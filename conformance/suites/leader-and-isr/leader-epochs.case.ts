@@ -1,7 +1,9 @@
+/**
+ * A fake controller sends LeaderAndIsr with old leader epochs, another topic id, and other replicas. The
+ * broker refuses each partition by itself, and takes only the one with a higher leader epoch.
+ */
 import { NONE, STALE_CONTROLLER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
-import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
-import type { ControlHeader, PartitionFields } from '../../testkit/peers/fake-zk-controller.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 
 const anotherTopicId = 'AbcdefghijklmnopqrstuA';
@@ -22,35 +24,26 @@ export default defineCase({
     const errorOfFetch = async (currentLeaderEpoch: number): Promise<number> =>
       (await client.fetch(topic, 0, 0n, { maxWaitMs: 0, currentLeaderEpoch })).errorCode;
 
-    const refused: readonly [RequirementId, string, string, PartitionFields, ControlHeader?][] = [
-      ['CTL-012', 'the same leader epoch', 'STALE_CONTROLLER_EPOCH', { leaderEpoch: 0 }],
-      ['CTL-012', 'a negative leader epoch', 'STALE_CONTROLLER_EPOCH', { leaderEpoch: -2 }],
-      [
-        'CTL-013',
-        'another topic id',
-        'INCONSISTENT_TOPIC_ID',
-        { leaderEpoch: 9 },
-        { topicId: anotherTopicId },
-      ],
-      [
-        'CTL-013',
-        'another topic id and the same leader epoch',
-        'INCONSISTENT_TOPIC_ID',
-        { leaderEpoch: 0 },
-        { topicId: anotherTopicId },
-      ],
-      [
-        'CTL-014',
-        'replicas on other brokers',
-        'UNKNOWN_TOPIC_OR_PARTITION',
-        { leaderEpoch: 9, leader: 999, isr: [999], replicas: [999] },
-      ],
+    const stale = { id: 'CTL-012', error: 'STALE_CONTROLLER_EPOCH', header: {} } as const;
+    const otherTopic = {
+      id: 'CTL-013',
+      error: 'INCONSISTENT_TOPIC_ID',
+      header: { topicId: anotherTopicId },
+    } as const;
+    const noReplica = { id: 'CTL-014', error: 'UNKNOWN_TOPIC_OR_PARTITION', header: {} } as const;
+    const elsewhere = { leader: 999, isr: [999], replicas: [999] };
+    const refused = [
+      { what: 'the same leader epoch', state: { leaderEpoch: 0 }, ...stale },
+      { what: 'a negative leader epoch', state: { leaderEpoch: -2 }, ...stale },
+      { what: 'another topic id', state: { leaderEpoch: 9 }, ...otherTopic },
+      { what: 'another topic id and the same leader epoch', state: { leaderEpoch: 0 }, ...otherTopic },
+      { what: 'replicas on other brokers', state: { leaderEpoch: 9, ...elsewhere }, ...noReplica },
     ];
-    await context.eachExample(refused, async ([id, what, name, state, changed]) => {
-      const { errorCode, partitions } = await controller.leaderAndIsr(topic, state, changed);
+    await context.eachExample(refused, async ({ id, what, error, state, header }) => {
+      const { errorCode, partitions } = await controller.leaderAndIsr(topic, state, header);
       expect(id, errorCode, `error code of the response for ${what}`).isError('NONE');
       expect('CTL-016', partitions.length, `results for ${what}`).equals(1);
-      expect(id, partitions[0], `error code of the partition for ${what}`).isError(name);
+      expect(id, partitions[0], `error code of the partition for ${what}`).isError(error);
       expect(id, await errorOfFetch(0), `error code of Fetch with leader epoch 0 after ${what}`).isError(
         'NONE',
       );
@@ -70,6 +63,7 @@ export default defineCase({
     expect('CTL-015', await errorOfFetch(0), 'error code of Fetch with the old leader epoch').isError(
       'FENCED_LEADER_EPOCH',
     );
+
     const twice = await controller.leaderAndIsr(topic, [{ leaderEpoch: 5 }, { leaderEpoch: 5 }]);
     expect('CTL-016', twice.partitions, 'results for a partition that occurs twice', 'error').equals([NONE]);
     await client.expectAlive();

@@ -1,3 +1,8 @@
+/**
+ * Creates a topic with one replica on a fake broker. That broker gets LeaderAndIsr for its own partition,
+ * marked as new, and then UpdateMetadata for all. After it has registered again, the partition is no longer
+ * new.
+ */
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';

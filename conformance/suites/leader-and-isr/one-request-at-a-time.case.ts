@@ -1,3 +1,7 @@
+/**
+ * A fake broker leaves a request of the controller unanswered while a second topic is created. The controller
+ * must send nothing further, repeat that request when the connection is closed, and then go on in order.
+ */
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';

@@ -1,3 +1,8 @@
+/**
+ * Cuts the link between the controller and one broker, which keeps its ZooKeeper session. That broker stays
+ * the leader of its partition, new topics reach another broker without it, and it learns of them when the
+ * link is back.
+ */
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';

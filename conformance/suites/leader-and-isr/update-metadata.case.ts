@@ -1,3 +1,7 @@
+/**
+ * A fake controller sends UpdateMetadata that adds a broker and changes one partition, and then one that
+ * removes the broker and deletes the topic. Metadata must show exactly these changes.
+ */
 import { defineCase } from '../../case.ts';
 import { listedBrokers, partitionState } from '../../testkit/cluster/replicas.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';

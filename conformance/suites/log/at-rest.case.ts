@@ -1,3 +1,7 @@
+/**
+ * Writes batches of several sizes and codecs, and stops the broker cleanly, by a kill, and cleanly again.
+ * Each time the inspector of `ktck check` reads the files of the topic, and must find no problem.
+ */
 import { defineCase } from '../../case.ts';
 import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
@@ -34,6 +38,7 @@ export default defineCase({
         sequence += 2;
       }
     };
+
     for (const how of ['clean', 'kill', 'clean'] as const) {
       await write();
       await cluster.restart(node, how, (disk) =>

@@ -1,3 +1,7 @@
+/**
+ * Writes records in two leader epochs, stops the broker, and deletes all checkpoint files. After its start
+ * the broker serves the same records, and has rebuilt the leader epochs from the batches.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
@@ -35,6 +39,7 @@ export default defineCase({
     const second = await leaderEpochOf(client, topic);
     await fill(client, topic, { batches: 3, recordsEach: 2, valueBytes: 150 });
     const before = await served(context, topic);
+
     await cluster.restart(node, 'clean', async (disk) => {
       const all = await namesIn(disk, '.');
       for (const name of [cleanShutdown, recoveryPoints, highWatermarks, logStarts]) {
@@ -45,6 +50,7 @@ export default defineCase({
       await disk.remove(`${topic}-0/${leaderEpochs}`);
     });
     await untilServed(client, topic);
+
     const version = client.version('OffsetForLeaderEpoch', 4);
     if (second > first) {
       expect(

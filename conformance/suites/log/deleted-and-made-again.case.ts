@@ -1,3 +1,7 @@
+/**
+ * Deletes a topic with records, whose directories must lose their names. A new topic of the same name then
+ * has another id, and is empty.
+ */
 import { defineCase } from '../../case.ts';
 import { namesIn } from '../../testkit/files/partition-directory.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -21,6 +25,7 @@ export default defineCase({
     const directories = async (): Promise<string[]> =>
       (await namesIn(disk, '.')).filter((name) => name.startsWith(`${topic}-`));
     expect('LOG-009', await directories(), 'directories before').equals([`${topic}-0`, `${topic}-1`]);
+
     await client.deleteTopic(topic);
     const isRenamed = (names: readonly string[]) =>
       !names.includes(`${topic}-0`) && !names.includes(`${topic}-1`);
@@ -39,6 +44,7 @@ export default defineCase({
       left.filter((name) => !name.endsWith('-delete')),
       'remaining directories of the topic that are not marked as deleted',
     ).equals([]);
+
     const second = await client.createTopic(topic, { partitions: 2 });
     expect('LOG-009', second.topicId, 'id of the topic that was created again').notEquals(first.topicId);
     await context.eachRequiredExample([0, 1], async (partition) => {

@@ -1,3 +1,7 @@
+/**
+ * Writes batches of many sizes and codecs into several segments, and reads the partition directory. The
+ * segments must be named by their base offsets, and hold nothing but valid batches in order.
+ */
 import { defineCase } from '../../case.ts';
 import {
   createInSmallSegments,
@@ -34,6 +38,7 @@ export default defineCase({
         batch(records(1 + (i % 4), now, values), { codec: i % 3 === 0 ? codecs[i % 5]! : 'none' }),
       );
     }
+
     const end = await offsetAt(client, topic, 0, 'latest');
     const disk = cluster.disk(cluster.nodes[0]!);
     const segments = await indexedSegmentsOf(disk, topic);

@@ -1,3 +1,7 @@
+/**
+ * Gives a segment records just below the largest relative offset that an index entry can hold. The append
+ * that goes beyond it must begin a new segment.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { replaceSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';

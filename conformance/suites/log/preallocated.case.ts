@@ -1,3 +1,8 @@
+/**
+ * With preallocate=true the active segment is a full-sized file that ends in zeros. The broker must never
+ * serve them, must cut them off at a roll and at a clean stop, and must find the end of the records after a
+ * kill.
+ */
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';

@@ -1,3 +1,7 @@
+/**
+ * Sends Produce with acks=all and a timeout of 0 or −1 to the only replica. Nothing is left to wait for, so
+ * it succeeds.
+ */
 import { defineCase } from '../../case.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';

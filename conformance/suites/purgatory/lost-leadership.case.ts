@@ -1,3 +1,7 @@
+/**
+ * Fetch requests wait at a leader. Another broker is elected, and later the replica is removed. Each change
+ * must end the waiting requests at once, with an error that makes the consumer look for the leader.
+ */
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';

@@ -1,3 +1,8 @@
+/**
+ * A consumer and a fake follower wait at the end of a log, and a producer writes with acks=all. The follower
+ * gets the record at once. The consumer and the producer get their responses when the follower confirms it,
+ * or is fenced.
+ */
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client/client.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';

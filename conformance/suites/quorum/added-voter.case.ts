@@ -1,3 +1,7 @@
+/**
+ * Removes one of three voters, sends invalid requests to add, remove and update voters, and adds the voter
+ * again. When another voter is then killed, the leader needs the added one for its majority.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -35,6 +39,8 @@ export default defineCase({
       await client.eventually(ask, (errorCode) => errorCode === NONE);
     if ((await untilAccepted(async () => await administrator.setVersion(1))) !== 0)
       untestable('kraft.version does not become 1 (QUO-069)');
+
+    // One follower is removed, and so becomes an observer.
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
     const nodes = asList((await atLeader.request('DescribeQuorum', { topics })).nodes);
     const listenersOf = (id: number): readonly Tree[] =>
@@ -46,6 +52,7 @@ export default defineCase({
     if ((await untilAccepted(async () => await administrator.remove(key!))) !== 0)
       untestable('no voter can be removed (QUO-010)');
 
+    // These requests are valid. Each refusal changes one of their fields, or their receiver.
     const addition = {
       ...removalOf(key!),
       timeoutMs: 10_000,
@@ -111,6 +118,7 @@ export default defineCase({
     expect('QUO-077', sorted((await administrator.voters()).map(({ id }) => id)), 'voters afterwards').equals(
       sorted(cluster.controllers),
     );
+
     await cluster.stop(other, 'kill');
     const { topics: created } = await atLeader.request(
       'CreateTopics',

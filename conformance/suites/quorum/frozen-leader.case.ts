@@ -1,3 +1,7 @@
+/**
+ * Pauses the active controller and sends it CreateTopics, while the others elect a new leader. When it
+ * continues, it must answer NOT_CONTROLLER, and the topic must not exist.
+ */
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';

@@ -1,3 +1,7 @@
+/**
+ * Kills the active controller three times. Each time another one leads in a higher epoch, knows all topics
+ * and creates a new one, and the killed controller catches up after its restart.
+ */
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { leaderAmong, untilLed } from '../../testkit/cluster/controllers.ts';

@@ -1,3 +1,7 @@
+/**
+ * A fake candidate without records asks a controller for its vote in a later epoch. The controller refuses
+ * the vote but takes the epoch, so the quorum elects a leader in a still later one.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';

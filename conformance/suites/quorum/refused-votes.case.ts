@@ -1,3 +1,7 @@
+/**
+ * A fake voter sends a healthy quorum Vote requests that are malformed, meant for another voter, or for the
+ * current epoch. None is granted, and the leader and its epoch stay.
+ */
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { patient, voterAt } from '../../testkit/peers/voters.ts';

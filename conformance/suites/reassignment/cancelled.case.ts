@@ -1,3 +1,7 @@
+/**
+ * Begins reassignments among fake brokers that cannot end, and cancels them: with an added replica in the
+ * ISR, with only that one in the ISR, and with no leader. The partition returns to its former replicas.
+ */
 import { INVALID_REPLICA_ASSIGNMENT, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -50,22 +54,23 @@ export default defineCase({
     };
     const cancel = async (topic: string): Promise<unknown> => {
       const errorCode = await errorOfReassignment(client, topic, null);
-      if (errorCode !== NONE) return [errorCode];
+      if (errorCode !== NONE) return { errorCode };
       const { replicas, isr, leader } = await eventualPartition(
         client,
         topic,
         (state) => state.replicas.length === 2,
       );
-      return [errorCode, sorted(replicas), isr, leader, await inProgress(client, topic)];
+      const reassigning = await inProgress(client, topic);
+      return { errorCode, replicas: sorted(replicas), isr, leader, reassigning };
     };
     const outcome = 'error code, replicas, ISR, leader and listed replicas after a cancellation';
-    const restored = (isr: readonly number[], leader: number): unknown[] => [
-      0,
-      sorted(former),
-      sorted(isr),
+    const restored = (isr: readonly number[], leader: number): object => ({
+      errorCode: NONE,
+      replicas: sorted(former),
+      isr: sorted(isr),
       leader,
-      [],
-    ];
+      reassigning: [],
+    });
 
     const inSync = await halfMoved('in-sync', {});
     expect(

@@ -1,3 +1,8 @@
+/**
+ * Two replicas cannot reach each other and lead in turn, so each has records and epochs that the other lacks.
+ * When they meet again, the follower must end with the log of the leader, and forget the producers and
+ * timestamps of its removed records.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';

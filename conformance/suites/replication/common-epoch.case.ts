@@ -1,3 +1,7 @@
+/**
+ * A follower has copied records of the epochs 0, 1 and 3 from a fake leader, which then has records of the
+ * epochs 0, 2 and 4. The follower truncates step by step to the last epoch that both have.
+ */
 import { defineCase } from '../../case.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';

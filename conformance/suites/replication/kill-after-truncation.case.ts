@@ -1,3 +1,8 @@
+/**
+ * A leader saves a producer snapshot with a batch that its follower never got, and loses that batch by
+ * truncation. Its log then grows past the offset of the snapshot, and it is killed. When it leads again, it
+ * must store a retry of that batch and not drop it as a duplicate.
+ */
 import { REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';

@@ -1,3 +1,7 @@
+/**
+ * A former leader truncates a record that it had flushed, copies the one that the new leader has at that
+ * offset, and loses power. The removed record must not come back.
+ */
 import { defineCase } from '../../case.ts';
 import { servingReplica } from '../../testkit/cluster/replica-reads.ts';
 import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
@@ -20,6 +24,8 @@ export default defineCase({
     const store = async (value: string) => await client.store(topic, 0, await aBatch(client, value));
     await untilInSync(client, topic, replicas);
     await store('both');
+
+    // The follower misses `lost`, is elected uncleanly, and gets `kept` at the same offset.
     await cluster.stop(next, 'clean');
     await untilInSync(client, topic, [old]);
     await store('lost');

@@ -1,3 +1,7 @@
+/**
+ * Moves the log start offset of five segments with DeleteRecords. Retention then deletes the files of the
+ * segments below it, although the topic has no limit of age or size.
+ */
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';

@@ -1,3 +1,7 @@
+/**
+ * A compacted topic has five different keys, and exceeds both retention.ms and retention.bytes. Its policy
+ * lacks `delete`, so all records stay.
+ */
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';

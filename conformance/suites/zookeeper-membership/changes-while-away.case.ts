@@ -1,3 +1,7 @@
+/**
+ * Lowers max.message.bytes of a topic in ZooKeeper, once while the broker is connected and once after its
+ * session has ended. The broker must apply both changes, the second when it has registered again.
+ */
 import { MESSAGE_TOO_LARGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';

@@ -1,3 +1,7 @@
+/**
+ * A fake broker registers that already has a replica. It first gets UpdateMetadata with all brokers and
+ * partitions, and then LeaderAndIsr for its own. Metadata lists a broker exactly while it is registered.
+ */
 import { defineCase } from '../../case.ts';
 import { eventualBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';

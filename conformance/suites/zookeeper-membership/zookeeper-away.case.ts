@@ -1,3 +1,7 @@
+/**
+ * Kills ZooKeeper for longer than the session timeout. The brokers still accept and serve records. When
+ * ZooKeeper is back, they are registered, and a new topic gets its leader.
+ */
 import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/client/zookeeper.ts';
