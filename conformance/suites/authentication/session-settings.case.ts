@@ -9,7 +9,7 @@ import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
 
 const bearerMs = 86_400_000;
-/** For the time that the case takes, and the difference between clocks. */
+/** A margin for the time that the case takes, and the difference between clocks. */
 const marginMs = 120_000;
 
 export default defineCase({

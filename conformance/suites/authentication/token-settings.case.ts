@@ -15,7 +15,7 @@ import {
 import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
 
 const { tokenLifetimeMs, tokenExpiryMs } = limits;
-/** For the time that the case takes, and the difference between clocks. */
+/** A margin for the time that the case takes, and the difference between clocks. */
 const marginMs = 120_000n;
 
 export default defineCase({

@@ -499,7 +499,7 @@ const onTheCluster: readonly Row[] = [
   { api: 'RemoveRaftVoter', needs: onCluster('Alter'), field: top, body: () => voter },
 ];
 
-/** They remove the group and the topic, so they come last. */
+/** These rows remove the group and the topic, so they come last. */
 const deletions: readonly Row[] = [
   {
     api: 'DeleteGroups',

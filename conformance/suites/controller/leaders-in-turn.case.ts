@@ -4,7 +4,7 @@ import { withAllBrokers } from '../../testkit/cluster/fenced-brokers.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** That all begin at one of three brokers by chance happens once in a billion runs. */
+/** So many topics all begin at one of three brokers by chance only once in a billion runs. */
 const topics = 20;
 
 export default defineCase({

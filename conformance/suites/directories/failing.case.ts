@@ -10,7 +10,7 @@ import { served } from '../../testkit/records/log-contents.ts';
 
 const [lost, lastPartition] = [1, 5];
 
-/** By directory: partitions of the topic. */
+/** Returns the partitions of the topic by their directory. */
 async function partitionsByDirectory({ client }: CaseContext, topic: string): Promise<Map<number, number[]>> {
   const described = await describe(client, null);
   return new Map(

@@ -3,7 +3,7 @@ import { failing, topicIn, twoDirectories, untilOffline } from '../../testkit/cl
 import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
-/** For the election of the empty replica, which must not happen. */
+/** The time to allow for the election of the empty replica, which must not happen. */
 const aloneMs = 3_000;
 
 export default defineCase({

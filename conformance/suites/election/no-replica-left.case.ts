@@ -3,7 +3,7 @@ import { partitionState, readUpTo, untilInSync, valuesOf } from '../../testkit/c
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { startStaleReplica } from './last-replica.ts';
 
-/** For a controller that elects some time after it has listed a broker. */
+/** The time to allow for an election after the controller has listed a broker. */
 const electionMs = 2_000;
 
 export default defineCase({

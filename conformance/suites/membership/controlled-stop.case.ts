@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { partitionState, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
-/** For the metadata to reach another broker; shorter than usual sessions. */
+/** The time for the metadata to reach another broker. It is shorter than usual sessions. */
 const propagationMs = 2_000;
 
 export default defineCase({

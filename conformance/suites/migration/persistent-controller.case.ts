@@ -6,7 +6,7 @@ import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than an election takes. */
 const settledAfterMs = 3_000;
-/** As the leader of a metadata quorum writes it. No controller answers at this id. */
+/** The znode /controller as the leader of a metadata quorum writes it. No controller answers at this id. */
 const kraftController = JSON.stringify({
   version: 2,
   brokerid: 3000,

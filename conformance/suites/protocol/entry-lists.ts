@@ -23,7 +23,7 @@ export interface Entries {
   readonly entries: readonly Value[];
   /** The partitions of its topic that one broker leads, if the subject has chosen them. */
   readonly partitions?: readonly number[];
-  /** By default the client, which chooses the broker. */
+  /** The sender of the request: by default the client, which chooses the broker. */
   readonly requester?: Requester;
   body(entries: readonly Value[]): Tree;
   /** Reads what the entries have changed. With `together`, it returns the state even if no change appears. */

@@ -32,7 +32,7 @@ export interface Question {
   readonly expected: Expected;
   readonly from?: number;
   readonly to?: number;
-  /** By default the client, which chooses the broker. */
+  /** The sender of the request: by default the client, which chooses the broker. */
   readonly via?: Pick<Requester, 'request'>;
   /** The request has an effect, so it is not repeated. */
   readonly isOnce?: boolean;

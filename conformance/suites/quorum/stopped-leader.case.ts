@@ -5,7 +5,7 @@ import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 /**
- * For the last responses of the leader. One that comes after EndQuorumEpoch makes a follower wait for its
+ * The time for the last responses of the leader to arrive. One that comes after EndQuorumEpoch makes a follower wait for its
  * whole timeout again.
  */
 const arrivalMs = 1_000;

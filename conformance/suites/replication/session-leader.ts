@@ -24,7 +24,7 @@ import type { Draft } from '../../wire/messages.ts';
 interface Partition {
   logStartOffset: bigint;
   logEndOffset: bigint;
-  /** For the next answer only. */
+  /** The error code of the next response only. */
   errorCode?: number | undefined;
 }
 

@@ -4,7 +4,7 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const cache = 'remote-log-index-cache';
-/** By the base offset of the segment. */
+/** The damage of each segment, by its base offset. */
 const harms: Readonly<Record<string, { readonly damaged: string; readonly missing: string }>> = {
   0: { damaged: 'index', missing: 'timeindex' },
   5: { damaged: 'timeindex', missing: 'index' },

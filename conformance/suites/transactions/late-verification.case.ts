@@ -11,7 +11,7 @@ import { records } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
-/** For a request from the leader to the coordinator, and its response. */
+/** The time for a request from the leader to the coordinator, and its response. */
 const verificationMs = 500;
 
 export default defineCase({

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
 
-/** They differ from each other, and from the default of one hour. */
+/** The two bounds differ from each other, and from the default of one hour. */
 const [beforeMs, afterMs] = [7_200_000n, 1_800_000n];
 const marginMs = 60_000n;
 

@@ -9,7 +9,7 @@ import type { CaseContext } from '../../case.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { type StoredController, storedController } from '../cluster/zk-controller.ts';
 
-/** For controllers, and for brokers in ZooKeeper mode. */
+/** The setting that enables the migration, on controllers and on brokers in ZooKeeper mode. */
 export const migrates = { 'zookeeper.metadata.migration.enable': 'true' };
 export const migratesNoMore = { 'zookeeper.metadata.migration.enable': 'false' };
 export const inKraftMode = { ...migratesNoMore, 'process.roles': 'broker' };

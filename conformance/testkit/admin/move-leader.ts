@@ -7,10 +7,10 @@ import { errorOfElection, reorder } from './elections.ts';
 
 export const electingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0 };
 
-/** For cases that stop no broker: a busy machine must not move the leadership. */
+/** Settings for cases that stop no broker. A busy machine must not move the leadership. */
 export const steadyBrokers = { 'broker.session.timeout.ms': '120000' };
 
-/** For cases in which a follower gets no records, and must stay in the ISR. */
+/** Settings for cases in which a follower gets no records, and must stay in the ISR. */
 export const steadyReplicas = { ...steadyBrokers, 'replica.lag.time.max.ms': '300000' };
 
 /** Elects another replica of partition 0. */

@@ -32,7 +32,7 @@ export const elsewhere = [
   'NOT_COORDINATOR',
 ] as const;
 
-/** With three brokers, all of so many keys have other coordinators only if a broker coordinates nothing. */
+/** The most keys to try. If none of them is on one of three brokers, that broker coordinates nothing. */
 const mostKeys = 40;
 const mostKeysOfOneBroker = 12;
 

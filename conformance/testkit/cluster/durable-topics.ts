@@ -149,7 +149,7 @@ interface NewTopic {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs?: Configs;
-  /** They are left out if the cluster refuses them. */
+  /** Settings that are left out if the cluster refuses them. */
   readonly optionalConfigs?: Configs;
   /**
    * Called for each attempt without a final answer. The cluster may still perform it, also after the topic
@@ -158,7 +158,7 @@ interface NewTopic {
   readonly onOpenAttempt?: () => void;
 }
 
-/** Those settings of the topic that the cluster does not refuse. It creates no topic. */
+/** Returns the settings of the topic that the cluster does not refuse. It creates no topic. */
 export async function acceptedConfigs(brokers: Brokers, topic: NewTopic): Promise<Configs> {
   const accepted: Record<string, string> = {};
   for (const [key, value] of Object.entries(topic.configs ?? {})) {

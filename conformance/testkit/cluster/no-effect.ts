@@ -26,7 +26,7 @@ export interface Refusal {
 /** A state that a case has prepared, with the requests that must not change it. */
 interface Refusing {
   readonly refusals: readonly Refusal[];
-  /** Without it only the errors are checked. */
+  /** Reads the state that must not change. Without it only the errors are checked. */
   readonly read?: () => Promise<unknown>;
 }
 

@@ -8,7 +8,7 @@ import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
 import { partitionState, untilListed, valuesOf } from './replicas.ts';
 
-/** Enough for a controller to elect the wrong replica. */
+/** Enough time for a controller to elect the wrong replica. */
 const electionMs = 1_500;
 
 interface Place {

@@ -3,7 +3,7 @@ import type { FailoverClient } from '../../driver/client/failover-client.ts';
 import { topicNamed, withoutCreation } from './metadata.ts';
 
 /**
- * The partitions that do not exist according to every running broker. One that has just started may not know
+ * Returns the partitions that do not exist according to every running broker. One that has just started may not know
  * them yet.
  */
 export async function vanishedAmong<Place extends { readonly topic: string; readonly index: number }>(

@@ -6,11 +6,11 @@
  */
 import type { CaseContext } from '../../case.ts';
 
-/** On a quick broker the request gets at least this long to arrive. */
+/** The least time that a request gets to arrive, even on a quick broker. */
 const leastSilenceMs = 200;
 
 interface Waiting {
-  /** For example `the Fetch`. */
+  /** The name of the request in messages, for example `the Fetch`. */
   readonly what: string;
   /** Sends a request of the same API to the same broker on another connection. It must not wait. */
   askAgain(): Promise<unknown>;

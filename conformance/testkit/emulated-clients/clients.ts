@@ -29,10 +29,10 @@ export type ClientKey =
 export interface KnownClient {
   readonly key: ClientKey;
   readonly name: string;
-  /** It sends its highest version even if the range of the broker begins above it. */
+  /** The client sends its highest version even if the range of the broker begins above it. */
   readonly ignoresMinVersion?: boolean;
   /**
-   * It turns a feature off unless the broker advertises these versions, although it then sends newer ones.
+   * The client turns a feature off unless the broker advertises these versions, although it then sends newer ones.
    */
   readonly detects?: Readonly<
     Partial<Record<'format 1' | 'format 2' | 'coordinators' | 'compression', Detection>>
@@ -41,7 +41,7 @@ export interface KnownClient {
   readonly producerId?: 'required' | 'optional';
   readonly asksControllerForId?: boolean;
   readonly acks: -1 | 1;
-  /** Those that its application writes. */
+  /** The codecs with which its application writes. */
   readonly codecs: readonly Codec[];
   /** One Produce has the batches of several partitions. */
   readonly joinsPartitions?: boolean;
@@ -54,9 +54,9 @@ export interface KnownClient {
   readonly readsCommitted?: boolean;
   readonly readsOnlyInGroups?: boolean;
   readonly opensFetchSessions?: boolean;
-  /** With `transaction.version` 2 it leaves out AddPartitionsToTxn (KIP-890). */
+  /** With `transaction.version` 2 the client leaves out AddPartitionsToTxn (KIP-890). */
   readonly hasTransactionsV2?: boolean;
-  /** It asks for ApiVersions v0 even if it cannot read the refusal of its own version. */
+  /** The client asks for ApiVersions v0 even if it cannot read the refusal of its own version. */
   readonly retriesApiVersions?: boolean;
   readonly skipsTagsWrongly?: boolean;
   readonly without?: readonly ClientFeature[];

@@ -13,17 +13,17 @@ import { Broken, type Emulator } from './emulator.ts';
 import { headers, key } from './records.ts';
 import { requireEntry, type Topic, versionLimit } from './topics.ts';
 
-/** Where no record is expected, the client's own wait would only cost time. */
+/** The wait of a Fetch that expects no record. The client's own wait would only cost time. */
 const idleWaitMs = 100;
 const markerValueBytes = 6;
-/** After these a client opens a new session. */
+/** The errors after which a client opens a new session. */
 const sessionErrors = ['FETCH_SESSION_ID_NOT_FOUND', 'INVALID_FETCH_SESSION_EPOCH'];
 
 export class Consumer {
   /** One letter for each record that the application has got. */
   values = '';
   position = 0n;
-  /** As the last Fetch has it: the high watermark, or with read_committed the last stable offset. */
+  /** The end of the log in the last Fetch: the high watermark, or with read_committed the last stable offset. */
   #end: { readonly field: string; readonly offset: bigint } | undefined;
   /** The leader epoch of the last batch. */
   leaderEpoch = -1;
@@ -116,7 +116,7 @@ export class Consumer {
     for (const batch of batches) this.#take(batch, isVisible(batch));
   }
 
-  /** After a Fetch at the end of the log. `kcat -e` exits when this end is its position. */
+  /** Throws if the last Fetch has named no end of the log, and the client needs one. `kcat -e` exits when that end is its position. */
   requireEnd(): void {
     const { field, offset = this.position } = this.#end ?? {};
     if (offset < 0n && this.#emulator.failsOn('no end in an empty Fetch response'))
@@ -134,7 +134,7 @@ export class Consumer {
     return this.#emulator.sends.leaderEpochIn.includes(api) ? this.#topic.leaderEpoch : -1;
   }
 
-  /** In a session it names the partition only if the position has changed. */
+  /** Builds the next Fetch. In a session it names the partition only if the position has changed. */
   #request(): Tree {
     const { sends, facts } = this.#emulator;
     const { name: topic, topicId } = this.#topic;

@@ -25,7 +25,7 @@ type Detected = keyof NonNullable<KnownClient['detects']>;
 interface Feature {
   /** A broker without this API does not offer the feature. */
   readonly offeredBy: ClientApi;
-  /** Without these the application does not begin. It may need others later. */
+  /** Lists the APIs without which the application does not begin. It may need others later. */
   apis(client: KnownClient): readonly ClientApi[];
   /** The lowest versions that its later steps need. */
   later?(client: KnownClient, advertised: Advertised): LowestVersions;
@@ -50,13 +50,13 @@ const readingApis = ({ readsOnlyInGroups }: KnownClient): ClientApi[] => [
 const writingApis = ({ producerId }: KnownClient): ClientApi[] =>
   producerId === 'required' ? ['Produce', 'InitProducerId'] : ['Produce'];
 
-/** From v13 on, Produce names a topic by the id that Metadata has from v10 on. */
+/** Returns the versions that topic ids need. From v13 on, Produce names a topic by the id that Metadata has from v10 on. */
 const topicIds = (client: KnownClient, advertised: Advertised): LowestVersions =>
   failsOn(client, 'Produce v13 without topic ids') && (advertised('Produce')?.max ?? 0) >= 13
     ? { Metadata: 10 }
     : {};
 
-/** Without Fetch v2 a client cannot fall back on an older record format. */
+/** Requires format 2 unless the broker has Fetch v2, with which a client can fall back on an older format. */
 const readableFormat = (advertised: Advertised): Detected[] =>
   (advertised('Fetch')?.min ?? 0) > 2 ? ['format 2'] : [];
 

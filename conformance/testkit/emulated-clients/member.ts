@@ -25,7 +25,7 @@ const consumerMessage = (name: string, { version, ...body }: Tree): Uint8Array =
     encodeMessage(`ConsumerProtocol${name}`, Number(version), body),
   ]);
 
-/** Its fields, or none if it cannot be read. */
+/** Decodes a message of the consumer protocol, and returns no fields if it cannot be read. */
 function readConsumerMessage(name: string, bytes: Value | undefined): Tree {
   if (!(bytes instanceof Uint8Array) || bytes.length < 2) return {};
   const version = Math.min(Buffer.from(bytes).readInt16BE(), newestMessage);
@@ -81,7 +81,7 @@ export class Member {
   joined: Tree = {};
   #joinedMs = 0;
   #coordinator = -1;
-  /** Its first JoinGroup got only a member id. Other brokers admit a new member at once. */
+  /** Whether its first JoinGroup got only a member id. Other brokers admit a new member at once. */
   #hasAskedForId = false;
 
   constructor(emulator: Emulator, topic: Topic, groupId = topic.name) {

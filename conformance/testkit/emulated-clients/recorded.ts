@@ -16,7 +16,7 @@ export interface Recording {
   readonly feature: ClientFeature;
   readonly api: string;
   readonly version: number;
-  /** In base64, without its length. */
+  /** The request in base64, without its length. */
   readonly frame: string;
   readonly isGzipped?: boolean;
 }

@@ -66,7 +66,7 @@ export class Replay {
   readonly request: RecordedRequest;
   /** A new name, for a group, a transactional id or a second topic. */
   readonly id: string;
-  /** Until the recorded request is sent, a failure is one of the preparation. */
+  /** Whether the recorded request was sent. An earlier failure belongs to the preparation. */
   isSent = false;
 
   constructor(emulator: Emulator, topic: Topic, request: RecordedRequest, id: string) {

@@ -29,10 +29,10 @@ export interface SentValues {
   readonly assignment: { readonly version: number; readonly userData: Uint8Array | null };
   readonly committedMetadata: string | null;
   readonly requireStable: boolean;
-  /** It names the member in OffsetFetch, and in the metadata of a commit. */
+  /** The client names the member in OffsetFetch, and in the metadata of a commit. */
   readonly namesMember?: boolean;
   readonly includeSynonyms?: boolean;
-  /** It asks for the authorized operations of a group. */
+  /** The client asks for the authorized operations of a group. */
   readonly asksOperations?: boolean;
   /** The settings of the topic that its application creates. */
   readonly topicConfigs?: readonly { readonly name: string; readonly value: string }[];

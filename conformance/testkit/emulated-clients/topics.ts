@@ -17,7 +17,7 @@ export interface Topic {
   readonly topicId: string;
   /** The leader epoch of partition 0. */
   readonly leaderEpoch: number;
-  /** Those that the leader of partition 0 leads, in order. */
+  /** The partitions that the leader of partition 0 leads, in order. */
   readonly partitions: readonly number[];
 }
 

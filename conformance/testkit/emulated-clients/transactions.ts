@@ -33,7 +33,7 @@ export class TransactionalProducer {
     this.#isV2 = isV2;
   }
 
-  /** Also as the new process of a producer that has ended. */
+  /** Gets a producer id and epoch, also as the new process of a producer that has ended. */
   async init(): Promise<void> {
     await findCoordinator(this.#emulator, 1, this.#transactionalId);
     this.#beginEpoch(await initProducer(this.#emulator, this.#transactionalId));

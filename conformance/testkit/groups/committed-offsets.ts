@@ -18,7 +18,7 @@ import { requireStableIn } from './commits.ts';
 
 export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 };
 
-/** Up to this version OffsetFetch asks for one group. */
+/** The last version in which OffsetFetch asks for one group. */
 const lastWithOneGroup = 7;
 
 export interface Offset {

@@ -53,9 +53,9 @@ export class FakeLeader {
   readonly topic: string;
   /** A broker that helps to raise the leader epoch. */
   readonly #absent: number;
-  /** Its log. */
+  /** The log of the fake leader. */
   batches: Log = [];
-  /** At most so many batches are in one answer. */
+  /** The most batches in one response. */
   batchesInAnswer = Number.POSITIVE_INFINITY;
   leaderEpoch = 0;
   logStartOffset = 0n;

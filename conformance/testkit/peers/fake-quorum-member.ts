@@ -34,16 +34,16 @@ export class FakeQuorumMember {
   readonly id: number;
   readonly directoryId: string;
   readonly listener: Listener;
-  /** To the real controller. */
+  /** Sends this voter's requests to the real controller. */
   sender: FakeVoter;
   readonly received: Received[] = [];
-  /** Those without a response yet. */
+  /** The requests that have no response yet. */
   waiting: readonly Received[] = [];
-  /** By API, in place of the usual ones. `undefined` is the usual one. */
+  /** The responses that replace the usual ones, by API. For `undefined` the usual one is sent. */
   answers: Readonly<Record<string, (request: Received) => Answer | undefined>> = {};
   /** Whether it copies the log of the real controller. */
   follows = false;
-  /** It has the log below this offset. */
+  /** The log end offset of this voter. */
   endOffset = 0n;
 
   private constructor(listener: Listener, sender: FakeVoter) {

@@ -71,7 +71,7 @@ export class FakeQuorum {
   epoch: number;
   /** `undefined` while no fake voter leads. */
   leader: FakeQuorumMember | undefined;
-  /** As the fake leader names it. */
+  /** The high watermark that the fake leader reports. */
   highWatermark = -1n;
   readonly #context: CaseContext;
   #apiKeys: readonly Tree[] = [];

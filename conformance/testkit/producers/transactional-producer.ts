@@ -62,7 +62,7 @@ export interface Initialized extends ProducerId {
 export interface WriteOptions {
   readonly partition?: number;
   readonly version?: number;
-  /** By default the next one. */
+  /** The base sequence of the batch, by default the next one. */
   readonly sequence?: number;
   readonly epoch?: number;
   readonly transactional?: boolean;

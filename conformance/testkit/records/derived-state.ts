@@ -17,7 +17,7 @@ export interface Replica {
   readonly log: Log;
   /** What has happened to it, for messages. */
   readonly what: string;
-  /** To the broker of the replica. */
+  /** The connection to the broker of the replica. */
   readonly connection: Connection;
   readonly logStartOffset?: bigint;
 }

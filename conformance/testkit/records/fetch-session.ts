@@ -43,7 +43,7 @@ export interface ReadPartition {
 export interface SessionResponse {
   readonly errorCode: number;
   readonly sessionId: number;
-  /** By topic and partition, `orders-0`, in the order of the response. */
+  /** The partitions by names such as `orders-0`, in the order of the response. */
   readonly partitions: ReadonlyMap<string, ReadPartition>;
 }
 

@@ -14,7 +14,7 @@ export interface Place {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
-  /** For messages. */
+  /** The name of the partition in messages. */
   readonly label: string;
   readonly count: number;
   /** A batch of `count` records. */

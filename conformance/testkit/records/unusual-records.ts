@@ -20,7 +20,7 @@ const filled = (length: number): Uint8Array =>
 /** A zig-zag varint grows by one byte at each of these numbers. */
 const steps = [6n, 13n, 20n, 27n, 34n, 41n, 48n, 55n].map((bits) => 2n ** bits);
 
-/** Also where an int32 ends, and where a double loses digits. */
+/** The distances between timestamps, also where an int32 ends, and where a double loses digits. */
 const distances = [...steps, 2n ** 31n, 2n ** 32n, 2n ** 51n, 2n ** 52n, 2n ** 53n, 2n ** 61n]
   .flatMap((step) => [step - 1n, step, step + 1n])
   .sort((a, b) => Number(a - b));

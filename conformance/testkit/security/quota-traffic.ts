@@ -18,13 +18,13 @@ import { sizedBatch } from '../records/batches.ts';
 import type { QuotaEntry } from './quotas.ts';
 import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
 
-/** These versions name topics, and are answered before the throttle time. */
+/** The versions that this traffic needs. They name topics, and are answered before the throttle time. */
 export const trafficApis = { ...quotaApis, Produce: 6, Fetch: 8 };
 const lastWithNames = 12;
 
 /** Bytes per second. Small, so that few bytes exceed it on the slowest machine. */
 export const rate = 1_000;
-/** More than a client may send at once, and than it has earned while a case waits for one response. */
+/** More bytes than a client may send at once, and than it has earned while a case waits for one response. */
 export const burstBytes = 13 * rate;
 export const smallBytes = 100;
 

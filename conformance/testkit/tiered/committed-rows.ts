@@ -10,7 +10,7 @@ export interface CommittedRead {
   /** The records from the offset on, also the aborted ones. */
   readonly served: readonly Row[];
   readonly delivered: readonly Row[];
-  /** Where the consumer goes on. */
+  /** The offset at which the consumer goes on. */
   readonly next: bigint;
 }
 

@@ -53,7 +53,7 @@ export interface TieredOptions extends TopicOptions {
 export interface Writing {
   readonly recordsEach?: number;
   /**
-   * By the number of the record in its partition. By default they are a second apart, from ten minutes ago
+   * Returns the timestamp for the number of a record in its partition. By default they are a second apart, from ten minutes ago
    * on.
    */
   readonly timestampOf?: (index: number) => bigint;

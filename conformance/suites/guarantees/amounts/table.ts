@@ -8,7 +8,7 @@ import type { OpenResources } from './resources.ts';
 import { deletedTopics, topics } from './topics.ts';
 
 export interface Amount {
-  /** For messages, in the plural. */
+  /** The name of the resource in messages, in the plural. */
   readonly noun: string;
   readonly count: number;
   readonly apis: Readonly<Record<string, number>>;
