@@ -26,7 +26,9 @@ const copyOf = (id: string): string =>
     .replaceAll(/ from '\.[^']*';$/gm, " from 'kafka-tck';")
     .replace(`id: '${id}'`, `id: '${ownIdOf(id)}'`);
 
-/** Checks the types of the copies, runs them on the reference in both modes, and returns the ids that pass. */
+/**
+ * Checks the types of the copies, runs them on the reference in both modes, and returns the ids that pass.
+ */
 export function runCopies(project: string, ids: readonly string[]): Set<string> {
   mkdirSync(join(project, 'own'));
   for (const id of ids) writeFileSync(join(project, `${ownIdOf(id)}.ts`), copyOf(id));

@@ -76,7 +76,9 @@ class CoordinatorMoves {
 }
 
 const retriable = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'];
-/** The errors of a forwarded request. The next coordinator need not know of a rebalance that was not complete. */
+/**
+ * The errors of a forwarded request. The next coordinator need not know of a rebalance that was not complete.
+ */
 const ofNextCoordinator = ['NONE', 'COORDINATOR_LOAD_IN_PROGRESS', 'UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION'];
 
 /** On a new connection, because the client keeps asking a former coordinator that does not redirect it. */

@@ -5,8 +5,8 @@ import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 /**
- * The time for the last responses of the leader to arrive. One that comes after EndQuorumEpoch makes a follower wait for its
- * whole timeout again.
+ * The time for the last responses of the leader to arrive. One that comes after EndQuorumEpoch makes a
+ * follower wait for its whole timeout again.
  */
 const arrivalMs = 1_000;
 

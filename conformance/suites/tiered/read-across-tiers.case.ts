@@ -6,8 +6,8 @@ import { boundaryOf, hasLocalRetention } from '../../testkit/tiered/tier.ts';
 import { minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /**
- * The versions that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields and
- * topic ids.
+ * The versions that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields
+ * and topic ids.
  */
 const versions = [4, 5, 7, 12, 13];
 

@@ -10,7 +10,10 @@ import type { Tree } from '../../wire/tree.ts';
 
 export const metadataTopic = '__remote_log_metadata';
 
-/** The types of records by the second byte of their value. The first is the frame version, the third the version of the record. */
+/**
+ * The types of records by the second byte of their value. The first is the frame version, the third the
+ * version of the record.
+ */
 const recordNames = ['RemoteLogSegmentMetadataRecord', 'RemoteLogSegmentMetadataUpdateRecord'];
 const described = [
   'startOffset',

@@ -37,7 +37,10 @@ export const ignoredSettingsText =
   `CreateTopics has accepted the settings ${Object.keys(controlSettings).join(', ')}, and none took effect: ` +
   'the topic stored a batch above its size limit, without a key, with the time and the codec of the producer';
 
-/** What the subject does with a setting. With `unknown`, a request has failed for a reason that no setting explains. */
+/**
+ * What the subject does with a setting. With `unknown`, a request has failed for a reason that no setting
+ * explains.
+ */
 type Treatment = 'refused' | 'applied' | 'ignored' | 'unknown';
 
 /** Creates a topic with the control settings, writes one batch, and returns what became of the settings. */

@@ -3,8 +3,8 @@ import type { FailoverClient } from '../../driver/client/failover-client.ts';
 import { topicNamed, withoutCreation } from './metadata.ts';
 
 /**
- * Returns the partitions that do not exist according to every running broker. One that has just started may not know
- * them yet.
+ * Returns the partitions that do not exist according to every running broker. One that has just started may
+ * not know them yet.
  */
 export async function vanishedAmong<Place extends { readonly topic: string; readonly index: number }>(
   brokers: FailoverClient,

@@ -32,7 +32,8 @@ export interface KnownClient {
   /** The client sends its highest version even if the range of the broker begins above it. */
   readonly ignoresMinVersion?: boolean;
   /**
-   * The client turns a feature off unless the broker advertises these versions, although it then sends newer ones.
+   * The client turns a feature off unless the broker advertises these versions, although it then sends newer
+   * ones.
    */
   readonly detects?: Readonly<
     Partial<Record<'format 1' | 'format 2' | 'coordinators' | 'compression', Detection>>

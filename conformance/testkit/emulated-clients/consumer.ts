@@ -23,7 +23,9 @@ export class Consumer {
   /** One letter for each record that the application has got. */
   values = '';
   position = 0n;
-  /** The end of the log in the last Fetch: the high watermark, or with read_committed the last stable offset. */
+  /**
+   * The end of the log in the last Fetch: the high watermark, or with read_committed the last stable offset.
+   */
   #end: { readonly field: string; readonly offset: bigint } | undefined;
   /** The leader epoch of the last batch. */
   leaderEpoch = -1;
@@ -116,7 +118,10 @@ export class Consumer {
     for (const batch of batches) this.#take(batch, isVisible(batch));
   }
 
-  /** Throws if the last Fetch has named no end of the log, and the client needs one. `kcat -e` exits when that end is its position. */
+  /**
+   * Throws if the last Fetch has named no end of the log, and the client needs one. `kcat -e` exits when that
+   * end is its position.
+   */
   requireEnd(): void {
     const { field, offset = this.position } = this.#end ?? {};
     if (offset < 0n && this.#emulator.failsOn('no end in an empty Fetch response'))

@@ -140,7 +140,9 @@ export class Emulator {
     return new Broken(message, broken.requirement, { ...broken.facts, lacks: [...lacks, ...further] });
   }
 
-  /** Returns the failure for a last request in a version that the broker does not advertise, if it was one. */
+  /**
+   * Returns the failure for a last request in a version that the broker does not advertise, if it was one.
+   */
   unadvertised(apis: readonly ClientApi[]): Broken | undefined {
     const missing = apis.filter((api) => this.version(api)! < this.advertised(api)!.min);
     if (!missing.some((api) => api === this.#lastSent)) return undefined;

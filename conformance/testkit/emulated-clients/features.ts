@@ -50,7 +50,10 @@ const readingApis = ({ readsOnlyInGroups }: KnownClient): ClientApi[] => [
 const writingApis = ({ producerId }: KnownClient): ClientApi[] =>
   producerId === 'required' ? ['Produce', 'InitProducerId'] : ['Produce'];
 
-/** Returns the versions that topic ids need. From v13 on, Produce names a topic by the id that Metadata has from v10 on. */
+/**
+ * Returns the versions that topic ids need. From v13 on, Produce names a topic by the id that Metadata has
+ * from v10 on.
+ */
 const topicIds = (client: KnownClient, advertised: Advertised): LowestVersions =>
   failsOn(client, 'Produce v13 without topic ids') && (advertised('Produce')?.max ?? 0) >= 13
     ? { Metadata: 10 }

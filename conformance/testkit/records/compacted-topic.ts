@@ -39,7 +39,10 @@ function randomLetters(count: number): string {
   return Array.from({ length: count }, () => String.fromCharCode('a'.charCodeAt(0) + draw(26))).join('');
 }
 
-/** The setting of a topic that gets the policy `compact` later, so that the first cleaning finds all records dirty. */
+/**
+ * The setting of a topic that gets the policy `compact` later, so that the first cleaning finds all records
+ * dirty.
+ */
 export const notYetCompacted = { 'cleanup.policy': 'delete' };
 
 /** Key and value; a null value is a tombstone. */

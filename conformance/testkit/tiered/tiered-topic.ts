@@ -53,8 +53,8 @@ export interface TieredOptions extends TopicOptions {
 export interface Writing {
   readonly recordsEach?: number;
   /**
-   * Returns the timestamp for the number of a record in its partition. By default they are a second apart, from ten minutes ago
-   * on.
+   * Returns the timestamp for the number of a record in its partition. By default they are a second apart,
+   * from ten minutes ago on.
    */
   readonly timestampOf?: (index: number) => bigint;
   readonly keyOf?: (index: number) => string;
