@@ -3,7 +3,7 @@
  * each difference does.
  *
  * Once the subjects have different states of a topic, group or transaction, later requests that name it are
- * not compared. An accepted value is no other state.
+ * not compared. A different value that the user has accepted does not count as another state.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { isWrite } from '../../properties/requests/descriptions.ts';

@@ -1,5 +1,6 @@
 /**
- * Records sequences on one subject, each under its own prefix, and removes what they have made.
+ * Runs sequences of generated requests on one subject and records the responses for `ktck compare`, each
+ * sequence under its own prefix of names. It then removes what they have made.
  *
  * After an interruption the current step ends, and the names are removed. Both together get `graceMs`.
  */

@@ -1,6 +1,6 @@
 /**
- * Producers interleave their transactions over several segments, and a consumer asks for the aborted ones in
- * any range.
+ * A model for a library under test. In its random steps, producers interleave their transactions over several
+ * segments, and a consumer asks for the aborted ones in any range.
  */
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
 import { between, oneOf } from '../scenarios/fields.ts';

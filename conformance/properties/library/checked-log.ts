@@ -1,4 +1,7 @@
-/** The operations on a log in a directory, each compared with the batches that the log must have. */
+/**
+ * The operations on the log of a library under test. Each is compared with the batches that the log must
+ * have.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { lastOffset, type ParsedBatch, parseBatches, readBatches } from '../../wire/batch.ts';
 import { type BatchSpec, buildBatch, type RecordSpec } from '../../wire/build-batch.ts';

@@ -1,6 +1,6 @@
 /**
- * A log with keys, tombstones and transactions is cleaned again and again. Each cleaning begins with the
- * batches that the last one has left.
+ * A model for a library under test. In its random steps, a log with keys, tombstones and transactions is
+ * cleaned again and again. Each cleaning begins with the batches that the last one has left.
  */
 import { oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';

@@ -1,6 +1,6 @@
 /**
- * Indexes grow and are searched at, and one beside, their entries. Those of a drawn segment are built from
- * its batches.
+ * A model for a library under test. Its random steps let indexes grow, and search them at and just beside
+ * their entries. They also build the indexes of a drawn segment from its batches.
  */
 
 import type { LibraryArgs, LibraryOk } from '../../driver/library/operations.ts';

@@ -1,6 +1,6 @@
 /**
- * Controllers in ZooKeeper mode succeed each other, and their LeaderAndIsr requests reach restarting brokers
- * late, twice or never.
+ * A model for a library under test. In its random steps, controllers in ZooKeeper mode succeed each other,
+ * and their LeaderAndIsr requests reach restarting brokers late, twice or never.
  */
 import { isDeepStrictEqual } from 'node:util';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';

@@ -1,4 +1,8 @@
-/** A model of a mechanism that is tested without a broker: its steps perform operations on a library. */
+/**
+ * The form of a model for a *library*: code that implements one part of a broker, such as a log or an
+ * election, and is tested without a broker. Its steps call the library's operations in place of sending
+ * requests.
+ */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../../driver/library/operations.ts';

@@ -1,6 +1,7 @@
 /**
- * A log in a directory is written, read, flushed, truncated, killed, damaged and opened again. No step
- * imitates a power loss, so a flush that does not sync passes.
+ * A model for a library under test. In its random steps, a log in a directory is written, read, flushed,
+ * truncated, killed, damaged and opened again. No step imitates a power loss, so a flush that does not sync
+ * passes.
  */
 
 import { basename } from 'node:path';

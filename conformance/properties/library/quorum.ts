@@ -1,6 +1,6 @@
 /**
- * The voters of a metadata quorum campaign, append and fetch, while votes and fetches are delayed, repeated
- * and dropped.
+ * A model for a library under test. In its random steps, the voters of a metadata quorum campaign, append and
+ * fetch, while votes and fetches are delayed, repeated and dropped.
  *
  * A log is the epoch of each record. The library decides votes and commits; for one that it does not offer
  * the model follows the rule.

@@ -1,6 +1,6 @@
 /**
- * A log grows, and retention checks it with limits that lie at, or one beside, the size or age of its
- * segments.
+ * A model for a library under test. In its random steps, a log grows, and retention checks it with limits
+ * that lie at, or one beside, the size or age of its segments.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { LibraryArgs } from '../../driver/library/operations.ts';

@@ -1,6 +1,7 @@
 /**
- * Three members of a group with the classic protocol join, sync, send heartbeats, commit and leave, also in
- * the middle of a rebalance. The third is a static member where the subject has them.
+ * The model `classic-groups`. In its random steps, three members of a group with the classic protocol join,
+ * sync, send heartbeats, commit and leave, also in the middle of a rebalance. The third is a static member
+ * where the subject has them.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

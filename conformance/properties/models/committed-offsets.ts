@@ -1,5 +1,6 @@
 /**
- * Two groups without members commit, fetch and delete the offsets of two topics, in any versions.
+ * The model `committed-offsets`. In its random steps, two groups without members commit, fetch and delete the
+ * offsets of two topics, in any versions.
  *
  * Each topic has the partitions 0 and 1; partition 2 does not exist.
  */

@@ -1,6 +1,6 @@
 /**
- * Two transactional producers and one without transactions overwrite a few keys of a compacted topic, while
- * the cleaner works.
+ * The model `compacted-transactions`. In its random steps, two transactional producers and one without
+ * transactions overwrite a few keys of a compacted topic, while the cleaner works.
  */
 
 import { transactionApis } from '../../testkit/producers/transactions.ts';

@@ -1,6 +1,6 @@
 /**
- * A producer writes, overwrites and deletes the rows of a compacted topic, and the broker is stopped while
- * its cleaner may be at work.
+ * The model `compaction`. In its random steps, a producer writes, overwrites and deletes the rows of a
+ * compacted topic, and the broker is stopped while its cleaner may be at work.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { codecs } from '../../testkit/records/batches.ts';

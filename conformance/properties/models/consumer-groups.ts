@@ -1,8 +1,9 @@
 /**
- * Three members of a group with the consumer protocol join, leave, change their topics and commit. As clients
- * do, they leave out what has not changed, and give up partitions later than they are told to.
+ * The model `consumer-groups`. In its random steps, three members of a group with the consumer protocol join,
+ * leave, change their topics and commit. As clients do, they leave out what has not changed, and give up
+ * partitions later than they are told to.
  *
- * A partition is `<number of its topic>-<its number>`.
+ * The model names a partition as `<number of its topic>-<its number>`.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

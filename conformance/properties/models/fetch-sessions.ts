@@ -1,8 +1,8 @@
 /**
- * A consumer adds, moves and forgets the three partitions of a topic in a fetch session, and lists only what
- * has changed.
+ * The model `fetch-sessions`. In its random steps, a consumer adds, moves and forgets the three partitions of
+ * a topic in a fetch session, and lists only what has changed.
  *
- * A place in a partition is thousandths of its records; each batch has one record.
+ * A step gives a `place` in a partition in thousandths of its records. Each batch has one record.
  */
 
 import type { Connection } from '../../driver/client/client.ts';

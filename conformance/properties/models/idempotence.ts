@@ -1,6 +1,6 @@
 /**
- * Two idempotent producers write to two partitions with several batches in flight, send them again, leave
- * gaps, and change their epochs.
+ * The model `idempotence`. In its random steps, two idempotent producers write to two partitions with several
+ * batches in flight, send them again, leave gaps, and change their epochs.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -1,9 +1,9 @@
 /**
- * Consumers of one group with the classic protocol: each does what a client would do next, and now and then
- * one leaves, crashes or hangs.
+ * The model `one-group`, of consumers with the classic protocol. In its random steps, each consumer does what
+ * a client would do next, and now and then one leaves, crashes or hangs.
  *
  * Timeouts decide who is in a generation, so the model predicts no answer. It checks that the consumers never
- * contradict each other. Offsets are bigint.
+ * contradict each other.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';

@@ -1,9 +1,9 @@
 /**
- * Producers write valid and damaged batches with any codec to one partition, and consumers read it by offset
- * and by time.
+ * The model `one-partition`. In its random steps, producers write valid and damaged batches with any codec to
+ * one partition, and consumers read it by offset and by time.
  *
- * A place in the partition is thousandths of its records. An age is milliseconds before the newest time of
- * the scenario.
+ * A step gives a `place` in the partition in thousandths of its records, and an age in milliseconds before
+ * the newest time of the scenario.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -1,6 +1,6 @@
 /**
- * Two transactional producers and a group that commits offsets use three brokers, while their coordinators
- * and the leaders move and are lost.
+ * The model `replicated-coordinators`. In its random steps, two transactional producers and a group that
+ * commits offsets use three brokers, while their coordinators and the leaders move and are lost.
  *
  * A cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right after
  * one.

@@ -1,9 +1,10 @@
 /**
- * Producers write with acks=−1 to two partitions with three replicas, and consumers read from any broker,
- * while leaders move and brokers are lost. Everything that a client was told must stay true.
+ * The model `replicated-partition`. In its random steps, producers write with acks=−1 to two partitions with
+ * three replicas, and consumers read from any broker, while leaders move and brokers are lost. Everything
+ * that a client was told must stay true.
  *
  * It has the producers and the audit of `situations/*`. Unlike there, other steps are drawn while a broker is
- * lost. A place in a partition is thousandths of its known records.
+ * lost. A step gives a `place` in a partition in thousandths of its known records.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';

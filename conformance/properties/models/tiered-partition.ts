@@ -1,9 +1,9 @@
 /**
- * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and
- * consumers read it anywhere.
+ * The model `tiered-partition`. In its random steps, producers, some with transactions, write a tiered
+ * partition while its segments move to the remote tier, and consumers read it anywhere.
  *
- * New replicas, a topic that is tiered again and damaged objects have fixed cases in `suites/tiered`. A place
- * is thousandths of the records from the log start offset on.
+ * New replicas, a topic that is tiered again and damaged objects have fixed cases in `suites/tiered`. A step
+ * gives a `place` in thousandths of the records from the log start offset on.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';

@@ -1,6 +1,7 @@
 /**
- * An administrator creates, grows, configures and deletes two topics, also with validate_only and with
- * requests that are refused. After every request the model compares both topics (`known-topics.ts`).
+ * The model `topics`. In its random steps, an administrator creates, grows, configures and deletes two
+ * topics, also with validate_only and with requests that are refused. After every request the model compares
+ * both topics (`known-topics.ts`).
  */
 
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';

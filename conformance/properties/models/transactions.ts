@@ -1,8 +1,8 @@
 /**
- * Two transactional producers and one without transactions write to two partitions, and send offsets of a
- * group. A READ_COMMITTED consumer reads from any record on.
+ * The model `transactions`. In its random steps, two transactional producers and one without transactions
+ * write to two partitions, and send offsets of a group. A READ_COMMITTED consumer reads from any record on.
  *
- * A place in a partition is thousandths of its records.
+ * A step gives a `place` in a partition in thousandths of its records.
  */
 import {
   INVALID_PRODUCER_EPOCH,

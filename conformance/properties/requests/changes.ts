@@ -1,4 +1,7 @@
-/** The values that an administrative request would set, each with the way to read it. */
+/**
+ * Lists the values that a generated administrative request would set, each with the way to read it back. The
+ * model `requests` checks with them that an accepted change shows, and a refused one does not.
+ */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';

@@ -1,4 +1,7 @@
-/** For each API that changes something, the requests that describe what it may have changed. */
+/**
+ * A wrong change often shows only in a later response. So for each API that changes something, this file has
+ * the requests that describe what it may have changed.
+ */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { step } from './fixtures.ts';

@@ -1,6 +1,6 @@
 /**
- * The topics, groups and transactions that steps can name. Each is prepared when a sequence first names it;
- * other names do not exist.
+ * The topics, groups and transactions that generated requests can name, so that they meet more than unknown
+ * names. Each is prepared when a sequence first names it; other names do not exist.
  */
 import type { RequestStep, Template } from './templates.ts';
 

@@ -1,6 +1,7 @@
 /**
- * What one sequence has learnt from the responses of its subject. Topics, groups and transactional ids are
- * named as in templates.
+ * Each broker chooses its own topic ids, member ids and producer ids, so a generated request cannot contain
+ * them. This class learns them from the responses in one sequence, and later requests refer to them. Topics,
+ * groups and transactional ids are named as in templates.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';

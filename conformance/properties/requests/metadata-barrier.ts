@@ -1,6 +1,7 @@
 /**
- * Waits until all brokers have applied the earlier changes of metadata: it changes a setting of an existing
- * spare topic, and waits until that shows.
+ * Brokers apply a change of metadata with a delay, which would make responses depend on timing. This class
+ * waits until all have applied the earlier changes: it changes a setting of an existing spare topic, and
+ * waits until that shows.
  *
  * A subject on which the setting does not show gets a fixed pause.
  */

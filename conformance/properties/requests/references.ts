@@ -1,6 +1,6 @@
 /**
- * The values of a template that depend on the subject or on other fields: `$member` is the member of the
- * group that the request names.
+ * The values in the template of a generated request that depend on the subject or on other fields: `$member`
+ * is the member of the group that the request names.
  *
  * A reference may have a distance, as in `$epoch-1`.
  */

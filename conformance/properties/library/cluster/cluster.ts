@@ -1,6 +1,6 @@
 /**
- * Brokers replicate one partition while they are fenced, restarted and reassigned, and their messages are
- * delayed, repeated and dropped.
+ * A model for a library under test. In its random steps, brokers replicate one partition while they are
+ * fenced, restarted and reassigned, and their messages are delayed, repeated and dropped.
  */
 import { between, type Fields, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';

@@ -1,6 +1,6 @@
 /**
- * The controller of the fake cluster. It asks the library for each decision, checks it, and keeps the
- * returned state.
+ * The controller of the fake cluster. It asks the library under test for each decision, checks it, and keeps
+ * the returned state.
  *
  * A decision that the library does not offer is made by the plainest rule, and is not checked.
  */

@@ -1,4 +1,7 @@
-/** What must hold for the partition after every decision of a controller. */
+/**
+ * The rules that must hold for the partition after every decision of the controller under test: for its
+ * leader, its ISR and its epochs.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import type { Comparisons } from '../../../faults/workload/comparisons.ts';

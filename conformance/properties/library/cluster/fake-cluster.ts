@@ -1,6 +1,6 @@
 /**
- * Four brokers with one partition, and the messages between them and their controller. The log start offset
- * of every replica is 0.
+ * A library has no cluster, so the model `cluster` simulates one around it: four brokers with one partition,
+ * and the messages between them and their controller. The log start offset of every replica is 0.
  *
  * A broker acts on the metadata that it has last learned, so a replaced leader goes on until it learns of its
  * successor. `leader.replicate` has no event for new metadata: a leader that learns any begins a new leader

@@ -1,5 +1,6 @@
 /**
- * One broker as the leader in one epoch. `leader.replicate` keeps no state, so each event is sent with all
+ * One broker of the fake cluster as the leader in one epoch. The library under test makes its decisions, and
+ * this file checks them. The operation `leader.replicate` keeps no state, so each event is sent with all
  * earlier ones.
  *
  * The model notes what the leader has been told, which limits its answers. A library without the operation

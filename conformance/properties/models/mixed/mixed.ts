@@ -1,6 +1,6 @@
 /**
- * Random steps of all clients on a few states, with situations between them. Many bugs need two features
- * together, such as transactions and compaction.
+ * The mixed models: random steps of all clients on a few states, with situations between them. Many bugs need
+ * two features together, such as transactions and compaction.
  *
  * `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
  */
