@@ -31,7 +31,6 @@
 import type { CaseDefinition, OpenEnded } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { isUndecided } from '../../driver/gaps.ts';
-import { entryOf } from '../../driver/map-entries.ts';
 import type { Session } from '../../driver/subject/session.ts';
 import { answeredKinds } from '../../driver/subject/stalls.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
@@ -210,12 +209,12 @@ function observe(attempt: Attempt): Observers {
   const prefix = number === 1 ? run.prefix : `${run.prefix}${number}-`;
   const naming = { prefix, tidy: host.keepsTopics };
 
-  const work = entryOf(results.workOfTests, name, noWork);
+  const work = results.workOfTests.getOrInsertComputed(name, noWork);
   const subject = countedIn(work, sharing.wrap(host.subject));
   const recorder = new Recorder({ ...host.session, subject, answered: [...host.answered], ...given }, naming);
   const waitWatcher = results.lateWaits.watcherFor(test.definition, name, () => factsOfWait(data.observed));
   const step = isStep(test)
-    ? entryOf(run.stepSequences, host, () => new StepSequence(host, results.leftovers)).begin()
+    ? run.stepSequences.getOrInsertComputed(host, () => new StepSequence(host, results.leftovers)).begin()
     : undefined;
 
   const { awaitOthers } = sharing;

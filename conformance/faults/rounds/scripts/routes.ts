@@ -3,7 +3,6 @@
  * or coordinator, so it asks them all, and returns each node that is named. One `Routes` asks for each role
  * once.
  */
-import { entryOf } from '../../../driver/map-entries.ts';
 import { thresholds } from '../../../driver/thresholds.ts';
 import { topicNamed } from '../../../testkit/cluster/metadata.ts';
 import { offsetFetchRequest } from '../../../testkit/groups/commits.ts';
@@ -30,7 +29,7 @@ export class Routes {
 
   /** Returns each serving node that one of them names for the role. */
   holdersOf(role: Role): Promise<Holders> {
-    return entryOf(this.#holders, role, async () => {
+    return this.#holders.getOrInsertComputed(role, async () => {
       const named = await Promise.all(this.#serving.map((node) => this.namedBy(node, role)));
       const votes = named.filter((node) => node === named[0]).length;
 
@@ -51,7 +50,7 @@ export class Routes {
       return (await session.succeed(node, ['FindCoordinator', version, body], thresholds.stallMs))?.nodeId;
     }
 
-    const metadata = await entryOf(this.#metadata, node, () =>
+    const metadata = await this.#metadata.getOrInsertComputed(node, () =>
       session.ask(node, session.metadataRequest(session.durableTopics), thresholds.stallMs),
     );
     if (role === 'controller') return this.#serving.find((id) => id === metadata?.controllerId) ?? node;

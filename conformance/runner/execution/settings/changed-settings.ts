@@ -6,7 +6,6 @@
  * It ignores the topics and groups of the tests, and simulated clusters, of which nothing stays. ACLs, quotas
  * and credentials are in driver/security/remove-security-changes.ts.
  */
-import { entryOf } from '../../../driver/map-entries.ts';
 import type { Answer, OperationName, Operations } from '../../../driver/subject/operations.ts';
 import type { Session } from '../../../driver/subject/session.ts';
 import { prefixOf, type Subject } from '../../../driver/subject/subject.ts';
@@ -131,7 +130,7 @@ export class ChangedSettings {
       const session = this.#session;
       if (!session) return;
 
-      const entry = entryOf(this.#resources, `${resource.type} ${resource.name}`, () => ({
+      const entry = this.#resources.getOrInsertComputed(`${resource.type} ${resource.name}`, () => ({
         resource,
         former: readSettings(session, resource, connection.node),
         changes: new Set<Change>(),
