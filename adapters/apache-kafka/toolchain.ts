@@ -2,8 +2,7 @@
  * Finds a JDK 17 or newer on this machine, and downloads the jars of a release of Apache Kafka with Maven,
  * once, into a cache.
  *
- * Shape   the cache is
- *         `$XDG_CACHE_HOME/kafka-tck/apache-kafka/<release>`.
+ * Shape   the cache is `$XDG_CACHE_HOME/kafka-tck/apache-kafka/<release>`.
  * Errors  a missing tool or an unknown release is `SubjectUnavailable`, in a sentence that says what to
  *         install.
  * Source  Maven Central, org.apache.kafka:kafka_2.13 and a logging binding that fits the release.

@@ -27,6 +27,16 @@ test.each([
   ],
   ['a list', '// - one two three four five\n// - six\n', '// - one two three four\n//   five\n// - six\n'],
   [
+    'a numbered item whose next line is not indented',
+    '// 1. one two three four five\n// six\n',
+    '// 1. one two three four\n// five six\n',
+  ],
+  [
+    'a list before a paragraph',
+    '// 1. One two three four five.\n// Six.\n',
+    '// 1. One two three four\n//    five.\n// Six.\n',
+  ],
+  [
     'text before a tag',
     '// one two three four five\n// @internal\n',
     '// one two three four\n// five\n// @internal\n',

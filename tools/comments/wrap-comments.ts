@@ -87,6 +87,13 @@ function proseLines(path: string, source: string): Map<number, Prose> {
   return found;
 }
 
+/**
+ * Whether the next line goes on with the sentence of a list item, without being indented below its text. The
+ * whole item then keeps that style.
+ */
+const continuesUnindented = (item: Prose, next: Prose | undefined): boolean =>
+  /(?:-|\d\.) $/.test(item.lead) && !/[.:!?]$/.test(item.text) && next?.lead === item.marker;
+
 /** Fills each paragraph anew from its first wide line on. It leaves examples and diagrams as they are. */
 function fillParagraphs(path: string, source: string, width: number): string {
   const prose = proseLines(path, source);
@@ -103,12 +110,13 @@ function fillParagraphs(path: string, source: string, width: number): string {
 
     let { text } = first;
     let next = prose.get(index + 1);
-    while (next?.lead === first.nextLead && !next.text.startsWith('@')) {
+    const nextLead = continuesUnindented(first, next) ? first.marker : first.nextLead;
+    while (next?.lead === nextLead && !next.text.startsWith('@')) {
       text += ` ${next.text}`;
       index++;
       next = prose.get(index + 1);
     }
-    filled.push(...fillWithTag({ ...first, text }, width));
+    filled.push(...fillWithTag({ ...first, nextLead, text }, width));
   }
   return filled.join('\n');
 }

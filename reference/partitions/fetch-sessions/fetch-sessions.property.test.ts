@@ -2,8 +2,7 @@
  * Property: a client that keeps the last answer for each partition knows the same with a session as without
  * one.
  * Method: random commands against the real handler; before each comparison one Fetch continues the session,
- *         and one
- * without a session asks for all partitions.
+ *         and one without a session asks for all partitions.
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
