@@ -1,5 +1,6 @@
 /**
- * The ways in which a case can end early. The runner turns each into a verdict.
+ * A case can end early: the broker closes the connection, lacks a feature, or has crashed. The helper that
+ * notices this throws `CaseEnded` with an `Ending` that says why, and the runner turns that into a verdict.
  *
  * Shape   `CaseEnded` holds an `Ending`; `OperationFailed` holds the error that an adapter returned.
  * Errors  any other exception from a case is reported as `kit-fault`.
@@ -110,7 +111,7 @@ export type Ending =
       readonly isStall?: true;
       /** As for an inconclusive ending. */
       readonly refusedTopic?: string;
-      /** Of an example: the number of checks that the case had made until then. */
+      /** The number of checks that the case had made until then, if only one of its examples has ended. */
       readonly checksBefore?: number;
     } & Pick<Meaning, 'consequence' | 'after'>)
   | {

@@ -1,4 +1,8 @@
-/** What a test could not do or decide. judging/verdict/gap-rules.ts says what follows from each cause. */
+/**
+ * A test may pass although a part of it did not run, for example because the subject lacks an API or the time
+ * was over. Such a part is a gap, and the result lists it. judging/verdict/gap-rules.ts says what follows
+ * from each cause.
+ */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Consequence } from './checks/meaning.ts';

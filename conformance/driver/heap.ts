@@ -1,5 +1,6 @@
 /**
- * The memory that Node.js allows this process.
+ * Measures the memory that Node.js allows this process, so that a check of very large data can stop with a
+ * message before V8 ends the process.
  *
  * Units   bytes.
  */

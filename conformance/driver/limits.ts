@@ -1,6 +1,6 @@
 /**
- * The limits that end a check of data: in `ktck check`, in `ktck history check`, and in the journal of a
- * test.
+ * A directory or a history can be larger than the memory of ktck. This file lists the limits at which `ktck
+ * check`, `ktck history check` and the journal of a test stop checking, and what stays unchecked then.
  *
  * Shape   the code that reaches a limit hands on `reached(name)`. The result is then undecided, unless
  *         another check has failed. A bound that only shortens an explanation does not belong here.

@@ -1,5 +1,6 @@
 /**
- * Waiting for a state of the subject, on the subject's clock. Each wait says what its timeout means.
+ * Much in Kafka happens eventually, so cases poll for a state, on the subject's clock. Each wait says what
+ * its timeout means: either a requirement has promised the state, or the case only needs it as a preparation.
  *
  * Units   milliseconds. A wait counts its pauses, not the time that its requests take, so that a busy machine
  *         gets more time: on a real clock up to 45 seconds more.

@@ -1,6 +1,7 @@
 /**
- * What a failed check means for an application: one table from its difference and the harm of its
- * requirement.
+ * A report puts lost records before a wrong error code, so it must know what each failed check means for an
+ * application. This file derives that from how the value differs, and from the harm that the requirement
+ * states.
  *
  * Shape   pure functions. A check without a difference, as in reports of earlier releases, has only the harm.
  */
@@ -57,7 +58,7 @@ export const isHarmless = (consequence?: Consequence): boolean =>
 export const isAboutData = (consequence?: Consequence): boolean =>
   consequence === 'lost' || consequence === 'records' || consequence === 'offset';
 
-/** They tell a correct client what to do next; with another code it does something else. */
+/** The errors that tell a correct client what to do next. With another code it does something else. */
 const steeringErrors: readonly string[] = ['OFFSET_OUT_OF_RANGE', 'REBALANCE_IN_PROGRESS'];
 
 /**

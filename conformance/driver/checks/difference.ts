@@ -1,5 +1,6 @@
 /**
- * How the value of a failed check differs from the expected one.
+ * Describes how the value of a failed check differs from the expected one. A report needs that to show the
+ * one wrong field of a large response, and to tell lost records from a wrong offset or error code.
  *
  * Shape   pure functions. Unless the check says what it compares, the values do: a field `errorCode` or the
  *         name of an error is an error, objects with an offset and a value are records, and any other bigint
@@ -19,7 +20,7 @@ export interface Difference {
   readonly expected: string;
   /** The errors that would be right. Absent if the check names none. */
   readonly errors?: readonly string[];
-  /** Of two numbers: whether the actual one is the greater. */
+  /** Whether the actual value is the greater one, if both are numbers. */
   readonly isAbove?: boolean;
   readonly records?: RecordCounts;
 }
@@ -30,7 +31,7 @@ export interface RecordCounts {
   readonly extra: number;
   /** Records with the right value, but another key, timestamp or header. */
   readonly changed: number;
-  /** Those of the extra records that are copies of an expected one. */
+  /** The number of extra records that are copies of an expected one. */
   readonly repeated?: number;
   /** The first records are there, and nothing else. */
   readonly isPrefix?: true;

@@ -22,7 +22,7 @@ export type Expect<Id = RequirementId> = (
 
 export interface CaseExpect<Id = RequirementId> extends Expect<Id> {
   /**
-   * For a preparation that reports a fault and goes on. The requirement gets no verdict unless the check
+   * Checks a requirement that the case has not declared, in a preparation that reports a violation and goes on. The requirement gets no verdict unless the check
    * fails.
    */
   readonly undeclared: Expect;

@@ -1,3 +1,8 @@
+/**
+ * Implements the `expect` of cases (expect.ts). Unlike that of a unit test it does not throw, because one
+ * case checks several requirements and each needs its own verdict. It records every comparison as an
+ * `Observation`.
+ */
 import { errorName, isErrorName } from '../../../spec/protocol/errors.ts';
 import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -20,7 +25,7 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly actual: string;
   readonly at?: string;
   readonly ambiguity?: string;
-  /** Of a failed comparison. */
+  /** How the values differ, if the comparison has failed. */
   readonly difference?: Difference;
   /** Its actual value is what a response has in place of a result when it returns an error. */
   readonly isEmpty?: boolean;
@@ -30,7 +35,7 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly lastFault?: string | undefined;
   /** The retriable error of an earlier request, whose result the case lacks. */
   readonly unsettledError?: string | undefined;
-  /** It has failed after a wait that has ended in a stall; see ../stall-rule.ts. */
+  /** The check has failed after a wait that has ended in a stall; see ../stall-rule.ts. */
   readonly isStall?: true;
   /** Something else may have caused the outcome, so it is shown but does not count. */
   readonly excusedBy?: Excuse;

@@ -1,5 +1,7 @@
 /**
- * What a check says about itself besides its label. Verdicts and reports use this, and never the label.
+ * A number alone does not show whether it is an offset, an error code or a duration, so a check can state
+ * what it compares and what a failure means. Verdicts and reports use that, and never parse the check's
+ * label.
  *
  * Shape   the fourth argument of `expect`: a `Meaning`, or only what it compares.
  */

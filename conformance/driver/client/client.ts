@@ -145,7 +145,7 @@ export interface Client extends Waiter {
   leaderOf(topic: string, partition?: number): Promise<number>;
   /** The running broker that coordinates the group or transactional id; waits for one. */
   coordinatorOf(keyType: 'group' | 'transaction', id: string): Promise<number>;
-  /** Opens a port to which the nodes can connect, so that the case can play a peer. */
+  /** Opens a port to which the nodes can connect, so that the case can act as a fake node. */
   listen(): Promise<Listener>;
   /** The versions that the subject advertises and the specification defines, or `undefined`. */
   versions(api: string): { readonly min: number; readonly max: number } | undefined;

@@ -1,6 +1,7 @@
 /**
- * One connection of a case. It encodes requests, and matches responses to them. frame-channel.ts carries the
- * frames, and received-responses.ts decodes and checks the responses.
+ * One connection of a case to a broker. It encodes requests, matches responses to them, and tells a slow
+ * broker from one that does not answer. frame-channel.ts carries the frames, and received-responses.ts
+ * decodes and checks the responses.
  *
  * Shape   each response belongs to the oldest unanswered request, because Kafka answers in order (PIPE).
  *         Another correlation id ends the case.
@@ -46,7 +47,7 @@ export class WireConnection implements Connection {
   readonly #channel: FrameChannel;
   /** May end the case instead of sending a request. */
   beforeSend: ((api: string, body: Tree) => void) | undefined;
-  /** The same, for all connections of a client. */
+  /** Like `beforeSend`, but all connections of a client share it. */
   beforeEachSend: ((request: Sent) => void) | undefined;
   restrictions: Restrictions | undefined;
   readonly #stuck: StuckCoordinator | undefined;

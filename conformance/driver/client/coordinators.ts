@@ -24,7 +24,7 @@ export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
 const betweenMs = 100;
 /** Attempts are counted, not time, so that a busy machine gets more of it. */
 const mostAttempts = thresholds.recoveryMs / betweenMs;
-/** Of ListGroups and ListTransactions, which a broker refuses while it loads any partition. */
+/** The key under which repetitions of ListGroups and ListTransactions are counted. A broker refuses both while it loads any partition. */
 const listsKey = 'lists';
 
 export class Coordinators {
@@ -148,8 +148,7 @@ export class Coordinators {
       const found = await this.#nodeOf(keyType, String(keyOf(entry)));
       // On one broker only some ids were looked up, which must not divide the request.
       const node = this.#session.nodes.length === 1 ? undefined : found;
-      if (!parts.has(node)) parts.set(node, []);
-      parts.get(node)!.push(entry);
+      parts.getOrInsert(node, []).push(entry);
     }
     return [...parts];
   }

@@ -1,4 +1,7 @@
-/** Finds the end of a log, and reads up to it, without trusting a single field of a response. */
+/**
+ * Finds the end of a log, and reads up to it. Most cases need both, so neither trusts a single field of a
+ * response: a broker with a wrong high watermark should fail only the cases about that field.
+ */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';

@@ -1,6 +1,7 @@
 /**
- * A client for a cluster in which brokers fail. A request without a response is a value, and the next one
- * uses a new connection.
+ * A client for a cluster in which brokers fail. The usual client ends the case when a request gets no
+ * response, but during a failover that is normal. This one returns `undefined`, and opens a new connection
+ * for the next request.
  *
  * Units   milliseconds. A wait counts its pauses and its unanswered requests, not the clock, so that a busy
  *         machine gets more time.

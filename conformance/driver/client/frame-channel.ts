@@ -1,5 +1,6 @@
 /**
- * The frames of one connection of a case: sends them, waits for them, and notes them in the transcript.
+ * Carries the frames of one connection of a case. It sends them, waits for them within the run's timeouts,
+ * and notes each in the transcript, from which a report shows the exchange that has failed.
  *
  * Units   timeouts are milliseconds before scaling.
  * Errors  a closed connection and a timeout are values. An invalid frame length ends the case, and so does a

@@ -1,5 +1,7 @@
 /**
- * Implements `Client` for one run of a case: the helpers, over the connections that router.ts chooses.
+ * Implements the `client` of a case, whose methods client.ts documents. It builds the common requests, lets
+ * router.ts choose the broker for each, and repeats a read that has met an election. Each attempt of a test
+ * has its own instance.
  *
  * Shape   `dispose()` closes all connections.
  * Errors  see connection.ts; a missing API ends the case as inapplicable.
@@ -65,7 +67,7 @@ type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
 type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 
 const shortWaitMs = 100;
-/** For all reads of one case together, so that an error that lasts costs it only five seconds. */
+/** All reads of one case share this limit, so that an error that lasts costs it only five seconds. */
 const mostRepeatedReads = 50;
 
 export class KafkaClient implements Client {

@@ -6,10 +6,10 @@
  */
 import type { NamedPartition } from './destinations.ts';
 
-/** By the position of the partition; `undefined` if it has none. */
+/** The leader of each partition, in their order; `undefined` if it has none. */
 type Leaders = readonly (number | undefined)[];
 
-/** A choice by chance among three nodes misses one of them so often in one of 17,000 attempts. */
+/** A random choice among three nodes misses a given one this many times in a row only once in 17,000. */
 const mostResponses = 24;
 
 /**

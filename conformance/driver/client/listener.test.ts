@@ -1,5 +1,5 @@
 /**
- * Goal: a case can play a peer of a node that is newer than the runner. Method: a subject that delivers two
+ * Goal: a case can act as the peer of a node that is newer than the runner. Method: a subject that delivers two
  * given requests.
  */
 import { expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 /**
- * A port of the case, to which nodes of the cluster can connect, and the requests that they send there.
+ * Some cases test the requests that a node sends, for example to its controller. Such a case acts as a fake
+ * node: it opens this listener, takes the requests that arrive, and answers them itself.
  *
  * Shape   `take()` is called again and again; nothing happens in between.
  *         ApiVersions in a version that the runner does not know is answered here, so that a newer node
@@ -24,7 +25,7 @@ const pauseMs = 20;
 const highestVersion = (api: string): number => versionsOf(messageOf(`${api}Request`).validVersions).at(-1)!;
 
 /**
- * Lowers the versions in an ApiVersions response to those that the runner can decode. A played peer repeats
+ * Lowers the versions in an ApiVersions response to those that the runner can decode. A fake node repeats
  * the versions of a real node, which may be newer.
  */
 function withKnownVersions(response: Tree): Tree {

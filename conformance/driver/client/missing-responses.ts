@@ -1,4 +1,7 @@
-/** What the connections of a case share with its examples (runner/execution/examples.ts). */
+/**
+ * Tracks the connections of a case on which a response is overdue. A case with several examples goes on after
+ * one of them has timed out (runner/execution/examples.ts), and the next must not read that late response.
+ */
 
 export interface BrokenConnection {
   /** Makes the next request open the connection again, unless a response is read before. */

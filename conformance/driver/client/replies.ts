@@ -1,4 +1,4 @@
-/** The options of one request, and its outcomes. */
+/** The options of one request, and its three outcomes: a response, a closed connection or a timeout. */
 import type { Tree } from '../../wire/tree.ts';
 
 export interface Answered {

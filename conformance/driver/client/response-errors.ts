@@ -1,4 +1,4 @@
-/** The error code of a whole response, also for APIs that have one for each partition. */
+/** Reads the one error code that stands for a response, also if its API has a code for each partition. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';

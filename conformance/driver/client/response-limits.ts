@@ -17,19 +17,19 @@ import { asList } from './destinations.ts';
 const mebibyte = 1024 * 1024;
 /** What a Fetch response may have beyond the limits of its request. */
 const marginBytes = 8 * mebibyte;
-/** For all compressed batches of one response. */
+/** The limit for all compressed batches of one response. */
 const mostDecompressedBytes = 64 * mebibyte;
-/** That of zstd, in which four bytes can stand for a block of 128 KiB. */
+/** The highest compression ratio. In zstd four bytes can stand for a block of 128 KiB. */
 const highestRatio = 32 * 1024;
 /**
- * For the elements of all arrays of one response, and again for its batches, records and headers. Each takes
+ * The limit for the elements of all arrays of one response, and again for its batches, records and headers. Each takes
  * a few bytes on the wire, and several hundred in memory.
  */
 const mostElements = 250_000;
 /** The memory for one record, which the case, the checks of the response and the journal each decode. */
 const bytesOfElement = 2 * 1024;
 
-/** A smaller response is read whatever memory is left, so that one faulty API does not end all tests. */
+/** A smaller response is read whatever memory is left, so that one broken API does not end all tests. */
 const smallBytes = 16 * 1024;
 const fewElements = 1_000;
 

@@ -1,6 +1,6 @@
 /**
  * The errors after which a request is sent again. Choose the shortest list that fits, because a retry can
- * hide a fault.
+ * hide a bug.
  */
 import { errorCodes, errorRow, isErrorName } from '../../../spec/protocol/errors.ts';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';

@@ -7,7 +7,7 @@ import type { Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { hasError } from './destinations.ts';
 
-/** Its hash as of java.lang.String is 0, so a group id keeps its partition with this prefix. */
+/** A text whose Java hash code is 0, so that a group id with this prefix keeps its partition. */
 const neutralPrefix = 'f5a5a608';
 
 /** A request that creates an empty group in the partition of this group. Each `number` gives another one. */

@@ -1,5 +1,6 @@
 /**
- * What a client sends again after a broker has throttled it (KIP-219, KIP-599).
+ * A broker with quotas may answer with an empty Fetch, or refuse some topics of a request (KIP-219, KIP-599).
+ * That is no bug, so the client sends that part again after the throttle time. This file finds the part.
  *
  * Shape   pure functions.
  */

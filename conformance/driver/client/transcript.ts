@@ -1,5 +1,6 @@
 /**
- * The frames that one case sent and received, in order, for the evidence in reports.
+ * Keeps the frames that one case has sent and received, in order, so that a report can show the request and
+ * the response behind a failure.
  *
  * Shape   at most 4 MiB are kept; then the oldest frames are dropped.
  */
@@ -16,7 +17,7 @@ export interface TranscriptFrame {
   readonly bytes: Uint8Array;
   readonly api?: string;
   readonly version?: number;
-  /** Of a response: the ordinal of its request. */
+  /** The ordinal of the request, if this frame is a response. */
   readonly answers?: number;
   /** The case logs in itself on this connection, so a frame without a header may be a SASL message. */
   readonly isBeforeLogin?: boolean;

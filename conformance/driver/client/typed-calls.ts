@@ -1,4 +1,7 @@
-/** Typed requests on top of untyped ones. */
+/**
+ * Adds the types of each API to a function that sends untyped requests, and chooses the version if a case
+ * names none.
+ */
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { CaseEnded } from '../endings.ts';

@@ -33,13 +33,13 @@ export function checkedAnswer<Name extends LibraryOperationName>(
 
 /** Throws unless the answer is `ok` with this shape, `error` or `unsupported`. */
 export function requireForm(operation: string, ok: Shape<unknown>, answer: unknown, source: string): void {
-  const fault = answerFault(ok, answer);
-  if (fault !== undefined)
-    throw new AdapterError(`${source} answered ${operation} with ${shown(answer)}: ${fault}`);
+  const mistake = checkForm(ok, answer);
+  if (mistake !== undefined)
+    throw new AdapterError(`${source} answered ${operation} with ${shown(answer)}: ${mistake}`);
 }
 
 /** Says what is wrong with the form of an answer; `undefined` if it is valid. */
-function answerFault(ok: Shape<unknown>, answer: unknown): string | undefined {
+function checkForm(ok: Shape<unknown>, answer: unknown): string | undefined {
   const kinds = { ok: ok.schema, error, unsupported };
   const [kind, ...others] = Object.keys(kinds).filter(
     (name) => typeof answer === 'object' && answer !== null && Object.hasOwn(answer, name),

@@ -1,4 +1,7 @@
-/** Lists the fields of an operation from its JSON Schemas, with their types and meanings. */
+/**
+ * Lists the fields of an operation on a library with their types and meanings, for the documentation of
+ * adapters. It reads them from the operation's JSON Schemas.
+ */
 import { bytes, int64, uuid } from './shapes.ts';
 
 export interface FieldSchema {
@@ -55,8 +58,10 @@ export function meaningOfField(
   meanings: Readonly<Record<string, string>>,
 ): string {
   const names = [side, ...path.replaceAll('[]', '').split('.')];
-  const endings = names.map((_, at) => names.slice(at).join('.'));
-  const key = [...endings.map((each) => `${operation} ${each}`), ...endings].find((each) => each in meanings);
+  const suffixes = names.map((_, at) => names.slice(at).join('.'));
+  const key = [...suffixes.map((each) => `${operation} ${each}`), ...suffixes].find(
+    (each) => each in meanings,
+  );
   if (key === undefined) throw new Error(`Describe the field ${path} of ${operation} in its meanings.ts.`);
   return meanings[key]!;
 }

@@ -1,5 +1,6 @@
 /**
- * A library under test, as its adapter provides it.
+ * A subject need not be a whole broker: it can be a library with one mechanism, such as a codec or a log.
+ * These are the interfaces through which its adapter offers it, and through which cases call it.
  *
  * Errors  `AdapterError` for a broken adapter: one that ends, does not answer or breaks the contract. It
  *         never counts against the library.
@@ -43,7 +44,7 @@ export interface LibraryCalls {
     operation: Name,
     args: LibraryArgs<Name>,
   ): Promise<string | undefined>;
-  /** An empty directory of this run of the case, or play of the model. */
+  /** An empty directory for this attempt of the test, or for this run of a scenario. */
   readonly directory: string;
   /** Ends the process of the library by SIGKILL. */
   kill(): Promise<void>;

@@ -1,6 +1,7 @@
 /**
- * Checks Metadata and FindCoordinator: each response in itself, and against what CreateTopics and Metadata
- * have returned.
+ * Checks the responses to Metadata and FindCoordinator in every case, because a client that gets a wrong
+ * leader or coordinator fails later for no visible reason. Each response must be consistent in itself, and
+ * agree with what CreateTopics and Metadata have returned.
  */
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 import { show } from '../checks/values.ts';

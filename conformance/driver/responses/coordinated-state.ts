@@ -2,8 +2,7 @@
  * Checks that the responses of a coordinator agree: it keeps its members, accepts the epoch that EndTxn has
  * returned, and returns the assignments and offsets that it was given.
  *
- * Shape   sessions and offsets expire, and cases send stale values on purpose, so all findings here need a
- *         failure.
+ * Shape   sessions and offsets expire, and cases send stale values on purpose, so a wrong response here counts only if the case fails after it.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -58,12 +57,10 @@ export class CoordinatedState {
     // With that protocol the coordinator assigns the partitions.
     if (api === 'ConsumerGroupHeartbeat') this.#assignments.clear();
     for (const { memberId, assignment } of asList(body.assignments))
-      append(this.#assignments, `${body.groupId} ${body.generationId} ${memberId}`, assignment!);
+      this.#assignments.getOrInsert(`${body.groupId} ${body.generationId} ${memberId}`, []).push(assignment!);
     if (api !== 'OffsetCommit' && api !== 'TxnOffsetCommit') return;
-    for (const [partition, row] of this.#partitionsIn(body.groupId, body)) {
-      if (!this.#commits.has(partition)) this.#commits.set(partition, new Map());
-      append(this.#commits.get(partition)!, row.committedOffset, row);
-    }
+    for (const [partition, row] of this.#partitionsIn(body.groupId, body))
+      this.#commits.getOrInsert(partition, new Map()).getOrInsert(row.committedOffset, []).push(row);
   }
 
   /**
@@ -175,9 +172,4 @@ const followsAtOnce = ({ sent, received }: Exchange, earlier: Exchange): boolean
 function firstBatchOf(request: Tree): BatchHeader | undefined {
   const [produced] = asList(request.topicData).flatMap(({ partitionData }) => asList(partitionData));
   return batchHeaders(produced?.records).headers[0];
-}
-
-function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  if (!lists.has(key)) lists.set(key, []);
-  lists.get(key)!.push(item);
 }

@@ -87,7 +87,7 @@ export function wrongEntries(messages: Messages): WrongEntry[] {
 
 /** Whether the response need not repeat the names of its request, as in an incremental Fetch. */
 function mayOmitEntries({ api, body, response }: Messages): boolean {
-  // A response without any broker has that as its fault.
+  // A response without any broker is reported for that, and not for its topics.
   if (api === 'Metadata' && asList(response.brokers).length === 0) return true;
   if (api === 'Metadata') return asList(body.topics).some(({ name, topicId }) => !name || topicId);
   if (api === 'DeleteTopics') return asList(body.topics).some(({ name }) => !name);

@@ -1,5 +1,6 @@
 /**
- * Finds the one field that disagrees with the others about the end of a new partition.
+ * Produce, Fetch and ListOffsets each say where a partition ends. If they disagree, either one field or the
+ * log itself is wrong. This file finds out which, for a partition that the case has created.
  *
  * Shape   the end lies between the number of records that were acknowledged and the number that were sent. A
  *         field outside these bounds is wrong if another one is within them, and no other is outside on the
@@ -66,8 +67,8 @@ export class LogEnd implements Bounds {
 
   /** Notes that the producer has an open transaction in this partition. */
   beginning(producerId: Value | undefined, atMs = 0): void {
-    if (!this.transactional.has(producerId)) this.transactional.set(producerId, new Set());
-    if (!this.#open.has(producerId)) this.#open.set(producerId, atMs);
+    this.transactional.getOrInsert(producerId, new Set());
+    this.#open.getOrInsert(producerId, atMs);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * Checks the responses to members of groups and to producers that ask for an id, each against its own
- * request.
+ * Checks in every case that the response to a group member, or to a producer that asks for an id, fits its
+ * request. A wrong id or epoch would otherwise show only as a refusal of some later request.
  */
 
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';

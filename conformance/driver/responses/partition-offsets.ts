@@ -1,6 +1,6 @@
 /**
- * Checks the offsets in the responses to Produce, Fetch and ListOffsets, for the topics that the case has
- * created.
+ * Checks in every case the offsets in the responses to Produce, Fetch and ListOffsets. The case has created
+ * its topics, so their logs begin at 0, and its own requests show where they must end (log-end.ts).
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -309,8 +309,7 @@ export class PartitionOffsets {
 
   /** Returns the `LogEnd` of the partition, which it creates at the first use. */
   #endOf(partition: string): LogEnd {
-    if (!this.#ends.has(partition)) this.#ends.set(partition, new LogEnd());
-    return this.#ends.get(partition)!;
+    return this.#ends.getOrInsertComputed(partition, () => new LogEnd());
   }
 
   /** Yields the rows of tracked partitions in a request or response, each with its name `topic-partition`. */

@@ -44,7 +44,7 @@ export class RecordBytes {
   }
 
   /**
-   * Compares fetched batches with the acknowledged ones. Once for each partition, it returns a finding for
+   * Compares fetched batches with the acknowledged ones. Once for each partition, it returns a wrong response for
    * bytes that the broker has converted to text.
    */
   changedIn(

@@ -53,9 +53,9 @@ test.each([
   ['offset', ({ fetching, listed }) => [listed(2n), fetching()(3n)]],
   ['lastStableOffset', ({ fetching }) => fetching()(3n, 2n)],
   ['baseOffset', ({ producing, listed }) => [producing(batchOf(1))(0n), listed(4n)]],
-])('blames %s if the other responses agree (%#)', (field, play) => {
+])('blames %s if the other responses agree (%#)', (field, exchangeWith) => {
   const log = partition();
-  play(log);
+  exchangeWith(log);
   expect(log.blamed()).toEqual([field]);
 });
 
@@ -110,9 +110,9 @@ test.each([
     },
   ],
   ['a log that two responses show to be short', ({ fetching, listed }) => [fetching()(2n), listed(2n)]],
-])('blames no field for %s', (_, play) => {
+])('blames no field for %s', (_, exchangeWith) => {
   const log = partition();
-  play(log);
+  exchangeWith(log);
   expect(log.blamed()).toEqual([]);
 });
 

@@ -1,10 +1,11 @@
 /**
- * The checks below a case: each response in itself, and against the other responses about its partition or
- * group.
+ * One wrong field, such as a high watermark, can make many cases fail that are about something else. So every
+ * response in every case is checked here: in itself, and against the other responses about its partition or
+ * group. The report can then name the wrong field as the cause.
  *
  * Shape   responses are compared only until the first fault, or the first request that changes the cluster in
  *         another way than clients do. From then on, the checker of acknowledged data applies.
- *         judging/diagnosis/first-cause.ts decides which findings count.
+ *         judging/diagnosis/first-cause.ts decides which wrong responses count.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -37,7 +38,7 @@ const apisOfClients: ReadonlySet<string> = new Set([
   ...['OffsetCommit', 'OffsetFetch', 'OffsetDelete'],
   ...['InitProducerId', 'AddPartitionsToTxn', 'AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'],
 ]);
-const mostFindings = 200;
+const mostWrongResponses = 200;
 
 /** Whether the API only describes or lists the state of the cluster. Fetch and OffsetFetch do not count. */
 export const isReading = (api: string): boolean => readingApis.test(api);
@@ -127,7 +128,7 @@ export class ResponseChecks {
     if (this.isSteady) this.#coordinated.sent(request);
   }
 
-  /** Runs all checks on a response, and collects their findings. */
+  /** Runs all checks on a response, and collects what is wrong with it. */
   received(request: SentRequest, received: TranscriptFrame, response: Tree, trailingBytes: number): void {
     if (isAboutProbeTopic(request)) return;
     const exchange: Exchange = { ...request, response, received };
@@ -177,8 +178,7 @@ export class ResponseChecks {
   }
 
   /**
-   * Stores a finding, unless an equal one is stored or the limit is reached. A finding about a partition in a
-   * cross-checked response gets the reach `value`, unless the log itself is wrong.
+   * Stores a wrong response, unless an equal one is stored or the limit is reached. A cross-checked response about a partition gets the reach `value`, unless the log itself is wrong.
    */
   #add(wrong: WrongResponse): void {
     const { api, sent, received } = wrong.exchange;
@@ -186,7 +186,7 @@ export class ResponseChecks {
     const reach = isUnused && wrong.reach !== 'log' ? 'value' : wrong.reach;
     const name = `${wrong.rule} ${api} ${wrong.field} ${show(wrong.actual)} ${reach} ${wrong.needsFailure}`;
     const isAfterFault = wrong.isAfterFault ?? this.#hasFault();
-    if (!this.#found.has(name) && this.#found.size < mostFindings)
+    if (!this.#found.has(name) && this.#found.size < mostWrongResponses)
       this.#found.set(name, { ...wrong, reach, isAfterFault, exchange: { api, sent, received } });
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Finds the retriable errors after which a case has gone on without the result of its request.
+ * A correct broker may return a retriable error at any time. A case that goes on without the result of that
+ * request may then fail although the broker has no bug. This file finds such errors.
  *
  * Shape   an error is settled if the same request is sent again at once, and gets no such error. Only the
  *         search for the right broker may come in between.

@@ -1,4 +1,4 @@
-/** What the rules below the cases get, and what they find. */
+/** The types that the checks of response-checks.ts share: a request with its response, and a wrong field. */
 
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { Trigger } from '../../../spec/requirements/define.ts';
@@ -21,8 +21,7 @@ export interface Exchange extends SentRequest {
 }
 
 /**
- * What a case that relies on a value can get wrong: records and offsets too, only other things, or only this
- * value. With `log` the log itself contradicts an acknowledgement, which explains whatever is seen of it
+ * Which later failures of a case a wrong value can explain: also those about records and offsets (`data`), only others (`state`), or only checks of this value (`value`). With `log` the log itself contradicts an acknowledgement, which explains whatever is seen of it
  * later.
  */
 export type Reach = 'log' | 'data' | 'state' | 'value';

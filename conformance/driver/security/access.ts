@@ -1,4 +1,6 @@
-/** How the runner gets into a secured cluster: what `--command-config` and the subject file say. */
+/**
+ * Describes how the runner logs in to a secured cluster, as `--command-config` and the subject file state it.
+ */
 import type { ConnectionOptions } from 'node:tls';
 import type { Mechanism, MechanismName } from '../sasl/mechanism.ts';
 

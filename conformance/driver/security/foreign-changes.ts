@@ -1,6 +1,7 @@
 /**
- * Finds in a request a change to something that the run has not created. Such a request is not sent to a
- * cluster that ktck has not started.
+ * A user may run ktck against a cluster with real data, so a case must change only what the run has created.
+ * This file finds any other change in a request. Such a request is not sent to a cluster that ktck has not
+ * started.
  *
  * Shape   pure functions. A topic name that is invalid belongs to nobody, and so does a topic id that no
  *         response has named. An API that is neither listed as harmless nor examined here counts as a foreign

@@ -1,6 +1,7 @@
 /**
- * The two forms of a subject's address. The public one has the program and an id in place of the arguments
- * and variables, as in `exec:./broker#3f9a1c2b70`. Only an adapter asks for the full one.
+ * The address of a subject may be a command with a password, and reports get published. So an address has two
+ * forms. The public one has the program and an id in place of the arguments and variables, as in
+ * `exec:./broker#3f9a1c2b70`. Only an adapter asks for the full one.
  *
  * Errors  `SubjectUnavailable` for an id that this machine has not saved.
  */

@@ -1,6 +1,6 @@
 /**
- * Finds in a response that the account lacks a permission, or that a policy of the operator forbids the
- * request, and names it.
+ * A missing permission or a policy of the operator is no bug of the broker. This file recognizes both in a
+ * response, and names what the account lacks, so that the case ends as untestable and does not fail.
  *
  * Shape   pure functions.
  * Source  observed on Apache Kafka 4.3.1 with StandardAuthorizer.
@@ -49,7 +49,7 @@ const operations: readonly (readonly [api: RegExp, operation: string, only?: Res
 interface Found {
   readonly row: Tree;
   readonly code: number;
-  /** Of the row, or of the nearest row above it that has one. */
+  /** The name in the row, or in the nearest enclosing row that has one. */
   readonly name: Value | undefined;
 }
 

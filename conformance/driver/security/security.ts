@@ -44,7 +44,7 @@ export interface Security {
 
 const scramIterations = 4096;
 const tokenLifetimeSeconds = 3600;
-/** Until a broker knows a new credential. */
+/** How long a broker may take to learn of a new credential. */
 const loginTimeoutMs = 10_000;
 
 export class CaseSecurity implements Security {
@@ -68,9 +68,7 @@ export class CaseSecurity implements Security {
   }
 
   as({ name }: Account): Client {
-    const client = this.#clients.get(name) ?? this.#client.loggedInAs(name);
-    this.#clients.set(name, client);
-    return client;
+    return this.#clients.getOrInsertComputed(name, () => this.#client.loggedInAs(name));
   }
 
   async connect({ node, ...choice }: Parameters<Security['connect']>[0] = {}): Promise<Connection> {

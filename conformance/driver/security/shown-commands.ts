@@ -1,6 +1,6 @@
 /**
- * What outputs show of a user's command: its program, and no argument or variable. So nobody has to guess
- * which word is a password.
+ * Shortens a user's command to its program before it is shown. Any argument or variable may be a password, so
+ * all are left out.
  *
  * Shape   pure functions. A command that does not plainly begin with its program is shown as `sh`.
  */

@@ -13,7 +13,6 @@ import { CaseEnded, unexpected, untestable } from '../endings.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
 import { deleteTopic } from './delete-topics.ts';
-import { requireEmpty } from './existing-topic.ts';
 import { type DescribedTopic, describeTopics } from './leaders.ts';
 import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
 import { settingsInEffect } from './topic-settings.ts';
@@ -208,4 +207,15 @@ export async function whenLed<Answer extends { readonly errorCode: number }>(
   if (answer.errorCode === NONE) return answer;
   const error = errorName(answer.errorCode) ?? answer.errorCode;
   throw new CaseEnded({ kind: 'inconclusive', cause, reason: `${reason}: ${error}` });
+}
+
+/** Ends the case unless the topic of `--topic` is empty. It would blame the broker for records in it. */
+async function requireEmpty(client: Client, topic: string): Promise<void> {
+  const { errorCode, highWatermark } = await client.fetch(topic, 0, 0n, { maxWaitMs: 0 });
+  if (errorCode === 0 && highWatermark === 0n) return;
+  throw new CaseEnded({
+    kind: 'inconclusive',
+    cause: 'not-reached',
+    reason: `--topic ${topic} is not an empty topic: create or recreate it`,
+  });
 }

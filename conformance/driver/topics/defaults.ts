@@ -1,6 +1,6 @@
 /**
- * What the topics of the cases are like where a case says nothing. The operator of a broker may have changed
- * Kafka's defaults; cases count on Kafka's, so these are then set on every topic.
+ * Cases rely on Kafka's default topic settings, but the operator of a broker may have changed them. This file
+ * finds the defaults that differ, so that Kafka's values can be set on every topic of a case.
  *
  * Shape   `defaultsToSet` asks once for each cluster, by a CreateTopics that only validates (KIP-525), and
  *         returns what must be set. What a case itself configures on its cluster stays. A subject that
@@ -22,7 +22,7 @@ import { probeTopicSuffix } from './probe-topic.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
-/** Most cases fail a correct broker that has other values. */
+/** The settings with whose other values a correct broker would fail most cases. */
 const needed = [
   'cleanup.policy',
   'compression.type',
@@ -33,7 +33,7 @@ const needed = [
   'retention.bytes',
   'retention.ms',
 ];
-/** Some cases do: those that look at files, rolls and cleanings. */
+/** The settings that matter only to cases about files, rolls and cleanings. */
 const wanted = [
   'delete.retention.ms',
   'file.delete.delay.ms',
@@ -54,10 +54,10 @@ const wanted = [
 /** The first version whose answer has the configuration of the topic. */
 const configsSince = 5;
 const invalidConfig = 40;
-/** By what the subject advertised: that is one object for all cases on one cluster. */
+/** The result for each cluster. The key is its advertised versions, which all cases on it share as one object. */
 const known = new WeakMap<object, Configs>();
 
-/** The configurations to be set on a topic, so that it is as Kafka's defaults have it. */
+/** Returns the settings that a topic needs on this cluster to have Kafka's defaults. */
 export async function defaultsToSet(session: Session, connection: Requester): Promise<Configs> {
   const { capabilities, clock } = session.subject;
   // A simulated broker has no operator.

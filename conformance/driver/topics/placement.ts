@@ -1,7 +1,8 @@
 /**
- * Compares a new topic in Metadata with what the case asked for. Where the cluster has placed the first topic
- * of a case itself, the case starts again with its brokers in the order that gives them the expected roles.
- * The client creates later topics again until they fit.
+ * A case may need replicas on certain brokers, but some clusters ignore manual assignments. So a new topic in
+ * Metadata is compared with what the case asked for. Where the cluster has placed the first topic itself, the
+ * case starts again with its brokers in the order that gives them the expected roles. The client creates
+ * later topics again until they fit.
  *
  * Errors  the case is untestable if the topic cannot get the replicas that it needs.
  */

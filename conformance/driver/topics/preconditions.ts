@@ -1,5 +1,6 @@
 /**
- * What the subject did not set up as one case asked for, and how the case can still get its verdict.
+ * A subject may not set up what a case asks for: it ignores an assignment, or uses larger segments. This file
+ * records that, so that the case can start again in a way that fits, and later cases know it from the start.
  *
  * Shape   a case sees what was learnt before it began, and what it learns itself, so that its record can be
  *         replayed.

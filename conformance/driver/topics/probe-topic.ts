@@ -1,4 +1,7 @@
-/** The topic by which the runner reads the defaults of a cluster. Its requests are no steps of any case. */
+/**
+ * Recognizes the topic by which the runner reads the defaults of a cluster (defaults.ts). Its requests belong
+ * to no case, so the checks of responses skip them.
+ */
 import { asList } from '../client/destinations.ts';
 import type { SentRequest } from '../responses/wrong-response.ts';
 

@@ -8,7 +8,7 @@ import { CaseEnded } from '../endings.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import { describeTopics } from './leaders.ts';
 
-/** For the broker to catch up, and to be elected. */
+/** How long the broker may take to catch up and be elected. */
 const returnMs = 10_000;
 const timeoutMs = 3_000;
 
@@ -35,7 +35,7 @@ export async function returnLeadership(
       intervalMs: 200,
     });
   } catch (error) {
-    // The cases of ElectLeaders report its faults.
+    // The cases of ElectLeaders report its bugs.
     if (error instanceof CaseEnded && error.ending.kind !== 'gone') return false;
     throw error;
   }

@@ -1,4 +1,8 @@
-/** Which settings a topic can do without, and which of the accepted ones are not in effect. */
+/**
+ * A broker may refuse a topic setting, or accept and ignore it. This file chooses the settings that a case
+ * can do without, and finds those that are not in effect, so that cases about something else still get a
+ * verdict.
+ */
 import { configDefinition } from '../../../spec/protocol/configs.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -12,7 +16,7 @@ type Configs = Readonly<Record<string, string>>;
 export const regularSegmentBytes = 1_048_576;
 const describeTimeoutMs = 3_000;
 
-/** They make a case stricter or quicker. Only requirements that name one of them depend on it. */
+/** Settings that make a case stricter or quicker. Only requirements that name one of them depend on it. */
 export const auxiliarySettings: readonly string[] = [
   'file.delete.delay.ms',
   'flush.messages',
@@ -80,7 +84,7 @@ async function ignoredSettings(
     );
     return reply.kind === 'answer' ? differing(configs, asList(asList(reply.body.results)[0]?.configs)) : [];
   } catch (error) {
-    // The cases of DescribeConfigs report its faults.
+    // The cases of DescribeConfigs report its bugs.
     if (error instanceof CaseEnded) return [];
     throw error;
   }

@@ -27,7 +27,7 @@ import { isDefault, settingsToTry } from './topic-settings.ts';
 
 /** The topic id that means "none". */
 export const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA';
-/** How the reason of every case begins that has no topic to work with; a colon and the cause follow. */
+/** The start of the reason with which a case ends if it gets no topic. A colon and the cause follow. */
 export const noTopic = 'the topic that the case needs could not be created';
 const notController = 41;
 /** Also the answer while a topic of this name is still being deleted. */

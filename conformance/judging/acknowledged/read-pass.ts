@@ -1,5 +1,6 @@
 /**
- * What the parts of a final read share: its client, its times, and the leaders that the current pass knows.
+ * At the end of a test the runner reads the acknowledged data back, in several passes if some of it is late.
+ * The readers share what is here: the client, the time limits, and the leaders that the current pass knows.
  *
  * Units   milliseconds of the journal.
  */
@@ -39,8 +40,7 @@ export class ReadPass {
   /** Whether the settling time has passed since the first call for this topic, partition or group. */
   hasLasted(suspect: object): boolean {
     const nowMs = this.journal.nowMs();
-    if (!this.#suspectSinceMs.has(suspect)) this.#suspectSinceMs.set(suspect, nowMs);
-    return nowMs - this.#suspectSinceMs.get(suspect)! >= this.settleMs;
+    return nowMs - this.#suspectSinceMs.getOrInsert(suspect, nowMs) >= this.settleMs;
   }
 
   leaderOf({ topic, index }: PartitionScope): number | undefined {

@@ -1,4 +1,4 @@
-/** The list of cases, and one page for each: its runs, and for every failure the evidence. */
+/** Renders the list of cases, and a page for each with its tests and the evidence of every failure. */
 
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';

@@ -1,6 +1,6 @@
 /**
- * One element of the page. Thinner than preact's own `h`: tags are words, attributes are plain, and the
- * result has one type.
+ * Creates an element of the HTML report. It narrows preact's `h` to tag names, plain attributes and one
+ * result type.
  */
 import { type ComponentChildren, h as create, type VNode } from 'preact';
 

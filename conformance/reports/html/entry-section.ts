@@ -1,4 +1,4 @@
-/** The failures on the first page of the report. The first one has the drawing of its timeline. */
+/** Renders the entries on the first page of the HTML report. The first one shows its timeline. */
 
 import type { VNode } from 'preact';
 import { attemptsOf } from '../../judging/attempts.ts';

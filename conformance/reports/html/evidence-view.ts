@@ -1,4 +1,4 @@
-/** Frames of a failure: the field tree beside the bytes, with the unexpected field marked in both. */
+/** Renders the frames of a failure: the fields beside the bytes, with the wrong field marked in both. */
 
 import type { ComponentChild, VNode } from 'preact';
 import { traceFrame } from '../../judging/diagnosis/checked-field.ts';

@@ -1,4 +1,4 @@
-/** A known bug of the tested release, with its evidence. */
+/** Renders a known bug of the tested release of Apache Kafka, with its evidence. */
 import type { VNode } from 'preact';
 import type { KnownBug } from '../../judging/result.ts';
 import { bugTitle, evidenceLines, violatedBy } from '../known-bugs.ts';

@@ -1,4 +1,4 @@
-/** The list of requirements, and a page for each: its text, its reason, and its results in this run. */
+/** Renders the list of requirements, and a page for each with its text, reason and results. */
 
 import type { VNode } from 'preact';
 import { type Feature, featureOf } from '../../../spec/features/index.ts';

@@ -1,4 +1,4 @@
-/** The page with the compatibility statement. */
+/** Renders the compatibility statement as a page of the HTML report. */
 
 import type { VNode } from 'preact';
 import type { Report } from '../../judging/report.ts';

@@ -1,4 +1,4 @@
-/** The report's looks: light and dark, system fonts, no image and no network. */
+/** The style sheet of the HTML report, light and dark. It needs no font, image or network. */
 export const style = `
 :root { color-scheme: light dark; --back:#fbfaf8; --card:#fff; --ink:#1d1f24; --soft:#5b6069; --line:#e3e1dc; --link:#0b57a4;
   --good:#1a6b3c; --good-back:#e2f3e8; --bad:#a61b1b; --bad-back:#fce8e6; --warn:#7a4d00; --warn-back:#fdf0d5; --calm:#50555e; --calm-back:#ecebe8;

@@ -1,6 +1,6 @@
 /**
- * What happened in a failed case: the picture, the account with its frames, the records, and the nodes'
- * output.
+ * Renders what happened in a failed test: its timeline, its steps with their frames, the records, and the
+ * nodes' output.
  */
 import type { VNode } from 'preact';
 import type { Evidence } from '../../judging/result.ts';
