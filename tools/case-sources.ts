@@ -19,7 +19,7 @@ export function sourceText(path: string): string {
   return texts.get(path)!;
 }
 
-/** Of a TypeScript file only its code. */
+/** Returns the text of a file; for TypeScript, only its code. */
 export function sourceCode(path: string): string {
   if (!path.endsWith('.ts')) return sourceText(path);
   if (!codes.has(path)) {

@@ -25,7 +25,7 @@ export interface BenchBroker {
   readonly pid: number;
   readonly port: number;
   readonly bootstrap: string;
-  /** Of the listeners with TLS or SASL that the settings name. */
+  /** The ports of the listeners with TLS or SASL that the settings name. */
   readonly securedPorts: ListenerPorts;
   readonly secondsToFirstAck: number;
   stop(): Promise<void>;

@@ -1,5 +1,5 @@
 /**
- * Two brokers that the benchmark plays: they register and are unfenced, so that partitions can be placed on
+ * Two fake brokers for the benchmark. They register and are unfenced, so that partitions can be placed on
  * them, and have no logs.
  *
  * Shape   requests go to the active controller, which is looked for again after each failover.

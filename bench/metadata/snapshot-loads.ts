@@ -16,7 +16,7 @@ import { newestRelease } from '../../spec/protocol/releases.ts';
 import { median } from '../lib/measure.ts';
 import { snapshotId, writeSnapshot } from './snapshot-files.ts';
 
-/** Of one file in one process; the first half is not counted. */
+/** How often one process loads one file. The first half is not counted. */
 export const loads = 20;
 
 /** Seconds of one load. */

@@ -25,7 +25,7 @@ export interface ConfigDefinition {
   readonly dynamic?: 'per-broker' | 'cluster-wide';
   readonly required?: boolean;
   readonly internal?: boolean;
-  /** Of a topic configuration: the broker configuration that gives its default. */
+  /** The broker configuration that gives the default, if this is a topic configuration. */
   readonly server?: string;
 }
 

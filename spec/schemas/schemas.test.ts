@@ -126,7 +126,7 @@ test('golden messages are valid, and invalid ones are rejected', () => {
     [['value', 'topicStates'], null],
     [['value', 'topicStates', 0, 'topicId'], 'short'],
     [['value', 'topicStates', 0, 'partitionStates', 0, 'isr'], ['1']],
-    [['value', 'ungroupedPartitionStates'], []], // Of versions 0 and 1.
+    [['value', 'ungroupedPartitionStates'], []], // Only versions 0 and 1 have this field.
     [['header', 'correlationId'], 'banana'],
     [['version'], 6],
     [['version'], 99],

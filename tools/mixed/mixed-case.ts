@@ -56,7 +56,7 @@ export const mixedCase = (
       const options = { name: `round-${result.rounds}`, replicationFactor: brokers, hasOnlyRecords: true };
       const history = await underLoad(context, options, async (load) => {
         acknowledged.set(load.topic, load.history.acknowledged);
-        await playRound(context, load, { plan, result, wanted });
+        await runRound(context, load, { plan, result, wanted });
       });
       result.acknowledged += history.total;
       plan.tell(`round ${result.rounds}: ${result.moves} moves and ${result.kills} kills so far`);
@@ -77,7 +77,7 @@ interface Round {
 }
 
 /** Injects this round's share of the moves and kills. Before a kill a broker may be paused or cut off. */
-async function playRound(context: CaseContext, load: Load, { plan, result, wanted }: Round): Promise<void> {
+async function runRound(context: CaseContext, load: Load, { plan, result, wanted }: Round): Promise<void> {
   const { cluster, random, topicName } = context;
   const due = (total: number): number => Math.floor((result.rounds * total) / plan.rounds);
   const choose = async (): Promise<void> => {

@@ -1,5 +1,5 @@
 /**
- * Plays vectors on a mutant whose fault no request to a broker shows.
+ * Runs vectors on a mutant whose bug no request to a broker shows.
  *
  * Shape   `killedBy` of such a mutant is the path of a file in `spec/vectors`.
  * Units   `hungAfterMs` is real time.
@@ -12,7 +12,7 @@ import type { Kill } from './kill-result.ts';
 
 const hungAfterMs = 20_000;
 
-/** For each file of vectors that has been played, its first difference on the unchanged server. */
+/** For each file of vectors that has run, its first difference on the unchanged server. */
 const controls = new Map<string, string | undefined>();
 
 export const isKilledByVectors = ({ killedBy }: Mutant): boolean => killedBy.startsWith('spec/vectors/');
@@ -25,7 +25,7 @@ export async function tryOnVectors(mutant: Mutant): Promise<Kill> {
   return { killers: [mutant.killedBy], killed: failedControl === undefined, failedControl, kitBugs: [] };
 }
 
-/** Plays the vectors in a thread of their own, and returns the first difference. */
+/** Runs the vectors in a thread of their own, and returns the first difference. */
 async function differenceOn(mutant: Mutant): Promise<string | undefined> {
   const worker = new Worker(new URL('../../tests/vectors/mutant-worker.ts', import.meta.url), {
     workerData: mutant,

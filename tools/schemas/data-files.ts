@@ -105,7 +105,7 @@ function faultOfText(validate: ValidateFunction, text: string): string | undefin
   } catch (error) {
     return (error as Error).message;
   }
-  // Of alternatives, the one that matched furthest says most.
+  // The error of the alternative that has matched furthest says most.
   const { instancePath, message, params } = validate.errors!.reduce((a, b) =>
     b.instancePath.length > a.instancePath.length ? b : a,
   );

@@ -65,7 +65,7 @@ function runsIn(mode: Mode, { needs = [], controllers, since, until }: CaseDefin
 
 /**
  * Returns the pattern for a recorded test. It names no version of an API, which a subject need not offer, and
- * no part of a situation, which is played as a step.
+ * no part of a situation, which runs as a step.
  */
 function patternOf(test: string, { id, axes = {} }: CaseDefinition): string {
   const kept = [...parsePattern(test).axes].filter(([name]) =>

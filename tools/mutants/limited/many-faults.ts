@@ -31,7 +31,7 @@ export interface Draw extends LimitedBroker {
 }
 
 export interface DrawOutcome {
-  /** Of the first entry that the mutant causes, from 1; 0 if there is none. */
+  /** The position of the first entry that the mutant causes, from 1; 0 if there is none. */
   readonly place: number;
   readonly entries: number;
   /** Why the mutant counts as hidden. */

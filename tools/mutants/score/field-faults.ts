@@ -83,7 +83,7 @@ function atBothEnds(definition: CaseDefinition): CaseDefinition[] {
   return Object.values(definition.axes ?? {}).some((axis) => 'api' in axis) ? [newest, oldest] : [newest];
 }
 
-/** Of ten faults, one is a refusal and one a wrong header. Each changes a response that a case gets. */
+/** Draws a bug that changes a response which a case gets. One in ten is a refusal, and one a wrong header. */
 export function drawFault(seed: number, seen: readonly SeenCase[], only = ''): FaultDraw | undefined {
   const random = chanceOf(seed, 'faults in responses');
   const one = <Item>(items: readonly Item[]): Item => items[random(items.length)]!;

@@ -31,12 +31,12 @@ const hidesRecords = /^wrong:(ListOffsets\S*\.offset:higher|Fetch\.responses(\.p
  */
 export async function entriesAfterRun(
   { name, cases, wholeCases = [] }: FaultDraw,
-  played: string,
+  clientName: string,
 ): Promise<Entry[]> {
   const run = (some: readonly CaseDefinition[]): Promise<readonly CaseResult[]> =>
     runLimited({ names: [name], brokers: 1 }, some, { openReference: openSimulated });
-  const { key, without } = knownClients.find((client) => client.name === played)!;
-  const ofColumns = await run(
+  const { key, without } = knownClients.find((client) => client.name === clientName)!;
+  const clientResults = await run(
     clientFeatures
       .filter((feature) => !without?.includes(feature))
       .map((feature) => ({ ...clientFeatureCase(feature), axes: { client: [key] } })),
@@ -51,7 +51,7 @@ export async function entriesAfterRun(
     results.push(...(await run(part)));
     if (entriesOf({ cases: results }).length > 0) break;
   }
-  return entriesOf({ cases: [...ofColumns, ...results], summary: { clients: cellsOf(ofColumns) ?? [] } });
+  return entriesOf({ cases: [...clientResults, ...results], summary: { clients: cellsOf(clientResults) ?? [] } });
 }
 
 /** Whether the entry shows the API of the fault, and its field, error or header. */

@@ -2,7 +2,7 @@
 import type { Profile } from '../../../spec/requirements/define.ts';
 
 export interface Score {
-  /** Of the file that `--write` writes. */
+  /** The name of the file that `--write` writes. */
   readonly name: string;
   /** The file with the labels of its survivors, in this folder. */
   readonly labels: string;

@@ -27,7 +27,7 @@ for (const { file } of mutations ?? []) {
   changes.set(file, (text) => instrument(text, inFile));
 }
 changes.set('reference/core/base/assert.ts', (text) => text.replace('if (!condition)', 'if (false)'));
-// A failed model would be played again many times, to shorten it.
+// A failed scenario would run again many times, to shorten it.
 changes.set('conformance/properties/scenarios/model-case.ts', (text) =>
   text.replace('model.limits?.attempts ?? mostAttempts', '0'),
 );
