@@ -14,14 +14,14 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { type BenchBroker, referenceCommand, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';
 import { choice, conclude } from './lib/ending.ts';
 import type { Speed } from './lib/measure.ts';
 import { publish, type Section } from './lib/page.ts';
 import { residentMb } from './lib/process-cost.ts';
-import { speedTable } from './lib/report.ts';
+import { say, speedTable } from './lib/report.ts';
 import { comparison, lifeRows, type Measured, type Row, workloadRows } from './lib/rows.ts';
 import { type Numbers, type Workload, workloads } from './lib/workloads.ts';
 
@@ -33,12 +33,7 @@ The reference beside Apache Kafka 4.3.1 with its full JIT.
   --only ID,ID       ${parts.join(', ')}
   --profile FOLDER   runs the reference alone and leaves a CPU profile there`;
 const { values: flags } = flagsOf(help, {
-  options: {
-    quick: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
-    only: { type: 'string' },
-    profile: { type: 'string' },
-  },
+  options: { quick: toggle, write: toggle, only: { type: 'string' }, profile: { type: 'string' } },
 });
 const { quick } = flags;
 const chosen = choice(help, flags.only, parts);
@@ -51,8 +46,6 @@ const rounds = quick ? 2 : 4;
 const warmRecords = 2_000_000;
 /** The JIT compiler of Apache Kafka needs several seconds for each kind of request. */
 const warmRequests = { seconds: quick ? 2 : 15 };
-
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** The results of one broker: the numbers of each workload, by round. */
 class Ledger {

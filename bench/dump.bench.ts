@@ -11,7 +11,7 @@ import { ownUsage } from '../cli/run/own-load.ts';
 import { buildBatch } from '../conformance/wire/batch.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 import { javaTools } from '../tests/group-clients/clients.ts';
-import { flagsOf, refuse } from '../tools/flags.ts';
+import { flagsOf, refuse, toggle } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
 import { publish } from './lib/page.ts';
 import { table } from './lib/report.ts';
@@ -23,7 +23,7 @@ const help = `Times ktck dump and Apache Kafka's DumpLogSegments on one segment.
   npm run bench -- dump --write            puts the result into docs/generated/bench.md
 `;
 const { values: flags } = flagsOf(help, {
-  options: { megabytes: { type: 'string', default: '100' }, write: { type: 'boolean', default: false } },
+  options: { megabytes: { type: 'string', default: '100' }, write: toggle },
 });
 const megabytes = Number(flags.megabytes);
 if (!(megabytes >= 1 && megabytes <= 2000)) refuse(help, '--megabytes takes a number from 1 to 2000.');

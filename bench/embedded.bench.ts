@@ -8,16 +8,14 @@
  */
 import { spawnSync } from 'node:child_process';
 import { startCluster } from '../index.ts';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
 import { publish } from './lib/page.ts';
 
 const help = `npm run bench -- embedded [--write]
 The time of startCluster().
   --write   renews its sections of docs/generated/bench.md`;
-const { values: flags } = flagsOf(help, {
-  options: { write: { type: 'boolean', default: false }, starts: { type: 'string' } },
-});
+const { values: flags } = flagsOf(help, { options: { write: toggle, starts: { type: 'string' } } });
 
 const processes = 7;
 const startsEach = 20;

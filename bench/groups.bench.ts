@@ -14,7 +14,7 @@ import { freePorts } from '../adapters/common/processes.ts';
 import { cached, runTool } from '../cli/real-clients/tool-cache.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import type { Tree } from '../conformance/wire/tree.ts';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { conclude } from './lib/ending.ts';
 import { findCoordinator, GroupOfMembers } from './lib/group-members.ts';
@@ -27,9 +27,7 @@ const help = `npm run bench -- groups [--write] [--only NAME]
 Groups of the reference broker beside Apache Kafka 4.3.1 and kfake.
   --write       renews its sections of docs/generated/bench.md
   --only NAME   reference, apache or kfake`;
-const { values: flags } = flagsOf(help, {
-  options: { write: { type: 'boolean', default: false }, only: { type: 'string' } },
-});
+const { values: flags } = flagsOf(help, { options: { write: toggle, only: { type: 'string' } } });
 
 const sizes = [2, 20, 200];
 const rebalances = 7;

@@ -7,11 +7,11 @@
  * Errors  exit code 64 for invalid flags, 69 if Java or Maven is missing.
  */
 
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { publish, type Section } from './lib/page.ts';
 import { startApacheQuorum, startReferenceQuorum } from './lib/quorum-clusters.ts';
-import { rate, table } from './lib/report.ts';
+import { rate, say, table } from './lib/report.ts';
 import { changes, events, type Measured, measureSizes } from './metadata/failovers.ts';
 import { loads, measureLoads } from './metadata/snapshot-loads.ts';
 
@@ -22,17 +22,12 @@ Failovers of the active controller, single changes, and loading snapshots, the r
   --only    one of ${parts.join(', ')}
   --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
-  options: {
-    quick: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
-    only: { type: 'string' },
-  },
+  options: { quick: toggle, write: toggle, only: { type: 'string' } },
 });
 const isWanted = choice(help, flags.only, parts);
 const sizes = flags.quick ? [1_000, 10_000] : [1_000, 10_000, 100_000];
 const rounds = flags.quick ? 1 : 3;
 const changesEach = flags.quick ? 100 : 500;
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const count = (value: number): string => value.toLocaleString('en');
 
 /** For each product, by size. */

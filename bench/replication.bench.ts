@@ -14,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { waitInRealTime } from '../conformance/driver/real-time-waits.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import type { Tree } from '../conformance/wire/tree.ts';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { buildClients, type Clients, raw, rdkafka } from './lib/clients.ts';
 import {
   type BenchCluster,
@@ -26,15 +26,14 @@ import { conclude } from './lib/ending.ts';
 import { acknowledged, produceFrame } from './lib/frames.ts';
 import { publish } from './lib/page.ts';
 import { cpuSeconds } from './lib/process-cost.ts';
+import { say } from './lib/report.ts';
 import { comparison } from './lib/rows.ts';
 
 const help = `npm run bench -- replication [--quick] [--write]
 Three brokers of the reference beside three of Apache Kafka 4.3.1.
   --quick   a tenth of the records, two rounds
   --write   renews its sections of docs/generated/bench.md`;
-const { values: flags } = flagsOf(help, {
-  options: { quick: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
-});
+const { values: flags } = flagsOf(help, { options: { quick: toggle, write: toggle } });
 
 const { rounds, records, warmRecords, requestSeconds } = flags.quick
   ? { rounds: 2, records: 50_000, warmRecords: 200_000, requestSeconds: 1 }
@@ -49,8 +48,6 @@ const rows = {
 } as const;
 type Row = keyof typeof rows;
 type Numbers = Record<Row, number>;
-
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** The results of one cluster. */
 type Results = Record<Row, number[]>;

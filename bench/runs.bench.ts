@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { readReport } from '../cli/io/read-report.ts';
 import type { Report } from '../conformance/judging/report.ts';
-import { flagsOf, refuse } from '../tools/flags.ts';
+import { flagsOf, refuse, toggle } from '../tools/flags.ts';
 import { publish } from './lib/page.ts';
 import { table } from './lib/report.ts';
 
@@ -22,11 +22,7 @@ To compare two commits of ktck, name a report of each on the same subject: their
   npm run bench -- runs --replace --start REPORT REPORT      the same, and removes the rows of earlier calls
 `;
 const { values: flags, positionals: paths } = flagsOf(help, {
-  options: {
-    start: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
-    replace: { type: 'boolean', default: false },
-  },
+  options: { start: toggle, write: toggle, replace: toggle },
   allowPositionals: true,
 });
 if (paths.length === 0 && !flags.start) refuse(help, 'Name a report, or --start.');

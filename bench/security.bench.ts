@@ -11,7 +11,7 @@
 import { rmSync } from 'node:fs';
 import { SecuredSockets, saslSettings } from '../adapters/common/secured-cluster.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
-import { flagsOf, refuse } from '../tools/flags.ts';
+import { flagsOf, refuse, toggle } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';
 import { choice, conclude } from './lib/ending.ts';
@@ -26,8 +26,9 @@ Broker CPU for records over TLS, for logins, and for a Produce among 10,000 ACLs
   --only    some of tls, logins, acls; scram is one of the logins
   --tiny    a hundredth of the work, to try the benchmark
   --write   renews its section of docs/generated/bench.md; with --only, the rows that were measured`;
-const off = { type: 'boolean', default: false } as const;
-const { values: flags } = flagsOf(help, { options: { only: { type: 'string' }, tiny: off, write: off } });
+const { values: flags } = flagsOf(help, {
+  options: { only: { type: 'string' }, tiny: toggle, write: toggle },
+});
 if (flags.write && flags.tiny) refuse(help, '--write needs the full amount of work: leave out --tiny.');
 const isChosen = choice(help, flags.only, ['tls', 'logins', 'scram', 'acls']);
 

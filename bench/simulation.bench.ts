@@ -15,10 +15,10 @@ import { simulate } from '../reference/simulation/simulation.ts';
 import { ask } from '../reference/testing/sim-client.ts';
 import { checkReplication, smallBounds } from '../spec/model-checker/replication/model.ts';
 import { variants } from '../spec/model-checker/replication/variants.ts';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { publish, type Section } from './lib/page.ts';
-import { table } from './lib/report.ts';
+import { say, table } from './lib/report.ts';
 
 const parts = ['simulator', 'model', 'idle'] as const;
 const help = `npm run bench -- simulation [--quick] [--only PART] [--write]
@@ -27,14 +27,9 @@ The speed of the simulator and of the model, and the cost of idle partitions.
   --only    one of ${parts.join(', ')}
   --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
-  options: {
-    quick: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
-    only: { type: 'string' },
-  },
+  options: { quick: toggle, write: toggle, only: { type: 'string' } },
 });
 const isWanted = choice(help, flags.only, parts);
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const count = (value: number): string => Math.round(value).toLocaleString('en');
 
 function cpuSecondsOf(work: () => void): number {

@@ -18,7 +18,7 @@ import { buildBatch } from '../conformance/wire/batch.ts';
 import { joinBytes } from '../conformance/wire/bytes.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import { newestRelease } from '../spec/protocol/releases.ts';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { curve } from './lib/curve.ts';
 import { choice, conclude } from './lib/ending.ts';
@@ -26,7 +26,7 @@ import { acknowledged, produceFrame } from './lib/frames.ts';
 import { median } from './lib/measure.ts';
 import { publish, type Section } from './lib/page.ts';
 import { residentMb } from './lib/process-cost.ts';
-import { table } from './lib/report.ts';
+import { say, table } from './lib/report.ts';
 import { copies } from './storage/copies.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -36,17 +36,12 @@ The reference's log beside Apache Kafka 4.3.1's own storage classes.
   --write            renews its sections of docs/generated/bench.md and the curves beside it
   --only PART,PART   ${parts.join(', ')}`;
 const { values: flags } = flagsOf(help, {
-  options: {
-    quick: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
-    only: { type: 'string' },
-  },
+  options: { quick: toggle, write: toggle, only: { type: 'string' } },
 });
 const { quick } = flags;
 const chosen = choice(help, flags.only, parts);
 const rounds = quick ? 1 : 3;
 const folder = mkdtempSync(join(tmpdir(), 'ktck-storage-'));
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 type Numbers = Readonly<Record<string, number>>;
 type Side = (...args: readonly string[]) => Numbers;

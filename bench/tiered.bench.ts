@@ -7,15 +7,17 @@
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record ends the benchmark.
  */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { storagePlugInSettings } from '../adapters/apache-kafka/storage-plug-in.ts';
 import { newestRelease } from '../spec/protocol/releases.ts';
-import { flagsOf, refuse } from '../tools/flags.ts';
+import { flagsOf, refuse, toggle } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { publish } from './lib/page.ts';
+import { say } from './lib/report.ts';
 import { comparison, type Measured } from './lib/rows.ts';
 import { apacheLookups, type LookupCost, referenceLookups } from './tiered/lookups.ts';
 import { latencyOf, prepareSlowReads, slowableEnvironment } from './tiered/slow-reads.ts';
@@ -28,8 +30,12 @@ the reference beside Apache Kafka 4.3.1. It takes about three minutes and 3 GB o
   --quick     one short round of each, to try the benchmark
   --profile   writes a CPU profile of the reference into this folder
   --write     renews its section of docs/generated/bench.md`;
-const off = { type: 'boolean', default: false } as const;
-const options = { only: { type: 'string' }, profile: { type: 'string' }, quick: off, write: off } as const;
+const options = {
+  only: { type: 'string' },
+  profile: { type: 'string' },
+  quick: toggle,
+  write: toggle,
+} as const;
 const { values: flags } = flagsOf(help, { options });
 if (flags.write && (flags.quick || flags.only !== undefined || flags.profile !== undefined))
   refuse(help, '--write needs the whole benchmark, without a profile.');
@@ -37,7 +43,6 @@ const isChosen = choice(help, flags.only, ['transfers', 'latency', 'lookups']);
 
 const WARMING_BYTES = 200_000_000;
 const segmentBytes = flags.quick ? WARMING_BYTES : 1_000_000_000;
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const settings = {
   'remote.log.storage.system.enable': 'true',
   'rlmm.config.remote.log.metadata.topic.num.partitions': '1',

@@ -11,7 +11,7 @@
  */
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import { clientOn } from '../tests/support/kit-client.ts';
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { conclude } from './lib/ending.ts';
 import { publish } from './lib/page.ts';
@@ -22,7 +22,7 @@ import { commitRecord, startProducer } from './lib/transactional-producer.ts';
 const help = `npm run bench -- transactions [--write]
 Transactions of 1 and of 50 producers, the reference beside Apache Kafka 4.3.1.
   --write   renews its section of docs/generated/bench.md`;
-const { values: flags } = flagsOf(help, { options: { write: { type: 'boolean', default: false } } });
+const { values: flags } = flagsOf(help, { options: { write: toggle } });
 
 const rounds = 3;
 const roundSeconds = 3;

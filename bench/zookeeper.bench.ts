@@ -9,10 +9,10 @@
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
 
-import { flagsOf } from '../tools/flags.ts';
+import { flagsOf, toggle } from '../tools/flags.ts';
 import { conclude } from './lib/ending.ts';
 import { publish, type Section } from './lib/page.ts';
-import { table } from './lib/report.ts';
+import { say, table } from './lib/report.ts';
 import { sessionTimeoutMs, withRecordedCluster, withZkClusters } from './lib/zk-clusters.ts';
 import { countRequests, events, grow, measure } from './lib/zk-elections.ts';
 
@@ -23,12 +23,7 @@ Elections in ZooKeeper mode, the reference beside Apache Kafka 3.9.2.
   --elections  only the elections
   --write      renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
-  options: {
-    quick: { type: 'boolean', default: false },
-    requests: { type: 'boolean', default: false },
-    elections: { type: 'boolean', default: false },
-    write: { type: 'boolean', default: false },
-  },
+  options: { quick: toggle, requests: toggle, elections: toggle, write: toggle },
 });
 
 const sizes = flags.quick ? [100, 1_000] : [100, 1_000, 10_000];
@@ -38,8 +33,6 @@ const counted = [
   [3, 1_000],
   [5, 100],
 ] as const;
-
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** By the number of brokers and of partitions, for both products. */
 async function requestCounts(): Promise<string[][]> {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { changedNeedsGit, changesIn } from './changed-files.ts';
 import { checkSteps } from './check-steps.ts';
-import { flagsOf, refuse } from './flags.ts';
+import { flagsOf, refuse, toggle } from './flags.ts';
 
 const help = `Checks that every requirement has its code, case and mutant. Also checks generated files, the width of comments,
 the schemas of data files, wording, format, types, import rules and dead code. Changes no file.
@@ -13,7 +13,7 @@ the schemas of data files, wording, format, types, import rules and dead code. C
   npm run check -- --changed    checks what you have changed since the branch main, committed or not;
                                 it does not look for dead code and import cycles
 `;
-const { values: flags } = flagsOf(help, { options: { changed: { type: 'boolean', default: false } } });
+const { values: flags } = flagsOf(help, { options: { changed: toggle } });
 
 const root = join(import.meta.dirname, '..');
 const changed = flags.changed ? [...(changesIn(root) ?? refuse(help, changedNeedsGit)).paths] : undefined;

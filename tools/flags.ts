@@ -11,6 +11,9 @@ import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { exitCodes } from '../cli/exit.ts';
 import { didYouMean } from '../spec/protocol/similar-name.ts';
 
+/** A flag without a value, such as `--write`. */
+export const toggle = { type: 'boolean', default: false } as const;
+
 /** The values of the flags, and the positional arguments. */
 export function flagsOf<const Config extends ParseArgsConfig>(
   help: string,

@@ -15,7 +15,7 @@ import type { CaseResult } from '../conformance/judging/result.ts';
 import { caseName } from '../conformance/judging/result.ts';
 import { Progress } from '../conformance/reports/progress.ts';
 import { standardScreen } from '../conformance/reports/terminal.ts';
-import { flagsOf, refuse, wholeNumber } from './flags.ts';
+import { flagsOf, refuse, toggle, wholeNumber } from './flags.ts';
 import { externalSubjects } from './products/external-subjects.ts';
 import { readVerdicts, verdictsFolder, writeVerdicts } from './products/verdict-files.ts';
 
@@ -34,8 +34,8 @@ const { values: asked } = flagsOf(help, {
     runs: { type: 'string', default: '3' },
     subject: { type: 'string', default: 'builtin:reference' },
     select: { type: 'string', multiple: true, default: [] },
-    write: { type: 'boolean', default: false },
-    continue: { type: 'boolean', default: false },
+    write: toggle,
+    continue: toggle,
   },
 });
 const root = join(import.meta.dirname, '..');

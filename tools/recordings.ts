@@ -21,7 +21,7 @@ import { type Step, stepsOf } from '../conformance/runner/node-traffic/steps.ts'
 import { zkScenarios } from '../conformance/runner/node-traffic/zk-scenarios.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { newestRelease } from '../spec/protocol/releases.ts';
-import { flagsOf } from './flags.ts';
+import { flagsOf, toggle } from './flags.ts';
 
 const help = `Records the requests between the nodes of a cluster, on Apache Kafka and on the reference, and compares them.
 
@@ -36,7 +36,7 @@ const { values: asked } = flagsOf(help, {
     only: { type: 'string', default: '' },
     subject: { type: 'string', default: '' },
     mode: { type: 'string', default: 'kraft' },
-    write: { type: 'boolean', default: false },
+    write: toggle,
   },
 });
 const isZk = asked.mode === 'zk';

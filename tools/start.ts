@@ -12,7 +12,7 @@ import { standardScreen } from '../conformance/reports/terminal.ts';
 import { defaultFolder } from '../conformance/runner/command-line.ts';
 import { outlineSuite } from '../conformance/runner/suite.ts';
 import { withCompileCache } from './compile-cache.ts';
-import { flagsOf } from './flags.ts';
+import { flagsOf, toggle } from './flags.ts';
 import tests from './start/generated/tests.json' with { type: 'json' };
 import { address, type Job } from './start/jobs.ts';
 import { StartReport } from './start/start-report.ts';
@@ -27,9 +27,7 @@ It also tests the storage and the single mechanisms, with short versions of the 
   npm start -- --verbose            prints each test, and the checks that it skips
   npm run ktck -- run --help        how to test any other broker
 `;
-const { all, verbose } = flagsOf(help, {
-  options: { all: { type: 'boolean', default: false }, verbose: { type: 'boolean' } },
-}).values;
+const { all, verbose } = flagsOf(help, { options: { all: toggle, verbose: { type: 'boolean' } } }).values;
 
 const screen = standardScreen('stdout');
 const progress = new Progress(standardScreen(), { verbose, isOnlyLive: true });

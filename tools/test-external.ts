@@ -37,7 +37,7 @@ import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
 import { repetitionLine } from '../tests/support/sample-seed.ts';
 import { isInSample, isThorough } from '../tests/support/sim-run.ts';
-import { flagsOf, refuse, wholeNumber } from './flags.ts';
+import { flagsOf, refuse, toggle, wholeNumber } from './flags.ts';
 import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
 import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
@@ -84,13 +84,13 @@ A step whose tool is missing is skipped.
 
 const { values: asked } = flagsOf(help, {
   options: {
-    quick: { type: 'boolean', default: false },
-    brief: { type: 'boolean', default: false },
+    quick: toggle,
+    brief: toggle,
     only: { type: 'string' },
     turn: { type: 'string' },
-    write: { type: 'boolean', default: false },
+    write: toggle,
     budget: { type: 'string' },
-    continue: { type: 'boolean', default: false },
+    continue: toggle,
   },
 });
 const budget = asked.budget === undefined ? {} : { budget: milliseconds(asked.budget) };

@@ -12,7 +12,7 @@ import { exitCodes } from '../cli/exit.ts';
 import { runOnly } from '../cli/run/soak-passes.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/subject.ts';
-import { flagsOf, refuse, wholeNumber } from './flags.ts';
+import { flagsOf, refuse, toggle, wholeNumber } from './flags.ts';
 import { type MixedCluster, type Mode, mixedClusters } from './mixed/clusters.ts';
 import { MixedResult, mixedCase } from './mixed/mixed-case.ts';
 import { renewed } from './mixed/results-page.ts';
@@ -43,7 +43,7 @@ const { values: asked } = flagsOf(help, {
     controller: { type: 'string' },
     protocol: { type: 'string', default: '3.9' },
     seed: { type: 'string', default: String(Date.now() % 1_000_000) },
-    write: { type: 'boolean', default: false },
+    write: toggle,
   },
 });
 const rounds = wholeNumber(help, 'rounds', asked.rounds);

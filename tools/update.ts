@@ -5,7 +5,7 @@
 import { enableCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
-import { flagsOf, refuse } from './flags.ts';
+import { flagsOf, refuse, toggle } from './flags.ts';
 import { renewFiles } from './generated-files.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -19,10 +19,7 @@ the file of a mutant whose text has moved to another file since the branch main.
 `;
 const { values, positionals } = flagsOf(help, {
   allowPositionals: true,
-  options: {
-    check: { type: 'boolean', default: false },
-    relock: { type: 'boolean', default: false },
-  },
+  options: { check: toggle, relock: toggle },
 });
 if (positionals.length > 0 && !values.relock)
   refuse(

@@ -22,7 +22,7 @@ import { isApacheKafka } from '../conformance/reports/traceability/matrix.ts';
 import { currentCommit } from '../conformance/reports/traceability/measured-commit.ts';
 import { isSameProduct, staleCases } from '../conformance/reports/traceability/renewed-verdicts.ts';
 import { committedResults } from './derived-pages.ts';
-import { flagsOf, refuse } from './flags.ts';
+import { flagsOf, refuse, toggle } from './flags.ts';
 import { caseDigests } from './products/case-digests.ts';
 import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
@@ -43,10 +43,10 @@ the level, profile, modes and releases of its requirements. It does not cover he
 `;
 const { values: flags } = flagsOf(help, {
   options: {
-    list: { type: 'boolean', default: false },
+    list: toggle,
     only: { type: 'string', multiple: true, default: [] },
-    all: { type: 'boolean', default: false },
-    pages: { type: 'boolean', default: false },
+    all: toggle,
+    pages: toggle,
     from: { type: 'string' },
   },
 });

@@ -59,3 +59,6 @@ export function speedTable(title: string, unit: string, speeds: readonly Speed[]
   ]);
   return table([title, `${unit}/s`, 'bytes/s', 'to the first'], rows);
 }
+
+/** Prints a line of progress. Standard output is for the results. */
+export const say = (line: string): void => void process.stderr.write(`${line}\n`);

@@ -1,7 +1,7 @@
 /**
  * The flags of `npm run mutants`. Importing this module reads them, and ends the process if one is unknown.
  */
-import { flagsOf, refuse, wholeNumber } from '../flags.ts';
+import { flagsOf, refuse, toggle, wholeNumber } from '../flags.ts';
 
 const help = `Runs the cases on faulty brokers, which have either changed source or changed messages.
 
@@ -90,7 +90,7 @@ With --generated, --fields, --bugs known and --bugs held-out:
 const named = <Name extends string, const Option>(option: Option, ...names: Name[]): Record<Name, Option> =>
   Object.fromEntries(names.map((name) => [name, option])) as Record<Name, Option>;
 
-const [on, text] = [{ type: 'boolean', default: false }, { type: 'string' }] as const;
+const [on, text] = [toggle, { type: 'string' }] as const;
 
 export const { values: flags } = flagsOf(help, {
   options: {

@@ -29,9 +29,7 @@ export const worstVerdict = (verdicts: readonly Verdict[]): Verdict =>
 
 /** Groups the results of a report by case, sorted by id. */
 export function caseViews(report: Report): CaseView[] {
-  const runs = new Map<string, CaseResult[]>();
-  for (const result of report.cases) runs.set(result.caseId, [...(runs.get(result.caseId) ?? []), result]);
-  return [...runs]
+  return [...Map.groupBy(report.cases, (result) => result.caseId)]
     .map(([id, results]) => ({
       id,
       runs: results,

@@ -51,7 +51,10 @@ export async function entriesAfterRun(
     results.push(...(await run(part)));
     if (entriesOf({ cases: results }).length > 0) break;
   }
-  return entriesOf({ cases: [...clientResults, ...results], summary: { clients: cellsOf(clientResults) ?? [] } });
+  return entriesOf({
+    cases: [...clientResults, ...results],
+    summary: { clients: cellsOf(clientResults) ?? [] },
+  });
 }
 
 /** Whether the entry shows the API of the fault, and its field, error or header. */
