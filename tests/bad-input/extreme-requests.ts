@@ -41,7 +41,7 @@ interface Step {
 
 interface Counts {
   answered: number;
-  /** Of the answered ones, those without any error code. */
+  /** The number of answered requests without any error code. */
   accepted: number;
   unanswered: number;
 }

@@ -74,7 +74,7 @@ export class ExtremeValues {
   /** In the present request one value in so many is extreme. */
   #extremeOneIn = 1;
   #elementsLeft = 0;
-  /** Of the latest delegation token. */
+  /** The HMAC of the latest delegation token. */
   #hmac: Uint8Array | undefined;
 
   constructor(draw: (bound: number) => number, vocabulary: Vocabulary) {

@@ -40,7 +40,7 @@ const acl = (resourceType: number, resourceName: string, operation = all, permis
   permissionType,
 });
 
-/** Of the topics of a request some are allowed and some are refused. */
+/** ACLs that allow some topics of a request, and refuse others. */
 export const ACLS = [
   acl(topic, 'ord'),
   acl(topic, 'tables', describe),

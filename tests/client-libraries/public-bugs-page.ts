@@ -12,7 +12,7 @@ export interface Sighting {
 /** By `nameOf`: the first sighting, or null if the bug has none. */
 export type Sightings = Readonly<Record<string, Sighting | null>>;
 
-/** Of each run. */
+/** The seed and the time budget of each run. */
 export const seed = 1;
 export const budget = '4m';
 

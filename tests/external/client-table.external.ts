@@ -38,7 +38,7 @@ const { values } = parseArgs({
 });
 
 interface Comparison extends ClientCell {
-  /** Of the real client. */
+  /** How the real client has failed. */
   readonly failure: string | undefined;
 }
 

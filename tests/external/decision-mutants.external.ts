@@ -1,12 +1,12 @@
 /**
- * Plays the vectors of spec/vectors/decisions on each mutant of their requirements. Each must violate one.
+ * Runs the vectors of spec/vectors/decisions on each mutant of their requirements. Each must violate one.
  *
  * Shape   arguments are ids of mutants, or their beginnings; without any, all are tried.
  * Errors  exit 1 if a mutant passes that is not listed here, or a listed one fails.
  */
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { decisionCases } from '../../conformance/other-subjects/library-cases/cases/decision-cases.ts';
-import { violatedBy } from '../vectors/play-decisions.ts';
+import { violatedBy } from '../vectors/run-decisions.ts';
 
 /** Mutants whose change no vector shows, with the reason. */
 const outOfReach: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const outOfReach: Readonly<Record<string, string>> = {
   'ELE-001-d': 'it changes the controller of ZooKeeper mode, which has no operations',
   'ELE-001-e': 'it changes the controller of ZooKeeper mode, which has no operations',
   'ELE-021-b': 'it changes the controller of ZooKeeper mode, which has no operations',
-  'ELE-029-a': 'it changes only a leader with the id 0, and this program plays no vector with other numbers',
+  'ELE-029-a': 'it changes only a leader with the id 0, and this program runs no vector with other numbers',
   'ELE-029-e': 'it changes DescribeTopicPartitions, which no operation answers',
   'FET-001-a': 'it changes only a negative fetch offset, which no follower sends',
   'FET-009-a': 'it changes the last stable offset, which no operation returns',

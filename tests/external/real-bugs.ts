@@ -11,7 +11,7 @@ export interface RealBug {
   readonly fixed: string;
   /** A pattern of `--select`, and the requirement that it must fail. */
   readonly foundBy?: readonly [pattern: string, requirement: RequirementId];
-  /** Of a drawn case; by default 1. */
+  /** The seed of a drawn case; by default 1. */
   readonly seed?: number;
   /** `--sample` runs it. These share their releases, and need no restart. */
   readonly isInSample?: true;

@@ -120,11 +120,11 @@ async function useTopics(brokers: readonly ApacheBroker[], topics: readonly stri
   return controller ?? 0;
 }
 
-/** Plays one story with brokers of a release on a new server, and removes everything. */
+/** Runs one test with brokers of a release on a new server, and removes everything. */
 async function withBrokers(
   release: string,
   count: number,
-  play: (server: ServerProcess, brokers: readonly ZooKeeperModeBroker[]) => Promise<void>,
+  run: (server: ServerProcess, brokers: readonly ZooKeeperModeBroker[]) => Promise<void>,
 ): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));
   const server = new ServerProcess(join(home, 'zookeeper'), (await freePorts(1))[0]!);
@@ -138,7 +138,7 @@ async function withBrokers(
     await server.start();
     for (const broker of brokers) await broker.format();
     await Promise.all(brokers.map((broker) => broker.start(config)));
-    await play(server, brokers);
+    await run(server, brokers);
   } catch (error) {
     for (const broker of brokers) say(broker.diagnostics().split('\n').slice(-40).join('\n'));
     throw error;

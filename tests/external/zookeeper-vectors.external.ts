@@ -11,7 +11,7 @@ import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { ZooKeeperServer } from '../../adapters/apache-kafka/zookeeper.ts';
 import { exitCodes } from '../../cli/exit.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/subject.ts';
-import { CONTAINER_CHECK_MS, playsOf } from '../vectors/zookeeper-vectors.ts';
+import { CONTAINER_CHECK_MS, vectorsOf } from '../vectors/zookeeper-vectors.ts';
 
 const release = '3.9.2';
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -30,17 +30,17 @@ try {
     await apache.stop('kill');
     await apache.start();
   };
-  const plays = playsOf();
+  const vectors = vectorsOf();
   let differences = 0;
-  for (const { title, play } of plays) {
+  for (const { title, run } of vectors) {
     try {
-      await play({ address: `${host}:${port}`, restart });
+      await run({ address: `${host}:${port}`, restart });
     } catch (error) {
       differences += 1;
       say(`${title}\n${error instanceof Error ? error.message : error}`);
     }
   }
-  say(`${plays.length} vectors played on Apache ZooKeeper, ${differences} differ`);
+  say(`${vectors.length} vectors ran on Apache ZooKeeper, ${differences} differ`);
   process.exitCode = differences === 0 ? 0 : 1;
 } catch (error) {
   say(`${error instanceof Error ? error.message : error}`);

@@ -1,4 +1,4 @@
-/** Goal: an unsupported platform gets a sentence with the next step. Method: a preloaded script plays it. */
+/** Goal: an unsupported platform gets a sentence with the next step. Method: a preloaded script fakes it. */
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

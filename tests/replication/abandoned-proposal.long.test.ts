@@ -1,4 +1,4 @@
-/** Plays the counterexample of `ktck model abandoned-proposal` on the simulated reference. */
+/** Runs the counterexample of `ktck model abandoned-proposal` on the simulated reference. */
 import { expect, test } from 'vitest';
 import { startSimulated } from '../../reference/hosts/sim/start-simulated.ts';
 import { createTopic, produce, shown } from '../../reference/testing/sim-client.ts';

@@ -12,7 +12,7 @@ import {
   decisionVectors,
   expectDecision,
 } from '../../conformance/other-subjects/library-cases/decision-vectors.ts';
-import { violatedBy } from './play-decisions.ts';
+import { violatedBy } from './run-decisions.ts';
 
 const vectors = readdirSync(join(import.meta.dirname, '../../spec/vectors/decisions')).flatMap((file) =>
   decisionVectors(basename(file, '.json')),

@@ -1,6 +1,6 @@
 /**
  * The thread of a mutant of the ZooKeeper server: replaces a text in one source file while it is loaded, and
- * then plays the vectors of one file.
+ * then runs the vectors of one file.
  *
  * Shape   `workerData` is a mutant. The only message is what differs first, or `undefined`.
  */
@@ -14,7 +14,7 @@ import { replaceWhenLoaded } from '../../conformance/mutants/source/replace-when
 const mutant = workerData as Mutant;
 const isReplaced = replaceWhenLoaded(mutant);
 const { startZooKeeper } = await import('../../reference/hosts/node/launch/start-zookeeper.ts');
-const { CONTAINER_CHECK_MS, playsOf } = await import('./zookeeper-vectors.ts');
+const { CONTAINER_CHECK_MS, vectorsOf } = await import('./zookeeper-vectors.ts');
 
 /** A mutant may keep back what a client waits for. */
 const patienceMs = 4_000;
@@ -34,9 +34,9 @@ const restart = async (): Promise<void> => {
 if (!isReplaced()) throw new Error(`${mutant.file} is not loaded by the ZooKeeper server`);
 
 let difference: string | undefined;
-for (const { title, play } of playsOf(mutant.killedBy)) {
+for (const { title, run } of vectorsOf(mutant.killedBy)) {
   try {
-    await play({ address, restart, patienceMs });
+    await run({ address, restart, patienceMs });
   } catch (error) {
     difference = `${title}: ${error instanceof Error ? error.message : error}`;
     break;

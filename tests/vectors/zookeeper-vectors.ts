@@ -1,8 +1,8 @@
 /**
- * Plays the vectors of `spec/vectors/zookeeper` on a ZooKeeper server, with the client of the reference
+ * Runs the vectors of `spec/vectors/zookeeper` on a ZooKeeper server, with the client of the reference
  * broker. Sessions that send other requests than a broker have a plain client.
  *
- *     for (const { title, play } of playsOf()) await play(server);
+ *     for (const { title, run } of vectorsOf()) await run(server);
  *
  * Shape   a step names a session, what it asks or does, and everything that it then hears, in order: answers
  *         as objects, events as texts. Only the expected fields are compared. `#1`, `#2` … stand for zxids
@@ -76,7 +76,7 @@ const sessionRows = (): SessionRow[] =>
 const timeoutsMs = { short: 2_000, long: 20_000 };
 const PATIENCE_MS = 30_000;
 
-async function playSessions({ file, title, plain, steps }: SessionRow, server: VectorServer): Promise<void> {
+async function runSessions({ file, title, plain, steps }: SessionRow, server: VectorServer): Promise<void> {
   const sessions = new Map<string, Session>();
   const names = new Map<string, unknown>();
   const chroot = `/${file}-${title.replaceAll(/\W+/g, '-')}`;
@@ -271,7 +271,7 @@ interface FrameRow {
 const frameRows = (): FrameRow[] => JSON.parse(readFileSync(join(folder, 'frames.json'), 'utf8')).rows;
 
 /** Sends frames as they are, each after the answer to the one before. */
-async function playFrames({ sends, hears }: FrameRow, server: VectorServer): Promise<void> {
+async function runFrames({ sends, hears }: FrameRow, server: VectorServer): Promise<void> {
   const socket = createConnection(Number(server.address.split(':').at(-1)), '127.0.0.1');
   const heard: unknown[] = [];
   try {
@@ -303,21 +303,21 @@ async function playFrames({ sends, hears }: FrameRow, server: VectorServer): Pro
   deepStrictEqual(heard, hears);
 }
 
-/** One vector, ready to be played. */
-export interface Play {
+/** One vector, ready to run. */
+export interface Vector {
   readonly title: string;
-  play(server: VectorServer): Promise<void>;
+  run(server: VectorServer): Promise<void>;
 }
 
 /** All vectors, or those of one file. */
-export function playsOf(path = ''): Play[] {
+export function vectorsOf(path = ''): Vector[] {
   const sessions = sessionRows().map((row) => ({
     title: `${row.file}: ${row.title}`,
-    play: (server: VectorServer) => playSessions(row, server),
+    run: (server: VectorServer) => runSessions(row, server),
   }));
   const frames = frameRows().map((row) => ({
     title: `frames: ${row.title}`,
-    play: (server: VectorServer) => playFrames(row, server),
+    run: (server: VectorServer) => runFrames(row, server),
   }));
   const file = path === '' ? '' : `${basename(path, '.json')}:`;
   return [...sessions, ...frames].filter(({ title }) => title.startsWith(file));

@@ -1,13 +1,13 @@
 /**
  * Tests the ZooKeeper server and its client with the vectors in spec/vectors/zookeeper.
- * `npm run test:external` plays them on Apache ZooKeeper.
+ * `npm run test:external` runs them on Apache ZooKeeper.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
 import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
-import { CONTAINER_CHECK_MS, playsOf } from './zookeeper-vectors.ts';
+import { CONTAINER_CHECK_MS, vectorsOf } from './zookeeper-vectors.ts';
 
 const dataDirectory = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));
 const start = (port) =>
@@ -26,4 +26,4 @@ afterAll(async () => {
   rmSync(dataDirectory, { recursive: true });
 });
 
-test.each(playsOf())('$title', ({ play }) => play(server));
+test.each(vectorsOf())('$title', ({ run }) => run(server));

@@ -154,7 +154,7 @@ class Campaign {
         [...names].map(async (name) => {
           this.#count(name);
           const draw = chanceOf(seed, `${release}/${round}/${name}`);
-          const scene = {
+          const context = {
             nodes: this.#nodes,
             clients: clients.fork(),
             release,
@@ -163,7 +163,7 @@ class Campaign {
             topics: this.#topics,
           };
           try {
-            await steps[name]!(scene);
+            await steps[name]!(context);
           } catch (error) {
             this.#findings.push(`${release}, round ${round + 1}, ${name}: ${(error as Error).message}`);
           }

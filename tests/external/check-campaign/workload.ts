@@ -23,7 +23,7 @@ import type { Nodes } from './nodes.ts';
 export type Draw = (bound: number) => number;
 
 /** What a step works with. */
-export interface Scene {
+export interface StepContext {
   readonly nodes: Nodes;
   readonly clients: Clients;
   readonly release: string;
@@ -52,7 +52,7 @@ const softWaitMs = 15_000;
 const largestBatchBytes = 4_000;
 
 /** The steps by name. */
-export const steps: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
+export const steps: Readonly<Record<string, (context: StepContext) => Promise<void>>> = {
   codecs: writeCodecs,
   idempotence: writeNumbered,
   transactions: writeTransactions,
@@ -62,7 +62,7 @@ export const steps: Readonly<Record<string, (scene: Scene) => Promise<void>>> = 
   DeleteRecords: deleteRecords,
   retention: outlive,
   'expired producer': expire,
-  groups: async (scene) => await writeGroups(scene),
+  groups: async (context) => await writeGroups(context),
   'unknown group record': writeUnknownRecord,
   'moved replica': moveReplica,
   'deleted topic': deleteTopic,
@@ -71,11 +71,11 @@ export const steps: Readonly<Record<string, (scene: Scene) => Promise<void>>> = 
 
 /** A topic of this step. */
 async function topicOf(
-  scene: Scene,
+  context: StepContext,
   step: string,
   { configs, replicas, reuse }: Wanted = {},
 ): Promise<string> {
-  const { clients, draw, release, topics } = scene;
+  const { clients, draw, release, topics } = context;
   const known = topics.get(step) ?? [];
   if (known.length > 0 && reuse !== 'never' && (reuse === 'always' || draw(2) === 0)) {
     const topic = known[draw(known.length)]!;
@@ -121,7 +121,7 @@ function recordsOf(draw: Draw, count: number, keys = 6, valueBytes = 200): Recor
 }
 
 /** Plain batches, enough to close at least one segment. */
-async function fill({ clients, draw }: Scene, topic: string, batches: number): Promise<void> {
+async function fill({ clients, draw }: StepContext, topic: string, batches: number): Promise<void> {
   for (let at = 0; at < batches; at++) {
     const codec = codecNames[draw(codecNames.length)]!;
     await clients.write(topic, buildBatch({ records: recordsOf(draw, 1 + draw(4), 6, 900), codec }));
@@ -129,10 +129,10 @@ async function fill({ clients, draw }: Scene, topic: string, batches: number): P
 }
 
 /** Every codec, records without a key, with headers, and with times that step back, are 0, or missing. */
-async function writeCodecs(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
+async function writeCodecs(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
   const stamped = draw(3) === 0 ? { 'message.timestamp.type': 'LogAppendTime' } : {};
-  const topic = await topicOf(scene, 'codecs', {
+  const topic = await topicOf(context, 'codecs', {
     configs: { 'retention.ms': '-1', 'segment.ms': String(400 + draw(5_000)), ...stamped },
   });
   const bornMs = nowMs();
@@ -147,14 +147,14 @@ async function writeCodecs(scene: Scene): Promise<void> {
     await clients.write(topic, buildBatch({ records, codec }));
   }
   // A segment whose greatest time is 0.
-  const epoch = await topicOf(scene, 'time zero', { configs: { 'retention.ms': '-1' }, reuse: 'never' });
+  const epoch = await topicOf(context, 'time zero', { configs: { 'retention.ms': '-1' }, reuse: 'never' });
   await clients.write(epoch, buildBatch({ records: [{ key: 'k', value: 'v', timestamp: 0n }] }));
 }
 
 /** Several producers that number their batches, side by side. */
-async function writeNumbered(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
-  const topic = await topicOf(scene, 'idempotence');
+async function writeNumbered(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
+  const topic = await topicOf(context, 'idempotence');
   const producers: { producerId: bigint; producerEpoch: number; baseSequence: number }[] = [];
   for (let at = 0; at < 3; at++)
     producers.push({ ...(await clients.to().initProducerId()), baseSequence: 0 });
@@ -179,18 +179,18 @@ async function writeInTransaction(
 }
 
 /** Transactions in two topics that are committed or aborted; the last one stays open. */
-async function writeTransactions(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
+async function writeTransactions(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
   const topics = [
-    await topicOf(scene, 'transactions'),
-    await topicOf(scene, 'transactions', { reuse: 'never' }),
+    await topicOf(context, 'transactions'),
+    await topicOf(context, 'transactions', { reuse: 'never' }),
   ];
-  const transaction = await clients.transactionalProducer(`t${draw(3)}`, scene.hasVersion2);
+  const transaction = await clients.transactionalProducer(`t${draw(3)}`, context.hasVersion2);
   for (let count = 3 + draw(3); count >= 0; count--) {
     for (const topic of topics)
       for (let batches = 1 + draw(2); batches > 0; batches--)
-        await writeInTransaction(transaction, topic, recordsOf(draw, 1 + draw(3)), scene.hasVersion2);
-    await fill(scene, topics[draw(2)]!, draw(3));
+        await writeInTransaction(transaction, topic, recordsOf(draw, 1 + draw(3)), context.hasVersion2);
+    await fill(context, topics[draw(2)]!, draw(3));
     if (count > 0) await transaction.end(draw(2) === 0);
   }
 }
@@ -199,26 +199,26 @@ async function writeTransactions(scene: Scene): Promise<void> {
  * An open transaction in a compacted topic is ended by the next producer with its id; then its records are
  * cleaned away. Its marker is cleaned too in every second topic. In the others it stays.
  */
-async function fence(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
-  const keepsMarkers = (scene.topics.get('fencing')?.length ?? 0) % 2 === 1;
+async function fence(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
+  const keepsMarkers = (context.topics.get('fencing')?.length ?? 0) % 2 === 1;
   const configs = keepsMarkers ? { ...cleaned, 'delete.retention.ms': '86400000' } : cleaned;
-  const topic = await topicOf(scene, 'fencing', { configs, reuse: 'never' });
+  const topic = await topicOf(context, 'fencing', { configs, reuse: 'never' });
   const id = `f-${topic}-${draw(1_000)}`;
-  const open = await clients.transactionalProducer(id, scene.hasVersion2);
-  await writeInTransaction(open, topic, recordsOf(draw, 2), scene.hasVersion2);
-  await clients.transactionalProducer(id, scene.hasVersion2);
+  const open = await clients.transactionalProducer(id, context.hasVersion2);
+  await writeInTransaction(open, topic, recordsOf(draw, 2), context.hasVersion2);
+  await clients.transactionalProducer(id, context.hasVersion2);
   for (let pass = 0; pass < 3; pass++) {
-    await fillAndClean(scene, topic);
+    await fillAndClean(context, topic);
     await clients.to().sleep(150);
   }
 }
 
 /** Later records replace some of an idempotent batch, also its latest one. */
-async function compact(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
+async function compact(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
   const policy = draw(3) === 0 ? { 'cleanup.policy': 'compact,delete' } : {};
-  const topic = await topicOf(scene, 'compaction', { configs: { ...cleaned, ...policy } });
+  const topic = await topicOf(context, 'compaction', { configs: { ...cleaned, ...policy } });
   const producer = await clients.to().initProducerId();
   const timestamp = nowMs();
   const records = ['only-here', 'k1', 'k0'].map((key, at) => ({
@@ -228,19 +228,19 @@ async function compact(scene: Scene): Promise<void> {
   }));
   await clients.send(topic, buildBatch({ records, ...producer, baseSequence: 0 }));
   await clients.write(topic, buildBatch({ records: [{ key: 'k0', value: 'later', timestamp: nowMs() }] }));
-  await fillAndClean(scene, topic);
-  if (draw(2) === 0) await fillAndClean(scene, topic);
+  await fillAndClean(context, topic);
+  if (draw(2) === 0) await fillAndClean(context, topic);
 }
 
 /** Writes until there is something to clean, and waits for the cleaner of the leader. */
-async function fillAndClean(scene: Scene, topic: string): Promise<void> {
-  const before = cleanerRows(scene, topic);
-  await fill(scene, topic, 14);
-  await until(() => cleanerRows(scene, topic) !== before);
+async function fillAndClean(context: StepContext, topic: string): Promise<void> {
+  const before = cleanerRows(context, topic);
+  await fill(context, topic, 14);
+  await until(() => cleanerRows(context, topic) !== before);
 }
 
 /** What the checkpoints of the cleaners say of a topic. */
-function cleanerRows({ nodes }: Scene, topic: string): string {
+function cleanerRows({ nodes }: StepContext, topic: string): string {
   const files = nodes.directories(1).map((directory) => join(directory, 'cleaner-offset-checkpoint'));
   const lines = files.flatMap((file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []));
   return lines.filter((line) => line.startsWith(`${topic} `)).join();
@@ -251,17 +251,17 @@ const until = async (isSo: () => boolean | Promise<boolean>): Promise<boolean> =
   (await pollInRealTime(isSo, Boolean, { timeoutMs: softWaitMs, intervalMs: 50 })).value;
 
 /** A second broker copies a compacted log, with its gaps. */
-async function copyReplica(scene: Scene): Promise<void> {
-  const { clients } = scene;
-  const topic = await topicOf(scene, 'copied', { configs: cleaned, replicas: [1], reuse: 'never' });
-  await fillAndClean(scene, topic);
+async function copyReplica(context: StepContext): Promise<void> {
+  const { clients } = context;
+  const topic = await topicOf(context, 'copied', { configs: cleaned, replicas: [1], reuse: 'never' });
+  await fillAndClean(context, topic);
   const partitions = [{ partitionIndex: 0, replicas: [1, 2] }];
   const body = { timeoutMs: 30_000, topics: [{ name: topic, partitions }] };
   await clients.ask(clients.to(), 'AlterPartitionReassignments', 0, body);
-  await until(async () => (await isrOf(scene, topic)).length === 2);
+  await until(async () => (await isrOf(context, topic)).length === 2);
 }
 
-async function isrOf({ clients }: Scene, name: string): Promise<readonly number[]> {
+async function isrOf({ clients }: StepContext, name: string): Promise<readonly number[]> {
   const answer = await clients
     .to()
     .request('Metadata', 9, { topics: [{ name }], allowAutoTopicCreation: false });
@@ -270,9 +270,9 @@ async function isrOf({ clients }: Scene, name: string): Promise<readonly number[
 }
 
 /** The log start moves into a batch, often past the end of a leader epoch. */
-async function deleteRecords(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
-  const topic = await topicOf(scene, 'trimmed', { reuse: 'always' });
+async function deleteRecords(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
+  const topic = await topicOf(context, 'trimmed', { reuse: 'always' });
   const client = await clients.leading(topic);
   const { offset: from } = await client.listOffset(topic, 0, -1n);
   const records = recordsOf(draw, 4, 6, 20);
@@ -283,21 +283,21 @@ async function deleteRecords(scene: Scene): Promise<void> {
 }
 
 /** Retention by size deletes segments, retention by time deletes all of them. */
-async function outlive(scene: Scene): Promise<void> {
-  const { clients } = scene;
-  const bySize = await topicOf(scene, 'retention', { configs: { 'retention.bytes': '5000' } });
+async function outlive(context: StepContext): Promise<void> {
+  const { clients } = context;
+  const bySize = await topicOf(context, 'retention', { configs: { 'retention.bytes': '5000' } });
   const configs = { 'retention.ms': '700', 'segment.ms': '500' };
-  const byTime = await topicOf(scene, 'retention', { configs, reuse: 'never' });
-  for (const topic of [bySize, byTime]) await fill(scene, topic, 20);
+  const byTime = await topicOf(context, 'retention', { configs, reuse: 'never' });
+  for (const topic of [bySize, byTime]) await fill(context, topic, 20);
   const client = await clients.leading(byTime);
   const { offset: end } = await client.listOffset(byTime, 0, -1n);
   await until(async () => (await client.listOffset(byTime, 0, -2n)).offset === end);
 }
 
 /** A transactional producer is idle until the broker forgets it, and comes back. */
-async function expire(scene: Scene): Promise<void> {
-  const { clients, draw } = scene;
-  const topic = await topicOf(scene, 'expired', { replicas: [1, 2] });
+async function expire(context: StepContext): Promise<void> {
+  const { clients, draw } = context;
+  const topic = await topicOf(context, 'expired', { replicas: [1, 2] });
   const transaction = await clients.transactionalProducer(`e-${topic}-${draw(1_000)}`);
   await writeInTransaction(transaction, topic, recordsOf(draw, 2));
   await transaction.end(draw(2) === 0);
@@ -312,17 +312,17 @@ async function expire(scene: Scene): Promise<void> {
 }
 
 /** A consumer group commits offsets. */
-async function writeGroups(scene: Scene, name = 'groups'): Promise<void> {
-  const { clients, draw } = scene;
-  const topic = await topicOf(scene, name);
+async function writeGroups(context: StepContext, name = 'groups'): Promise<void> {
+  const { clients, draw } = context;
+  const topic = await topicOf(context, name);
   const id = `${name}-${draw(3)}`;
   await writeGroup(clients.to(), topic, id);
 }
 
 /** A record that a later release would have written: a coordinator skips it. */
-async function writeUnknownRecord(scene: Scene): Promise<void> {
-  const { clients } = scene;
-  await writeGroups(scene, 'unknown');
+async function writeUnknownRecord(context: StepContext): Promise<void> {
+  const { clients } = context;
+  await writeGroups(context, 'unknown');
   const client = await clients.leading('__consumer_offsets');
   const records = buildBatch({ records: [{ key: Uint8Array.of(0, 99, 1), value: 'v', timestamp: nowMs() }] });
   const partitionData = [{ index: 0, records }];
@@ -337,10 +337,10 @@ async function writeUnknownRecord(scene: Scene): Promise<void> {
 }
 
 /** A replica moves to the other log directory of its broker. */
-async function moveReplica(scene: Scene): Promise<void> {
-  const { clients, draw, nodes } = scene;
-  const topic = await topicOf(scene, 'moved');
-  await fill(scene, topic, 10);
+async function moveReplica(context: StepContext): Promise<void> {
+  const { clients, draw, nodes } = context;
+  const topic = await topicOf(context, 'moved');
+  await fill(context, topic, 10);
   const path = nodes.directories(1)[draw(2)]!;
   await clients.ask(clients.to(1), 'AlterReplicaLogDirs', 2, {
     dirs: [{ path, topics: [{ name: topic, partitions: [0] }] }],
@@ -349,19 +349,19 @@ async function moveReplica(scene: Scene): Promise<void> {
 }
 
 /** A topic is deleted: its directories are renamed, and removed later. */
-async function deleteTopic(scene: Scene): Promise<void> {
-  const { clients } = scene;
-  const topic = await topicOf(scene, 'deleted', { reuse: 'never' });
-  await fill(scene, topic, 5);
+async function deleteTopic(context: StepContext): Promise<void> {
+  const { clients } = context;
+  const topic = await topicOf(context, 'deleted', { reuse: 'never' });
+  await fill(context, topic, 5);
   await clients.ask(clients.to(), 'DeleteTopics', 5, { topicNames: [topic], timeoutMs: 30_000 });
 }
 
 /** Closed segments move to remote storage, and the broker deletes its own copies of them. */
-async function moveToRemoteStorage(scene: Scene): Promise<void> {
+async function moveToRemoteStorage(context: StepContext): Promise<void> {
   const configs = { 'remote.storage.enable': 'true', 'local.retention.bytes': '3000' };
-  const topic = await topicOf(scene, 'tiered', { configs });
-  await fill(scene, topic, 14);
-  const client = await scene.clients.leading(topic);
+  const topic = await topicOf(context, 'tiered', { configs });
+  await fill(context, topic, 14);
+  const client = await context.clients.leading(topic);
   await until(async () => (await client.listOffset(topic, 0, -4n)).offset > 0n);
 }
 

@@ -13,7 +13,7 @@ import { RawClient } from '../../../conformance/wire/raw-client.ts';
 export interface Secured {
   readonly home: string;
   readonly authority: Authority;
-  /** Of the first broker. */
+  /** The ports of the first broker. */
   readonly ports: ListenerPorts;
   /** A super user. */
   readonly operator: RawClient;
