@@ -7,7 +7,6 @@
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record ends the benchmark.
  */
-
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { storagePlugInSettings } from '../adapters/apache-kafka/storage-plug-in.ts';

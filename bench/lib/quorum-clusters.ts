@@ -1,7 +1,8 @@
 /**
  * Three controllers without brokers, of Apache Kafka with its normal JIT settings and of the reference.
  *
- * Shape   the controllers have the ids 1 to 3 and find each other by controller.quorum.voters. A fake broker of the benchmark has a session that does not end.
+ * Shape   the controllers have the ids 1 to 3 and find each other by controller.quorum.voters. A fake broker
+ *         of the benchmark has a session that does not end.
  * Errors  `SubjectUnavailable` if a toolchain is missing; a node that ends early throws with the end of its
  *         output.
  */

@@ -6,22 +6,27 @@
  */
 export const thresholds = {
   /**
-   * The timeout for a response. Half of a client's `request.timeout.ms`; it is awaited twice if the broker still answers
-   * other requests.
+   * The timeout for a response. Half of a client's `request.timeout.ms`; it is awaited twice if the broker
+   * still answers other requests.
    */
   responseMs: 15_000,
-  /** The timeout for the question whether a node is alive. No broker has a reason to hold ApiVersions back. */
+  /**
+   * The timeout for the question whether a node is alive. No broker has a reason to hold ApiVersions back.
+   */
   probeMs: 10_000,
   /**
    * A node that is silent or closes the connection is asked this many times before it counts as gone: a long
    * pause is no crash.
    */
   probes: 3,
-  /** The pause after a closed probe. A listener that is being reopened, or a proxy that reconnects, needs a moment. */
+  /**
+   * The pause after a closed probe. A listener that is being reopened, or a proxy that reconnects, needs a
+   * moment.
+   */
   betweenProbesMs: 500,
   /**
-   * How long a plain request with a timeout of 5 s may stay unanswered. A broker that is only slow returns REQUEST_TIMED_OUT long
-   * before.
+   * How long a plain request with a timeout of 5 s may stay unanswered. A broker that is only slow returns
+   * REQUEST_TIMED_OUT long before.
    */
   stoppedServingMs: 45_000,
   /**
@@ -31,8 +36,8 @@ export const thresholds = {
   stallMs: 2_000,
 
   /**
-   * The timeout for a state other than a recovery, if the case names no time. It covers two periods of Kafka's slower
-   * timers, such as `replica.lag.time.max.ms`.
+   * The timeout for a state other than a recovery, if the case names no time. It covers two periods of
+   * Kafka's slower timers, such as `replica.lag.time.max.ms`.
    */
   stateMs: 90_000,
   /**
@@ -41,12 +46,16 @@ export const thresholds = {
    */
   slowReadsMs: 45_000,
   /**
-   * The timeout for a leader, a coordinator, and the return of data after the last repair: "eventually" in chapter 39.
+   * The timeout for a leader, a coordinator, and the return of data after the last repair: "eventually" in
+   * chapter 39.
    */
   recoveryMs: 60_000,
   /** The default of `waits.failoverMs`. Apache Kafka fences a broker after 9 s. */
   failoverMs: 15_000,
-  /** The timeout until every broker knows a new topic. The case goes on afterwards, because it may have cut one off. */
+  /**
+   * The timeout until every broker knows a new topic. The case goes on afterwards, because it may have cut
+   * one off.
+   */
   metadataMs: 10_000,
   /**
    * The least wait for the state of a requirement that a full wait has failed. It can fail no other
@@ -54,10 +63,13 @@ export const thresholds = {
    */
   overdueMs: 15_000,
   /**
-   * The timeout for further states in a case that has already failed after a timeout. It only leaves out further checks.
+   * The timeout for further states in a case that has already failed after a timeout. It only leaves out
+   * further checks.
    */
   afterFailureMs: 10_000,
-  /** The timeout for further responses after an example has timed out. It too only leaves out further checks. */
+  /**
+   * The timeout for further responses after an example has timed out. It too only leaves out further checks.
+   */
   afterTimeoutMs: 2_000,
   /**
    * A case ends after so many examples that have timed out. With the two limits above it ends within its
@@ -79,13 +91,13 @@ export const thresholds = {
    */
   settleMs: 5_000,
   /**
-   * The timeout for a feature that a case can do without, while the subject returns retriable errors. Two such waits
-   * leave time for a fault.
+   * The timeout for a feature that a case can do without, while the subject returns retriable errors. Two
+   * such waits leave time for a fault.
    */
   firstUseMs: 25_000,
   /**
-   * A case with more partitions or bytes keeps no topics for the restart of its cluster, because they would slow down the cases
-   * after it.
+   * A case with more partitions or bytes keeps no topics for the restart of its cluster, because they would
+   * slow down the cases after it.
    */
   keptPartitions: 32,
   keptBytes: 256 * 1024,

@@ -27,7 +27,10 @@ export const clone = join(import.meta.dirname, '../..');
 const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
 const vitest = join(clone, 'node_modules/vitest/vitest.mjs');
 const install = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
-/** The size limits for `dist` with the dependencies, and for the documentation with the sources that it links to. */
+/**
+ * The size limits for `dist` with the dependencies, and for the documentation with the sources that it links
+ * to.
+ */
 const maxCodeBytes = 42_000_000;
 const maxDocumentationBytes = 12_000_000;
 

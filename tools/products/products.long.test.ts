@@ -19,7 +19,8 @@ test.each(globSync('tests/products/*/ktck.subject.yaml', { cwd: root }))('%s sta
   expect(() => accessSync(join(launch.cwd, launch.argv.at(-1)!), constants.R_OK)).not.toThrow();
 });
 
-// No broker could meet such a requirement, for example because no case injects a fault that it is said to need.
+// No broker could meet such a requirement, for example because no case injects a fault that it is said to
+// need.
 test.each(['reference', 'reference-zookeeper'])('%s leaves no requirement undecided', (file) => {
   const { requirements } = readVerdicts(verdictsFolder(root), file)!;
   expect(Object.keys(requirements).filter((id) => requirements[id] === 'undecided')).toEqual([]);

@@ -22,8 +22,8 @@ export type Expect<Id = RequirementId> = (
 
 export interface CaseExpect<Id = RequirementId> extends Expect<Id> {
   /**
-   * Checks a requirement that the case has not declared, in a preparation that reports a violation and goes on. The requirement gets no verdict unless the check
-   * fails.
+   * Checks a requirement that the case has not declared, in a preparation that reports a violation and goes
+   * on. The requirement gets no verdict unless the check fails.
    */
   readonly undeclared: Expect;
 }

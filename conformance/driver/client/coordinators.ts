@@ -24,7 +24,10 @@ export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
 const betweenMs = 100;
 /** Attempts are counted, not time, so that a busy machine gets more of it. */
 const mostAttempts = thresholds.recoveryMs / betweenMs;
-/** The key under which repetitions of ListGroups and ListTransactions are counted. A broker refuses both while it loads any partition. */
+/**
+ * The key under which repetitions of ListGroups and ListTransactions are counted. A broker refuses both while
+ * it loads any partition.
+ */
 const listsKey = 'lists';
 
 export class Coordinators {

@@ -1,6 +1,6 @@
 /**
- * Goal: a case can act as the peer of a node that is newer than the runner. Method: a subject that delivers two
- * given requests.
+ * Goal: a case can act as the peer of a node that is newer than the runner. Method: a subject that delivers
+ * two given requests.
  */
 import { expect, test } from 'vitest';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';

@@ -22,8 +22,8 @@ const mostDecompressedBytes = 64 * mebibyte;
 /** The highest compression ratio. In zstd four bytes can stand for a block of 128 KiB. */
 const highestRatio = 32 * 1024;
 /**
- * The limit for the elements of all arrays of one response, and again for its batches, records and headers. Each takes
- * a few bytes on the wire, and several hundred in memory.
+ * The limit for the elements of all arrays of one response, and again for its batches, records and headers.
+ * Each takes a few bytes on the wire, and several hundred in memory.
  */
 const mostElements = 250_000;
 /** The memory for one record, which the case, the checks of the response and the journal each decode. */

@@ -132,7 +132,9 @@ export class Router {
     this.#nodeOfSessions = undefined;
   }
 
-  /** Sends the next request about each partition of a new topic to the leader that Metadata has just named. */
+  /**
+   * Sends the next request about each partition of a new topic to the leader that Metadata has just named.
+   */
   noteDescribed(topic: string, partitions: DescribedTopic['partitions']): void {
     for (const { partitionIndex: partition, leaderId } of partitions) {
       const leader = runningNodes(this.#session).find(({ id }) => id === leaderId)?.id;

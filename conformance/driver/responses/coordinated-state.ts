@@ -2,7 +2,8 @@
  * Checks that the responses of a coordinator agree: it keeps its members, accepts the epoch that EndTxn has
  * returned, and returns the assignments and offsets that it was given.
  *
- * Shape   sessions and offsets expire, and cases send stale values on purpose, so a wrong response here counts only if the case fails after it.
+ * Shape   sessions and offsets expire, and cases send stale values on purpose, so a wrong response here
+ *         counts only if the case fails after it.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';

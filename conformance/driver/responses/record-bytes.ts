@@ -44,8 +44,8 @@ export class RecordBytes {
   }
 
   /**
-   * Compares fetched batches with the acknowledged ones. Once for each partition, it returns a wrong response for
-   * bytes that the broker has converted to text.
+   * Compares fetched batches with the acknowledged ones. Once for each partition, it returns a wrong response
+   * for bytes that the broker has converted to text.
    */
   changedIn(
     partition: string,

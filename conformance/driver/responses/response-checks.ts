@@ -178,7 +178,8 @@ export class ResponseChecks {
   }
 
   /**
-   * Stores a wrong response, unless an equal one is stored or the limit is reached. A cross-checked response about a partition gets the reach `value`, unless the log itself is wrong.
+   * Stores a wrong response, unless an equal one is stored or the limit is reached. A cross-checked response
+   * about a partition gets the reach `value`, unless the log itself is wrong.
    */
   #add(wrong: WrongResponse): void {
     const { api, sent, received } = wrong.exchange;

@@ -21,8 +21,9 @@ export interface Exchange extends SentRequest {
 }
 
 /**
- * Which later failures of a case a wrong value can explain: also those about records and offsets (`data`), only others (`state`), or only checks of this value (`value`). With `log` the log itself contradicts an acknowledgement, which explains whatever is seen of it
- * later.
+ * Which later failures of a case a wrong value can explain: also those about records and offsets (`data`),
+ * only others (`state`), or only checks of this value (`value`). With `log` the log itself contradicts an
+ * acknowledgement, which explains whatever is seen of it later.
  */
 export type Reach = 'log' | 'data' | 'state' | 'value';
 

@@ -54,7 +54,9 @@ const wanted = [
 /** The first version whose answer has the configuration of the topic. */
 const configsSince = 5;
 const invalidConfig = 40;
-/** The result for each cluster. The key is its advertised versions, which all cases on it share as one object. */
+/**
+ * The result for each cluster. The key is its advertised versions, which all cases on it share as one object.
+ */
 const known = new WeakMap<object, Configs>();
 
 /** Returns the settings that a topic needs on this cluster to have Kafka's defaults. */

@@ -26,7 +26,8 @@ export interface NewTopic extends TopicOptions, Creation {
 /**
  * Compares a new topic's partitions and replicas with those that the case asked for, and starts the case
  * again or ends it where needed. Returns the number of replicas, or `undefined` if they are on the wrong
- * brokers. It returns 0 if Metadata lists no partition. It asks only if `described` lacks a partition or a leader.
+ * brokers. It returns 0 if Metadata lists no partition. It asks only if `described` lacks a partition or a
+ * leader.
  */
 export async function requirePlacement(
   session: Session,

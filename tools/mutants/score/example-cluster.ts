@@ -3,7 +3,8 @@
  * through a subject file.
  *
  * Shape   nodes, faults and waits come from the example's subject file, and the settings from its start
- *         script. In ZooKeeper mode ZooKeeper takes the place of the controllers. No case reads a file, acts as a node, or connects to anything but a broker.
+ *         script. In ZooKeeper mode ZooKeeper takes the place of the controllers. No case reads a file, acts
+ *         as a node, or connects to anything but a broker.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -951,7 +951,7 @@ export interface OperationTypes {
       };
     };
   };
-  /** Plays events at a broker that has just become the leader of a partition. Its log has one batch for each offset, of the earlier `epochs`. `append` adds one record, and does not wait for replicas. `fetch` is a Fetch of a follower that does not wait. `wait` lets time pass, and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition, if there is one; an acceptance also stands for the metadata with the new ISR. The leader proposes to add a follower only in a `fetch` of that follower, and to remove followers only in a `wait`. The outcome of each event has its error code, the ISR that the leader has proposed because of it, and the high watermark after it. The log begins at the start offset of the first of its `epochs`, or at 0 if it has none. */
+  /** Applies events to a broker that has just become the leader of a partition. Its log has one batch for each offset, of the earlier `epochs`. `append` adds one record, and does not wait for replicas. `fetch` is a Fetch of a follower that does not wait. `wait` lets time pass, and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition, if there is one; an acceptance also stands for the metadata with the new ISR. The leader proposes to add a follower only in a `fetch` of that follower, and to remove followers only in a `wait`. The outcome of each event has its error code, the ISR that the leader has proposed because of it, and the high watermark after it. The log begins at the start offset of the first of its `epochs`, or at 0 if it has none. */
   readonly 'leader.replicate': {
     readonly args: {
       readonly config: {

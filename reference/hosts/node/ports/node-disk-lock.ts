@@ -2,7 +2,8 @@
  * A lock on a file that dies with its process, without flock(2), which Node does not offer.
  *
  * Shape   the lock file names its holder: process id, start time of that process, boot. A holder that is no
- *         longer alive holds nothing, and a process id that was given out again has another start time, so it holds nothing either.
+ *         longer alive holds nothing, and a process id that was given out again has another start time, so it
+ *         holds nothing either.
  * Errors  what node:fs throws; the disk turns it into a `DiskFault`.
  * Source  OURS: Kafka takes an OS lock
  *         (kafka@4.3.1:server-common/src/main/java/org/apache/kafka/server/util/FileLock.java). A Kafka
