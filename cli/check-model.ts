@@ -131,7 +131,7 @@ function adviceOf(model: string, seed: number, scenarios: readonly Scenario[]): 
     .toSorted((a, b) => a.steps.length - b.steps.length)
     .slice(0, 1)
     .flatMap(({ steps }) => [
-      'Keep the shortest sequence as a regression test:',
+      'Keep the shortest scenario as a regression test:',
       call(`steps: [\n${steps.map(lineOf).join('')}  ]`),
     ]);
   return ['', 'Repeat it with its seed:', call(`seed: ${seed}, runs: 1`), ...keep];

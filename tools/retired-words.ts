@@ -13,8 +13,6 @@ const replacements: Readonly<Record<string, string>> = {
   '(?<!time )ax[ie]s': 'parameter',
   '(a|the|with) quick runs?': 'npm start',
   '(too little|minimum) evidence': 'the tested condition occurred too rarely',
-  '(the|claimed) capabilit(y|ies)': 'supports',
-  '(the|of|two|same|states,) situations': 'faults',
   '(harm|trigger):': 'what a violation causes, and when',
   'ambiguit(y|ies)': 'permitted difference',
   'challenge (a|the) verdict': 'dispute',
@@ -23,7 +21,8 @@ const replacements: Readonly<Record<string, string>> = {
   'the exchanges': 'requests and responses',
   ledger: 'the table of all requirements',
   'aborted ranges?': 'aborted transaction',
-  'entry (in|of) the report': 'failure',
+  '(un)?play(s|ed|ing)? (a|an|the|its|each) (case|test|step|scenario|round|fault)s?': 'run, or inject',
+  'known faults?': 'known bug',
   'turn of an actor': 'step',
   '(disk|network) port': 'interface',
 };

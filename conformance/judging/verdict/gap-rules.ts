@@ -30,7 +30,7 @@ export const gapRules: Readonly<Record<GapCause, GapRule>> = {
     allowsConforming: false,
   },
   'not-occurred': {
-    meaning: 'The situation that the test wanted to create did not occur.',
+    meaning: 'The state that the test wanted to create did not occur.',
     state: 'untestable',
     allowsConforming: false,
   },
