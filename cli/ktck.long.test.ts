@@ -128,7 +128,7 @@ test.each([
   ['log/flipped-bit', /RCV-003 .*\n +reference\/storage\/log\/.*Operations:\n {2}log\.open/s],
   ['compaction', /17-compaction\.md.*batch-filter\.ts.*repro compaction\/last-value-stays/s],
   ['hw', /^HW, high watermark: .*24-isr\.md/s],
-  ['retention', /15-retention\.md.*log\/retention\.ts {2}RET-/s],
+  ['quotas', /44-quotas\.md.*quotas\/client-quotas\.ts {2}QTA-/s],
   ['LeaderAndIsr', /^LeaderAndIsr, API key 4.*31-leader-and-isr\.md/s],
 ])('explain %s leads to the code', async (word, text) => {
   expect(await explanationOf(word)).toMatch(text);
