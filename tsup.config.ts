@@ -37,8 +37,8 @@ const library = { index: 'index.ts', fixtures: 'fixtures.ts', properties: 'prope
 // The three builds run at the same time, so none of them may empty the folder.
 rmSync('dist', { recursive: true, force: true });
 
-// fast-check has separate types for each format, so these declarations are copied. tsup has no hook for the
-// time when they exist.
+// fast-check is only an ES module, which CommonJS declarations cannot import with `--module node16`. So these
+// declarations are copied. tsup has no hook for the time when they exist.
 process.once('exit', (exitCode) => {
   if (exitCode === 0 && existsSync('dist/properties.d.cts'))
     cpSync('dist/properties.d.cts', 'dist/properties.d.ts');

@@ -4,6 +4,7 @@
  * Shape   the violated requirement is that of the expectation that stopped the property, or else the first in
  *         the case's `checks`.
  */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { CaseFacts } from '../../conformance/case.ts';
 import { CaseEnded, OperationFailed } from '../../conformance/driver/endings.ts';
 import { AdapterError } from '../../conformance/driver/library/subject.ts';
@@ -15,15 +16,42 @@ import { AdapterError } from '../../conformance/driver/library/subject.ts';
 const report =
   /^Property failed after \d+ tests\n\{ (seed: -?\d+).*\n(Counterexample: .*?)\nShrunk \d+ time/s;
 
-/** Wraps a user's case, so that a failing fast-check property violates its requirement. */
+/** The number of properties that the current case has begun and that have not ended. */
+const openProperties = new AsyncLocalStorage<{ count: number }>();
+let counting: Promise<void> | undefined;
+
+/** Makes fast-check count its properties in `openProperties`. */
+async function countProperties(): Promise<void> {
+  const { installGlobalPlugin } = await import('fast-check');
+  installGlobalPlugin(() => {
+    const open = openProperties.getStore() ?? { count: 0 };
+    open.count += 1;
+    return {
+      afterAll() {
+        open.count -= 1;
+      },
+    };
+  });
+}
+
+/**
+ * Wraps a user's case, so that a failing fast-check property violates its requirement. A case that ends
+ * before its property throws, because it would pass whatever the property finds later.
+ */
 export const withFailingProperties = <Case extends CaseFacts>(definition: Case): Case => ({
   ...definition,
   async run(context: never): Promise<void> {
+    counting ??= countProperties();
+    await counting;
+
+    const open = { count: 0 };
     try {
-      await definition.run(context);
+      await openProperties.run(open, () => definition.run(context));
     } catch (error) {
       throw endingOf(error, definition);
     }
+    if (open.count > 0)
+      throw new Error('The case has ended before its property. Write `await fc.assert(…)`.');
   },
 });
 

@@ -241,7 +241,7 @@ async function expectAfter(
     const { counts, anomalies: found } = checker.end();
     expect(Object.keys(counts), JSON.stringify(found)).toEqual(kinds);
   };
-  await fc.assert(fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), holds), { numRuns });
+  await fc.assert(fc.property(fc.noShrink(fc.noBias(fc.nat())), holds), { numRuns });
 }
 
 test('a correct history has no anomaly', () => expectAfter(() => undefined, [], 200));

@@ -3,7 +3,7 @@
  *
  * A template is a request with the values of values.ts, for any version and any subject.
  */
-import type { Arbitrary, Random, Stream, Value } from 'fast-check';
+import type { Arbitrary, Random, Value } from 'fast-check';
 import { type Field, messageOf, versionsOf } from '../../wire/schema.ts';
 import { type FastCheck, oneOf, type Field as StepField } from '../scenarios/fields.ts';
 import type { ApiSet } from './api-sets.ts';
@@ -84,8 +84,8 @@ function templates(fc: FastCheck, api: string, ofApiSet: ApiSet['values']): Arbi
     canShrinkWithoutContext(value: unknown): value is Template {
       return typeof value === 'object';
     }
-    shrink(template: Template): Stream<Value<Template>> {
-      return fc.stream(simpler(template)).map((each) => new fc.Value(each as Template, undefined));
+    shrink(template: Template): IteratorObject<Value<Template>> {
+      return Iterator.from(simpler(template)).map((each) => new fc.Value(each as Template, undefined));
     }
   }
   return new Templates();
