@@ -8,7 +8,10 @@ import { shardsOf, type Timings } from './timings.ts';
 const slowSeconds = 10;
 const parts = 6;
 
-/** These run for every commit: the package, stored data, the cases, the laws of the exit code and the work of `--quick`. */
+/**
+ * These run for every commit: the package, stored data, the cases, the laws of the exit code and the work of
+ * `--quick`.
+ */
 const inEverySample = [
   'tests/package/',
   'tests/stored-data/',
