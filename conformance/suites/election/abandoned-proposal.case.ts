@@ -13,8 +13,10 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // A fake leader proposes an ISR with a fenced follower, and the controller refuses it. After the follower
+    // is unfenced, a copy of that AlterPartition request arrives. It must not change the ISR.
     const { client, cluster, expect, topicName, untestable } = context;
-    // The first copy of the proposal is delayed on this connection, which the leader has given up.
+    // The copy will arrive on this connection, which the leader has given up.
     const abandoned = await client.connect(cluster.controller);
     await abandoned.call('ApiVersions', 0, {});
     const leader = await FakeBroker.join(context);

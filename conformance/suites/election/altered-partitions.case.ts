@@ -13,6 +13,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // A fake leader shrinks and expands the ISRs of two topics, with several partitions in one AlterPartition
+    // request. The response must have the new state or the error of each partition.
     const { client, expect, topicName } = context;
     const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const [topic, other] = [topicName('a'), topicName('b')];
@@ -26,7 +28,7 @@ export default defineCase({
       leaderRecoveryState: 0,
       newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
     });
-    /** The rows in the order of the topics. */
+    /** Sends pairs of a topic id and a proposal, and returns the response for each, in the same order. */
     const alter = async (...asked: readonly (readonly [string, Tree])[]): Promise<Tree[]> => {
       const topics = asked.map(([id, partition]) => ({ topicId: id, partitions: [partition] }));
       const answer = await leader.call('AlterPartition', {
@@ -38,7 +40,7 @@ export default defineCase({
         ([id]) => asList(asList(answer.topics).find((row) => row.topicId === id)?.partitions)[0] ?? {},
       );
     };
-    const state = (isr: readonly number[], partitionEpoch: number): Tree => ({
+    const expectedState = (isr: readonly number[], partitionEpoch: number): Tree => ({
       partitionIndex: 0,
       errorCode: NONE,
       leaderId: leader.id,
@@ -58,17 +60,17 @@ export default defineCase({
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
     expect('ELE-025', shrunk, 'response for the valid partition in the request')
-      .equals(state([leader.id], 1))
+      .equals(expectedState([leader.id], 1))
       .orStop();
     const [same] = await alter([topicId, proposal([leader.id], 1)]);
     expect('ELE-006', same, 'response for an unchanged ISR')
-      .equals(state([leader.id], 1))
+      .equals(expectedState([leader.id], 1))
       .orStop();
 
     const changed = await alter([topicId, proposal(both, 1)], [otherId, proposal([leader.id], 0)]);
     expect('ELE-025', changed, 'responses for two partitions').equals([
-      state(both, 2),
-      state([leader.id], 1),
+      expectedState(both, 2),
+      expectedState([leader.id], 1),
     ]);
     const shown = [
       (await eventualIsr(client, other, [leader.id])).isr,
@@ -86,6 +88,8 @@ export default defineCase({
       brokerEpoch: leader.epoch,
       topics: [{ topicId: otherId, partitions }],
     });
-    expect('ELE-025', asList(topics)[0]?.partitions, 'response in version 2').equals([state(both, 2)]);
+    expect('ELE-025', asList(topics)[0]?.partitions, 'response in version 2').equals([
+      expectedState(both, 2),
+    ]);
   },
 });

@@ -16,6 +16,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The broker `stale` leaves the ISR and becomes an eligible leader replica. Then that feature is switched
+    // off, and a third replica joins the ISR. When both in-sync replicas are fenced, `stale` must not be
+    // elected.
     const { client, expect, topicName, untestable } = context;
     const [last, stale] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const joining = await FakeBroker.open(context);

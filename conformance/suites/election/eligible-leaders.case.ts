@@ -19,11 +19,14 @@ export default defineCase({
 
   async run(context) {
     const { expect, evidence } = context;
+    // Each of three partitions loses its follower and then its leader, which makes both eligible leader
+    // replicas. In the first, the follower returns from a clean stop, and may be elected.
     const stopped = await withoutLeader(context);
     await returns(context, stopped.follower, stopped.follower.epoch);
     const elected = await stopped.untilLed(stopped.follower);
     if (elected.leader === stopped.follower.id) evidence('eligible');
 
+    // In the second, only the last leader returns, from a crash. The controller must wait for the follower.
     const awaited = await withoutLeader(context);
     await returns(context, awaited.leader, -1n);
     const { leader } = await nextState(context, awaited, awaited.leader);
@@ -34,6 +37,7 @@ export default defineCase({
       'cluster-state',
     ).equals(-1);
 
+    // In the third, only the follower returns from a crash, and must not be elected.
     const crashed = await withoutLeader(context);
     await returns(context, crashed.follower, -1n);
     const without = await nextState(context, crashed);
@@ -43,7 +47,7 @@ export default defineCase({
     // The last leader has crashed too, so that no replica is known to have all records.
     await registered(context, crashed.leader, -1n);
     const early = await nextState(context, crashed);
-    // Metadata show no leader whose broker is fenced, but the leader epoch of its election.
+    // Metadata hides a leader whose broker is fenced, so only the leader epoch would show an election.
     expect(
       'ELE-016',
       early.leaderEpoch,
@@ -127,8 +131,8 @@ async function nextState(
 }
 
 /**
- * Another process of the broker; `previousBrokerEpoch` says with which epoch the one before has stopped
- * cleanly.
+ * Registers a new process of the broker. `previousBrokerEpoch` is the epoch of a clean stop, or −1 after a
+ * crash.
  */
 async function registered({ client }: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint) {
   await client.waitFor(
@@ -138,6 +142,7 @@ async function registered({ client }: CaseContext, broker: FakeBroker, previousB
   );
 }
 
+/** Registers a new process of the broker, and waits until it is unfenced. */
 async function returns(context: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint): Promise<void> {
   await registered(context, broker, previousBrokerEpoch);
   await broker.untilUnfenced();

@@ -1,3 +1,7 @@
+/**
+ * Fences and unfences three fake brokers, changes min.insync.replicas, and switches eligible leader replicas
+ * (KIP-966) off and on. After each step DescribeTopicPartitions must show the expected `State`.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
@@ -11,7 +15,7 @@ import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake
 
 /** The fake brokers. 0 is an id like any other. */
 const [a, b, c] = [0, 71, 72];
-const minimum = 'min.insync.replicas';
+const minIsr = 'min.insync.replicas';
 const feature = 'eligible.leader.replicas.version';
 
 type Ids = readonly number[];
@@ -62,7 +66,7 @@ class FakeBrokers {
   async create(
     suffix: string,
     replicas: Ids,
-    configs: Readonly<Record<string, string>> = { [minimum]: '2' },
+    configs: Readonly<Record<string, string>> = { [minIsr]: '2' },
   ): Promise<string> {
     const topic = this.#context.topicName(suffix);
     await createOn(this.#context, topic, replicas, undefined, configs);
@@ -89,7 +93,7 @@ class FakeBrokers {
 
 async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {
   const topic = await cluster.create('three', [a, b, c]);
-  const single = await cluster.create('single', [c], { [minimum]: '3' });
+  const single = await cluster.create('single', [c], { [minIsr]: '3' });
   const topicId = await client.topicId(topic);
   const changeIsr = async (partitionEpoch: number, ids: Ids): Promise<unknown> => {
     const newIsrWithEpochs = ids.map((brokerId) => ({
@@ -100,6 +104,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBroker
       .broker(a)
       .alterPartition(topicId, { leaderEpoch: 0, partitionEpoch, newIsrWithEpochs });
   };
+  // Each step has its description, its action, and then [leader, ISR, eligible replicas, last known ones].
   const steps: readonly (readonly [string, () => Promise<unknown>, State])[] = [
     ['the minimum is left', () => cluster.fence(c), [a, [a, b], [], []]],
     ['the leader removes its follower', () => changeIsr(1, [a]), [a, [a], [b], []]],
@@ -135,7 +140,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBroker
 
 async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {
   const setMinimum = async (type: number, name: string, value: string): Promise<void> => {
-    const codes = await errorsOf(client, [[type, name, [[minimum, SET, value]]]]);
+    const codes = await errorsOf(client, [[type, name, [[minIsr, SET, value]]]]);
     expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`, 'error')
       .equals([NONE])
       .orStop();
@@ -175,8 +180,8 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     .isError('NONE')
     .orStop();
   const changes = [
-    [BROKER, node, [[minimum, SET, '3']]],
-    [BROKER, '', [[minimum, DELETE, null]]],
+    [BROKER, node, [[minIsr, SET, '3']]],
+    [BROKER, '', [[minIsr, DELETE, null]]],
   ] as const;
   expect(
     'ELE-031',
@@ -203,7 +208,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     .orStop();
   const clusterDefault = 3;
   const inForce = await client.eventually(
-    async () => (await described(client, BROKER, node, [minimum])).get(minimum),
+    async () => (await described(client, BROKER, node, [minIsr])).get(minIsr),
     (entry) => entry?.configSource === clusterDefault && entry.value === '1',
     { onlyFor: 'ELE-031' },
   );

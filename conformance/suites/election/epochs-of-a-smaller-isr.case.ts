@@ -12,6 +12,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // The controller removes a fenced follower from the ISR, which must leave the leader epoch unchanged. It
+    // must then refuse an AlterPartition request with the partition epoch from before the removal.
     const { client, expect, topicName } = context;
     const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();

@@ -51,6 +51,9 @@ export default defineCase({
   mayDamage: true,
 
   async run(context) {
+    // Raise min.insync.replicas from 1 to 2 while the leader gets no metadata updates. Its follower leaves
+    // the ISR, the leader takes a write alone and is killed. If that write was acknowledged, the next leader
+    // must have it.
     const { client, cluster, axis, expect, topicName, untestable } = context;
     const { settings } = await client.createTopic(topicName('probe'), { configs: { [minimum]: '2' } });
     if (!settings.includes(minimum)) untestable(`the subject does not apply ${minimum} of a topic`);
@@ -113,11 +116,15 @@ async function writeAfterLag(context: CaseContext, roles: Roles): Promise<boolea
   return errorCode === NONE;
 }
 
-/** The same if the controller removes the follower. The leader gets both changes while the write waits. */
+/**
+ * Like `writeAfterLag`, but the controller removes the follower. The leader learns of the new minimum and of
+ * the smaller ISR while the write waits.
+ */
 async function writeAfterFencing(context: CaseContext, roles: Roles): Promise<boolean> {
   const { client, cluster } = context;
   const { topic, controllers, leader, follower, state } = roles;
-  // Among equal nodes the controller needs the follower for a majority, so only a clean stop can remove it.
+  // If the brokers are also the controllers, a majority needs the follower, so only a clean stop can remove
+  // it.
   const isStopped = cluster.linksCarryMetadata;
   await (isStopped ? cluster.stop(follower, 'clean') : cluster.pause(follower));
   await client.waitFor(

@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { refused: 7, accepted: 1 },
 
   async run(context) {
+    // Fake brokers send AlterPartition requests that no correct leader would send. Each must get
+    // INVALID_REQUEST and leave the ISR unchanged. A valid request must then succeed.
     const { client, cluster, expect, evidence } = context;
     const [follower] = cluster.nodes as [number];
     const unassigned = await absentBroker(context);

@@ -12,7 +12,7 @@ import {
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
-/** Where the cluster places the replicas, each broker follows one of so many partitions. */
+/** If the cluster ignores the requested assignment, each broker follows one of this many partitions. */
 const idlePartitions = 3;
 
 export default defineCase({
@@ -26,6 +26,9 @@ export default defineCase({
   minEvidence: { killedLeaders: 2 },
 
   async run({ client, cluster, expect, evidence, topicName, canCheck, enforces }) {
+    // Kill the leader of a partition with three replicas, twice. Each time the next in-sync replica in the
+    // assignment must lead, with all acknowledged records, and Metadata must show the killed broker as
+    // offline until it returns.
     const hasOffline = canCheck({ Metadata: 5 }, 'REG-043');
     canCheck({ Metadata: 7 }, 'ELE-005');
     const [first, second, third] = cluster.nodes as [number, number, number];

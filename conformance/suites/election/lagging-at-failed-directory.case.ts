@@ -19,11 +19,14 @@ export default defineCase({
   config: { ...twoDirectories, ...shortLag },
 
   async run(context) {
+    // The follower that is next in the assignment is cut off, and misses an acknowledged record. Then the log
+    // directory of the leader fails. The new leader must have that record.
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);
     const { leader, follower, other } = roles;
     const lost = { broker: leader, directory: failing };
     const { topic } = await topicIn(context, 'led', [leader, follower, other], lost);
+    // This topic has no other replica, so it shows when the broker has noticed the failure.
     const alone = await topicIn(context, 'alone', [leader], lost);
     await cutOffFollower(context, topic, roles);
     await acknowledge(context, topic, 'acknowledged');

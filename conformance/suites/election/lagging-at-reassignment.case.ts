@@ -21,6 +21,8 @@ export default defineCase({
   optionalConfig: shortLag,
 
   async run(context) {
+    // The follower is cut off, and misses an acknowledged record. A reassignment then removes the leader and
+    // lists that follower first. The record must survive.
     const { client, topicName } = context;
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);

@@ -22,6 +22,8 @@ export default defineCase({
   optionalConfig: everySecond,
 
   async run(context) {
+    // The preferred replica, `follower`, stops and misses an acknowledged record. It returns but cannot
+    // fetch, while the controller rebalances leaders every second. The record must survive.
     const { client, cluster, topicName, untestable } = context;
     for (const [name, value] of Object.entries(everySecond))
       if ((await brokerSetting(context, name)) !== value) untestable(`${name} is not ${value}`);
@@ -40,7 +42,7 @@ export default defineCase({
 
     await cluster.cut(leader, follower);
     await cluster.start(follower);
-    // The follower can catch up with the second topic, whose leader shows that the controller has checked.
+    // The follower can catch up in the second topic. When it leads there, the controller has rebalanced.
     await untilLeader(context, inSync, [follower], 'ELE-022');
     await expectKept(context, topic, roles, 'acknowledged');
   },

@@ -20,6 +20,8 @@ export default defineCase({
   optionalConfig: shortLag,
 
   async run(context) {
+    // The follower that is next in the assignment is cut off, and misses an acknowledged record. Then the
+    // leader is killed and unregistered. The new leader must have that record.
     const { client, cluster, topicName, untestable } = context;
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);

@@ -1,4 +1,7 @@
-/** A partition whose next replica in the assignment runs, but lacks an acknowledged record. */
+/**
+ * Shared steps of the `lagging-*` cases, in which a running follower lacks an acknowledged record and must
+ * not be elected. `LaggingRoles` names the leader, that follower and the third broker.
+ */
 import type { CaseContext } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import type { LaggingRoles } from '../../testkit/cluster/lagging-follower.ts';

@@ -13,7 +13,7 @@ import { acknowledge } from './lagging-partition.ts';
 
 type Occasion = (cluster: CaseContext['cluster'], leader: number) => Promise<unknown>;
 
-/** Controllers often choose the next leader in another place for each of these. */
+/** The ways to lose the leader. Controllers often have separate election code for each. */
 const occasions: Readonly<Record<string, Occasion>> = {
   'expired-session': async (cluster, leader) => await cluster.stop(leader, 'kill'),
   'controlled-shutdown': async (cluster, leader) => await cluster.stop(leader, 'clean'),
@@ -30,6 +30,8 @@ export default defineCase({
   optionalConfig: shortLag,
 
   async run(context) {
+    // The follower that is next in the assignment is cut off, and misses an acknowledged record. When the
+    // leader is lost, that follower must not be elected, and no record may be lost.
     const { client, cluster, axis, expect, topicName } = context;
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);

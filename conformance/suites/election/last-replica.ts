@@ -1,11 +1,12 @@
-/** A partition with two replicas loses the last one in sync. */
+/** A shared step of the cases in which a partition with two replicas loses its last in-sync replica. */
 import type { CaseContext } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { untilListed, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 /**
- * Starts the stale replica, and waits until the stopped one no longer leads. Brokers that keep the metadata
- * themselves have no majority before this start; any other cluster notices the loss first.
+ * Starts the stale replica `behind`, and waits until the stopped replica `last` no longer leads. If the
+ * brokers are also the controllers (`linksCarryMetadata`), they have no majority before this start. Any other
+ * cluster notices the loss first.
  */
 export async function startStaleReplica(
   { client, cluster }: CaseContext,

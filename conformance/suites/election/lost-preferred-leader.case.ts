@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { lostLeaders: 1 },
 
   async run(context) {
+    // While the preferred replica leads, ElectLeaders must return ELECTION_NOT_NEEDED. After that replica is
+    // killed, a preferred election must fail and leave the new leader in place.
     const { client, expect, evidence, topicName, untestable } = context;
     await requireListedReplicas(context);
     const brokers = new Brokers(context);

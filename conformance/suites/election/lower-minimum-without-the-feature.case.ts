@@ -17,6 +17,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The broker `stale` leaves the ISR and becomes an eligible leader replica. Then that feature is switched
+    // off, and min.insync.replicas is lowered to 1. When the leader is fenced, `stale` must not be elected.
     const { client, expect, topicName, untestable } = context;
     const [last, stale] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();

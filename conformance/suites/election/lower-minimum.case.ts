@@ -15,6 +15,8 @@ export default defineCase({
   mayDamage: true,
 
   async run(context) {
+    // The follower stops, min.insync.replicas is lowered to 1, and the leader commits a record alone. Then
+    // the leader stops, and the follower returns first. The record must survive.
     const { client, cluster, expect, topicName, untestable } = context;
     const [, last, behind] = cluster.nodes as [number, number, number];
     // The runner deletes only the names of `topicName`. This topic must stay on a cluster that is reused.

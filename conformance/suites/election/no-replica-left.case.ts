@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { returned: 1 },
 
   async run(context) {
+    // The follower stops and misses two records, and then the leader is killed. The follower returns alone,
+    // and must not be elected. When the leader is back, all records must be there.
     const { client, cluster, expect, evidence, topicName } = context;
     const [, behind, last] = cluster.nodes as [number, number, number];
     const topic = topicName();

@@ -21,50 +21,53 @@ export default defineCase({
   minEvidence: { elections: 3 },
 
   async run(context) {
+    // Request a preferred election three times: while the preferred replica leads, after an out-of-sync
+    // replica has become the preferred one, and when that replica has caught up. Only the last request may
+    // change the leader.
     const { client, cluster, config, expect, evidence, topicName, untestable } = context;
     await requireListedReplicas(context);
-    const [first, third, second] = await rolesOf(context);
+    const [firstLeader, other, lagging] = await rolesOf(context);
     const topic = topicName();
-    await client.createTopic(topic, { replicas: [first, second, third] });
+    await client.createTopic(topic, { replicas: [firstLeader, lagging, other] });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
-    await untilInSync(client, topic, [first, second, third]);
+    await untilInSync(client, topic, [firstLeader, lagging, other]);
     const elect = async (): Promise<unknown> => {
       evidence('elections');
       return await errorOfElection(client, topic, 'preferred');
     };
 
     // After a stall another replica may lead.
-    if ((await partitionState(client, topic)).leader !== first) await elect();
+    if ((await partitionState(client, topic)).leader !== firstLeader) await elect();
     expect('ELE-020', await elect(), 'error code while the preferred replica leads').isError(
       'ELECTION_NOT_NEEDED',
     );
 
-    await reorder(client, topic, [second, first, third]);
-    const hold = await holdBack(context, topic, [second]);
+    await reorder(client, topic, [lagging, firstLeader, other]);
+    const hold = await holdBack(context, topic, [lagging]);
     await storeAtLeader(client, topic, 1);
     const { isr } = await client.within(
       patienceFor(cluster.waits.failoverMs),
       async () => await partitionState(client, topic),
-      hasIsr([first, third]),
+      hasIsr([firstLeader, other]),
     );
-    if (isr.includes(second)) untestable('Metadata shows an in-sync replica that gets no records');
+    if (isr.includes(lagging)) untestable('Metadata shows an in-sync replica that gets no records');
     expect('ELE-021', await elect(), 'error code while the preferred replica is out of sync').isError(
       'PREFERRED_LEADER_NOT_AVAILABLE',
     );
-    const kept = await eventualPartition(client, topic, ({ leader }) => leader === first);
-    expect('ELE-021', kept.leader, 'leader after the refused election', 'cluster-state').equals(first);
+    const kept = await eventualPartition(client, topic, ({ leader }) => leader === firstLeader);
+    expect('ELE-021', kept.leader, 'leader after the refused election', 'cluster-state').equals(firstLeader);
 
     await hold.release();
-    await untilInSync(client, topic, [first, second, third]);
+    await untilInSync(client, topic, [firstLeader, lagging, other]);
     const last = await client.eventually(
       elect,
       (errorCode) => errorCode === NONE || errorCode === ELECTION_NOT_NEEDED,
     );
-    // Unless that is turned off, the controller may have been first.
+    // Unless automatic rebalancing is turned off, the controller may have elected the replica already.
     const errors = 'auto.leader.rebalance.enable' in config ? ['NONE'] : ['NONE', 'ELECTION_NOT_NEEDED'];
     expect('ELE-021', last, 'error code when the preferred replica is in sync again').isOneOfErrors(errors);
-    const elected = await eventualPartition(client, topic, ({ leader }) => leader === second);
-    expect('ELE-021', elected.leader, 'leader after the election', 'cluster-state').equals(second);
+    const elected = await eventualPartition(client, topic, ({ leader }) => leader === lagging);
+    expect('ELE-021', elected.leader, 'leader after the election', 'cluster-state').equals(lagging);
   },
 });

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { replaced: 1 },
 
   async run(context) {
+    // A reassignment replaces the fake leader with another broker. The leader completes it by adding that
+    // broker to the ISR, and must get NEW_LEADER_ELECTED.
     const { client, cluster, expect, evidence, topicName } = context;
     const [follower] = cluster.nodes as [number];
     const broker = await FakeBroker.join(context);

@@ -16,8 +16,11 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName, untestable }) {
+    // In two of three topics the preferred replica is not the leader. ElectLeaders for one of them must
+    // change only that one. A request for all partitions must then report only the other.
     const [first, second] = cluster.nodes as [number, number];
     const [named, unnamed, balanced] = [topicName('named'), topicName('unnamed'), topicName('balanced')];
+    // `first` leads all three topics, and `second` becomes the preferred replica of two.
     for (const topic of [named, unnamed, balanced]) {
       await client.createTopic(topic, { replicas: [first, second] });
       await untilInSync(client, topic, [first, second]);

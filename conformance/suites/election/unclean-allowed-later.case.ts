@@ -6,7 +6,7 @@ import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import { startStaleReplica } from './last-replica.ts';
 
 const interval = 'unclean.leader.election.interval.ms';
-/** Two intervals fit into the wait for a state. */
+/** The case waits twice this long for the election. */
 const longestIntervalMs = 40_000;
 
 export default defineCase({
@@ -20,6 +20,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Two topics lose their last in-sync replica, and only a stale one runs. Unclean elections are then
+    // enabled for one topic. That topic must get the stale replica as its leader, and the other must stay
+    // offline.
     const { client, cluster, expect, topicName, untestable } = context;
     const intervalMs = await brokerSetting(context, interval);
     if (Number(intervalMs) > longestIntervalMs)

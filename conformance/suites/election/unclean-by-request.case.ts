@@ -13,6 +13,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Both fake brokers are fenced, and the one outside the ISR returns. An unclean ElectLeaders must elect
+    // it. It then reports its recovery with AlterPartition, where leaderRecoveryState 1 means RECOVERING.
     const { client, expect, topicName } = context;
     const [leader, behind] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
@@ -39,7 +41,7 @@ export default defineCase({
     ).equals([behind.id, leaderEpoch + 1, [behind.id]]);
 
     await unfence(leader);
-    // Two brokers were fenced, and one leader was elected.
+    // The partition epoch is 3 by now: two brokers were fenced, and one leader was elected.
     const alter = async (partitionEpoch: number, changes: Tree): Promise<number> =>
       await behind.alterPartition(topicId, { leaderEpoch: elected.leaderEpoch, partitionEpoch, ...changes });
     const newIsrWithEpochs = [behind, leader].map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch }));

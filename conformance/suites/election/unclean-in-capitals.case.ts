@@ -11,6 +11,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {
+    // Set unclean.leader.election.enable to "TRUE", and stop the follower and then the leader. The follower
+    // returns alone, and must be elected.
     const [, last, behind] = cluster.nodes as [number, number, number];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'TRUE' };

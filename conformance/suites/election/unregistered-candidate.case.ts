@@ -11,6 +11,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Both fake brokers are fenced, which makes them eligible leader replicas. The follower is unregistered,
+    // and a new broker registers with its id. That broker must not be elected.
     const { client, expect, topicName } = context;
     const [last, replaced] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();

@@ -9,6 +9,8 @@ export default defineCase({
   apis: { Fetch: 7 },
 
   async run({ client, expect, topicName, untestable }) {
+    // Three partitions have records, and max_bytes leaves room for one batch. The responses of a session must
+    // serve the partitions in turn.
     const topics = [topicName('a'), topicName('b'), topicName('c')];
     for (const topic of topics) {
       await client.createTopic(topic);

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { refused: 1 },
 
   async run({ client, expect, evidence, topicName, untestable }) {
+    // While a Fetch with epoch 1 waits for records, the session continues with epoch 2 on another connection.
+    // When a record arrives, the first Fetch must fail.
     const topic = topicName();
     await client.createTopic(topic);
     const session = await openSession(client, untestable, { read: [{ topic, offset: 0n }] });

@@ -17,11 +17,13 @@ export default defineCase({
   optionalConfig: steadyBrokers,
 
   async run(context) {
+    // Move the leadership away from the broker that has the session, and back. Incremental responses must
+    // have an error for the partition meanwhile, and its records afterwards.
     const { client, cluster, expect, topicName, untestable } = context;
-    const [first, second] = cluster.nodes as [number, number];
+    const [sessionBroker, other] = cluster.nodes as [number, number];
     const topic = topicName();
-    await client.createTopic(topic, { replicas: [first, second] });
-    const connection = await client.connect(first);
+    await client.createTopic(topic, { replicas: [sessionBroker, other] });
+    const connection = await client.connect(sessionBroker);
     const version = client.version('Fetch', lastOnlyForLeaders);
     const read = [{ topic, offset: 0n }];
     const opening = await fetchWith(client, { id: 0, epoch: 0 }, { version, read }, connection);
@@ -33,7 +35,7 @@ export default defineCase({
       return partitions.get(`${topic}-0`);
     };
 
-    await moveLeader(context, topic, second);
+    await moveLeader(context, topic, other);
     const errorWithoutSession = async (): Promise<number> =>
       (await client.fetch(topic, 0, 0n, { version, connection, maxWaitMs: 0 })).errorCode;
     if ((await client.eventually(errorWithoutSession, Boolean)) === 0)
@@ -47,8 +49,8 @@ export default defineCase({
       ).notEquals(NONE);
 
     await fill(client, topic, { batches: 1, recordsEach: 1 });
-    await untilInSync(client, topic, [first, second]);
-    await moveLeader(context, topic, first);
+    await untilInSync(client, topic, [sessionBroker, other]);
+    await moveLeader(context, topic, sessionBroker);
     const served = await client.eventually(next, (found) => Boolean(found?.offsets.length));
     expect('FSN-005', served?.offsets, 'offsets when the broker leads again', 'records').equals([0n]);
   },

@@ -3,7 +3,7 @@ import { createLedTogether } from '../../testkit/cluster/one-leader.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
-/** A broker that draws the partition of each response misses one in fewer than one of a billion runs. */
+/** A broker that serves a random partition each time fails in fewer than one of a billion runs. */
 const mostFetches = 40;
 
 export default defineCase({
@@ -13,6 +13,8 @@ export default defineCase({
   apis: { Fetch: 7 },
 
   async run(context) {
+    // Two partitions always have new records, and max_bytes leaves room for one batch. Each must be served
+    // sooner or later.
     const { client, expect, untestable } = context;
     const topics = await createLedTogether(context, ['a', 'b']);
     for (const topic of topics) {

@@ -11,6 +11,8 @@ export default defineCase({
   apis: { Fetch: 7 },
 
   async run(context) {
+    // A session reads two topics at offset 1, and expects epoch 2. A refused Fetch tries to move one to
+    // offset 0, forget the other and add a third. The next response must show none of these changes.
     const { client, expect, untestable, eachExample } = context;
     const [moved, forgotten, added] = await createLedTogether(context, ['moved', 'forgotten', 'added']);
     for (const topic of [moved, forgotten, added]) {

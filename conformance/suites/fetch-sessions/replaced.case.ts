@@ -1,7 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
-/** Apache Kafka divides the slots over eight caches, so each of them has one. */
+/**
+ * The most sessions that the broker keeps. Apache Kafka divides them over eight caches, so each cache has
+ * one.
+ */
 const slots = 8;
 
 export default defineCase({
@@ -18,13 +21,15 @@ export default defineCase({
   minEvidence: { replaced: slots },
 
   async run({ client, expect, evidence, topicName, untestable }) {
+    // Fill the session cache, and keep using only one session. After two minutes new sessions replace the
+    // unused ones. The used one is replaced only by a session with more partitions.
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });
     const one = [{ topic, offset: 0n }];
     const two = [...one, { topic, partition: 1, offset: 0n }];
     const used = await openSession(client, untestable, { read: one });
     for (let i = 1; i < slots; i++) await openSession(client, untestable, { read: one });
-    /** Requests a session from each of the caches; the number of those that were created. */
+    /** Requests a session from each of the caches, and returns how many were created. */
     const created = async (read: typeof one) => {
       let sessions = 0;
       for (let i = 0; i < slots; i++) {

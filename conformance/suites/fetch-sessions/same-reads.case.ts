@@ -15,28 +15,30 @@ export default defineCase({
   minEvidence: { comparisons, recordsRead: writes },
 
   async run(context) {
+    // Append random batches to three topics, and fetch after each step with and without a session. The
+    // incremental responses, merged into `known`, must equal the full response.
     const { client, expect, evidence, random, untestable } = context;
     const topics = await createLedTogether(context, ['a', 'b', 'c']);
-    const next = new Map(topics.map((topic) => [topic, 0n]));
-    const read = () => [...next].map(([topic, offset]) => ({ topic, offset }));
+    const nextOffsets = new Map(topics.map((topic) => [topic, 0n]));
+    const read = () => [...nextOffsets].map(([topic, offset]) => ({ topic, offset }));
     const session = await openSession(client, untestable, { read: read() });
     const known = new Map<string, ReadPartition>(session.opening.partitions);
     let changed: string[] = [];
     for (let i = 0; i < comparisons; i++) {
       if (i < writes || random(2) === 0)
         await fill(client, topics[random(3)]!, { batches: 1, recordsEach: 1 + random(3) });
-      const without = await fetchWith(client, { id: 0, epoch: -1 }, { read: read() });
+      const sessionless = await fetchWith(client, { id: 0, epoch: -1 }, { read: read() });
       const response = await session.fetch({ read: read().filter(({ topic }) => changed.includes(topic)) });
       for (const [key, { offsets, ...rest }] of known) known.set(key, { ...rest, offsets: [] });
       for (const [key, partition] of response.partitions) known.set(key, partition);
       const sorted = (state: ReadonlyMap<string, ReadPartition>) => [...state].sort();
-      expect('FSN-005', sorted(known), 'partitions with a session').equals(sorted(without.partitions));
+      expect('FSN-005', sorted(known), 'partitions with a session').equals(sorted(sessionless.partitions));
       evidence('comparisons');
       changed = topics.filter((topic) => (known.get(`${topic}-0`)?.offsets.length ?? 0) > 0);
       for (const topic of changed) {
         const last = known.get(`${topic}-0`)!.offsets.at(-1)!;
-        evidence('recordsRead', Number(last + 1n - next.get(topic)!));
-        next.set(topic, last + 1n);
+        evidence('recordsRead', Number(last + 1n - nextOffsets.get(topic)!));
+        nextOffsets.set(topic, last + 1n);
       }
       expect('FSN-007', response.errorCode, 'error code').isError('NONE');
     }

@@ -2,22 +2,24 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ClientSession, fetchWith } from '../../testkit/records/fetch-session.ts';
 
-const slots = 16;
+const maxSessions = 16;
 
 export default defineCase({
   id: 'fetch-sessions/slots',
   why: 'Sessions use broker memory, and replication needs them more than consumers do.',
   checks: ['FSN-015', 'FSN-018', 'FSN-025'],
   apis: { Fetch: 7 },
-  config: { 'max.incremental.fetch.session.cache.slots': String(slots) },
-  minEvidence: { sessions: slots, declined: 8 },
+  config: { 'max.incremental.fetch.session.cache.slots': String(maxSessions) },
+  minEvidence: { sessions: maxSessions, declined: 8 },
 
   async run({ client, expect, evidence, topicName }) {
+    // Fill the session cache with consumers. Further consumers must be served without a session, but a
+    // follower gets one, which evicts one consumer.
     const topic = topicName();
     await client.createTopic(topic);
     const read = [{ topic, offset: 0n }];
     const sessions: ClientSession[] = [];
-    for (let i = 0; i < slots; i++) {
+    for (let i = 0; i < maxSessions; i++) {
       const opening = await fetchWith(client, { id: 0, epoch: 0 }, { read });
       expect('FSN-025', opening.sessionId, `session id of request ${i + 1}`)
         .atLeast(1)
@@ -27,7 +29,7 @@ export default defineCase({
     }
     for (let i = 0; i < 8; i++) {
       const declined = await fetchWith(client, { id: 0, epoch: 0 }, { read });
-      expect('FSN-015', declined.sessionId, `session id of request ${slots + 1 + i}`).equals(0);
+      expect('FSN-015', declined.sessionId, `session id of request ${maxSessions + 1 + i}`).equals(0);
       expect('FSN-015', [...declined.partitions.keys()], 'partitions').equals([`${topic}-0`]);
       evidence('declined');
     }

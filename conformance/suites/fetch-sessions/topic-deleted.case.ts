@@ -10,6 +10,8 @@ export default defineCase({
   apis: { Fetch: 13, DeleteTopics: 0 },
 
   async run({ client, expect, topicName, untestable }) {
+    // Delete the topic of a session, and create it again with a record. The session must return errors, and
+    // never that record.
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Fetch', 16);
@@ -19,9 +21,9 @@ export default defineCase({
       const [partition] = partitions.values();
       return { errorCode: errorCode || (partition?.errorCode ?? 0), offsets: partition?.offsets ?? [] };
     };
-    // NOT_LEADER_OR_FOLLOWER comes while the replica is being removed.
 
     await client.deleteTopic(topic);
+    // NOT_LEADER_OR_FOLLOWER comes while the replica is being removed.
     const deleted = await client.eventually(
       next,
       ({ errorCode }) => errorCode !== NONE && errorCode !== NOT_LEADER_OR_FOLLOWER,

@@ -13,6 +13,8 @@ export default defineCase({
   apis: { Fetch: 7 },
 
   async run(context) {
+    // An incremental Fetch that lists no partition waits for records. An append must end its wait, whether
+    // the first Fetch or a later one has added the partition to the session.
     const { client, expect, untestable } = context;
     const [first, added] = await createLedTogether(context, ['first', 'added']);
     const session = await openSession(client, untestable, { read: [{ topic: first, offset: 0n }] });

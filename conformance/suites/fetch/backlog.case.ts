@@ -5,11 +5,14 @@ import { type FetchLimits, PlainConsumer } from '../../testkit/records/plain-con
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 
 const segmentBytes = 4_096;
-/** A segment has room for so many units of size. */
+/** Sizes are given in units of a twelfth of a segment, because the broker may choose the segment size. */
 const unitsPerSegment = 12;
 /** The sizes of consecutive batches, in units. A small one fits where the one before it did not. */
 const batchSizes = [0, 1, 1, 3, 0, 1, 2, 1, 0, 0, 2];
-/** In units. The lowest is below every batch, and the highest above a segment. */
+/**
+ * The byte limits of the consumers, in units. The lowest is below every batch, and the highest above a
+ * segment.
+ */
 const limits = [0.01, 2.7, 7, 20];
 /** Some brokers close a segment after a few seconds, whatever the topic says. */
 const ageMs = 8_000;
@@ -42,6 +45,8 @@ export default defineCase({
   axes: { closedBy: ['size', 'age'] },
 
   async run(context) {
+    // Write batches of mixed sizes into several segments, and read them from the start with various byte
+    // limits. Each consumer must get all records in order, and only a single batch may exceed its limit.
     const { client, expect, axis, topicName, eachExample } = context;
     const topic = topicName();
     const isAged = axis.closedBy === 'age';

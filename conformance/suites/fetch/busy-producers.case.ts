@@ -66,6 +66,8 @@ export default defineCase({
   checks: ['FET-047'],
 
   async run(context) {
+    // Three producers keep requests in flight while a consumer polls at the end of the log. It must get the
+    // records of each producer once and in order.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await createInSeveralSegments(context, topic, 4_096);

@@ -10,8 +10,8 @@ import { expectResponse } from '../../testkit/records/replies.ts';
 const rackId = 'far';
 
 /**
- * Where the logs of the two followers begin and end, the offset of the consumer, and the number of the
- * preferred one.
+ * Each row has the log start and log end offset of both followers, the fetch offset of the consumer, and the
+ * index of the follower that must be preferred, if any.
  */
 const rows: readonly (readonly [
   first: readonly bigint[],
@@ -41,6 +41,8 @@ export default defineCase({
   },
 
   async run(context) {
+    // Two fake followers are in the rack of the consumer. Of those whose log has the fetch offset, the leader
+    // must prefer the one with the highest log end offset.
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const join = async (): Promise<JoinedBroker> => await joinCluster(context, { rack: rackId });
@@ -60,6 +62,7 @@ export default defineCase({
       );
     });
 
+    // In a fetch session, too, the preferred replica must come without a wait.
     const read = [{ topic, offset: 3n }];
     const session = await openSession(client, context.untestable, { read });
     const body = await sessionBody(client, session, { maxWaitMs: 600_000 });

@@ -48,6 +48,8 @@ export default defineCase({
   minEvidence: { sent: 1 },
 
   async run(context) {
+    // The leader is in rack a, and one follower in rack b. Only a consumer in rack b is sent to that
+    // follower, without records, and only while the follower is in sync.
     const { client, cluster, expect, evidence, topicName } = context;
     await requireEffectiveCuts(context);
     for (const [index, node] of cluster.nodes.entries()) {
@@ -68,21 +70,22 @@ export default defineCase({
     const { leader: elected } = await eventualPartition(client, topic, (state) => state.leader === leader);
     expect('FET-034', elected, 'leader of the partition', 'cluster-state').equals(leader).orStop();
     const connection = await client.connect(leader);
-    const look = async (rackId: string): Promise<readonly [unknown, boolean]> => {
+    const preferredAndHasRecords = async (rackId: string): Promise<readonly [unknown, boolean]> => {
       const { partition, batches } = await client.fetch(topic, 0, 0n, { connection, rackId, maxWaitMs: 0 });
       return [partition.preferredReadReplica, batches.length > 0];
     };
     const untilReplica = async (rackId: string, wanted: number) =>
       await client.eventually(
-        () => look(rackId),
+        () => preferredAndHasRecords(rackId),
         ([replica]) => replica === wanted,
       );
 
     await context.eachExample(['', 'a', 'c'], async (rackId) => {
-      expect('FET-034', await look(rackId), `preferred replica and records for rack "${rackId}"`).equals([
-        -1,
-        true,
-      ]);
+      expect(
+        'FET-034',
+        await preferredAndHasRecords(rackId),
+        `preferred replica and records for rack "${rackId}"`,
+      ).equals([-1, true]);
     });
     const sent = await untilReplica('b', follower);
     expect('FET-034', sent, 'preferred replica and records for the rack of a follower').equals([

@@ -15,6 +15,8 @@ export default defineCase({
   minEvidence: { hints: 1 },
 
   async run(context) {
+    // Move the leadership, and fetch with the former leader epoch. FENCED_LEADER_EPOCH must come with the
+    // current leader and its epoch (KIP-951).
     const { client, cluster, topicName, untestable } = context;
     const topic = topicName();
     const replicas = cluster.nodes.slice(0, 2);

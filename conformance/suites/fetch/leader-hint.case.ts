@@ -13,6 +13,8 @@ export default defineCase({
   minEvidence: { hints: 1 },
 
   async run(context) {
+    // Fetch from the brokers without a replica. NOT_LEADER_OR_FOLLOWER must come with the current leader
+    // (KIP-951).
     const { client, cluster, axis, topicName } = context;
     const topic = topicName();
     const replicas = cluster.nodes.slice(1, 2);

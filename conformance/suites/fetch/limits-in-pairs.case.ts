@@ -21,6 +21,8 @@ export default defineCase({
   apis: { Fetch: 4 },
 
   async run(context) {
+    // Fetch two partitions with every combination of the three limits. The response must begin with the first
+    // batch, keep the limits otherwise, and not wait if enough bytes are available.
     const { client, expect, topicName } = context;
     const name = topicName();
     const { topicId: id, others } = await createWithOneLeader(context, name, 2);
@@ -31,7 +33,7 @@ export default defineCase({
     const [records, logBytes] = [contents(log), sum(log.map(({ bytes }) => bytes.length))];
     const version = client.version('Fetch', 12);
 
-    // A broker that waits does so only once.
+    // After one needless wait the other requests get a short max_wait_ms, to save time.
     let hasWaited = false;
     await context.eachExample(combinations, async ({ minBytes, maxBytes, partitionMaxBytes }) => {
       const what = `with min_bytes ${minBytes}, max_bytes ${maxBytes} and partition_max_bytes ${partitionMaxBytes}`;

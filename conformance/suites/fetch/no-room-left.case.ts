@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { fullResponses: 1 },
 
   async run(context) {
+    // Fetch two partitions with a max_bytes that the first one uses up. The second must have neither records
+    // nor an error.
     const { client, expect, axis, evidence, topicName, eachExample } = context;
     const name = topicName();
     const { topicId: id, others } = await createWithOneLeader(context, name, 2);

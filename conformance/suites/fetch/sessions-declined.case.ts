@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { answers: 2 },
 
   async run({ client, expect, axis, evidence, topicName, eachExample }) {
+    // Session epoch −1 fetches without a session, and epoch 0 asks for one, which the broker may decline with
+    // session id 0. Both must get a full response.
     const topic = topicName();
     const { topicId: id } = await client.createTopic(topic);
     await fill(client, topic, { batches: 1, recordsEach: 2 });

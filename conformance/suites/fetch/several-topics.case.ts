@@ -19,8 +19,11 @@ export default defineCase({
   minEvidence: { read: 1 },
 
   async run(context) {
+    // Fetch several partitions of several topics in one request. Each must get its own high watermark and
+    // records.
     const { client, expect, evidence, axis } = context;
     const version = versionAt(client, 'Fetch', axis.version);
+    // The field names for a topic, its partitions and a partition index, in the request and in the response.
     const asked: Layout = {
       topic: version >= 13 ? 'topicId' : 'topic',
       list: 'partitions',

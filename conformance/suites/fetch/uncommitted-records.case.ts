@@ -15,7 +15,8 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     const follower = await joinCluster(context);
-    // It never fetches, so that no record is committed.
+    // The fake follower never fetches, so the high watermark stays at 0 while the log ends at 3. A Fetch
+    // between these offsets gets neither records nor an error.
     await createOn(context, topic, [cluster.nodes[0]!, follower.id]);
     await client.store(topic, 0, batch(records(3, await wallClock(client))), { acks: 1 });
     const answerAt = async (offset: bigint): Promise<unknown[]> => {

@@ -25,13 +25,18 @@ export default defineCase({
   minEvidence: { woken: 1 },
 
   async run(context) {
+    // A Fetch for an empty partition and an unknown one must wait until max_wait_ms or an append. One for
+    // only the unknown partition must be answered at once.
     const { client, expect, axis, evidence, topicName } = context;
     const name = topicName();
     const { topicId } = await client.createTopic(name);
     const version = versionAt(client, 'Fetch', axis.version);
     const connection = await client.connect();
-    /** The existing partition 0, if wanted, and then one that does not exist. */
-    const asked = (maxWaitMs: number, withKnown: boolean): RequestOf<'Fetch'> => {
+    /**
+     * Builds a Fetch for a partition that does not exist, preceded by the existing partition 0 if
+     * `withKnown`.
+     */
+    const requestOf = (maxWaitMs: number, withKnown: boolean): RequestOf<'Fetch'> => {
       const known = withKnown ? [{ index: 0, offset: 0n }] : [];
       if (axis.unknown === 'partition') {
         const both = [...known, { index: 1, offset: 0n }];
@@ -50,22 +55,22 @@ export default defineCase({
       const elapsedMs = (await client.now()).monotonicMs - monotonicMs;
       return { errors: errorsOf(answer), elapsedMs };
     };
-    const isUnknown =
+    const unknownError =
       axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
 
     await independently(context, async () => {
-      const waited = await ask(asked(waitMs, true));
+      const waited = await ask(requestOf(waitMs, true));
       expect('FET-031', waited.elapsedMs, 'milliseconds until the response', 'duration').atLeast(waitMs - 1);
-      expect('FET-031', waited.errors, 'error codes after the wait', 'error').equals([NONE, isUnknown]);
+      expect('FET-031', waited.errors, 'error codes after the wait', 'error').equals([NONE, unknownError]);
     });
 
     await independently(context, async () => {
-      const alone = await ask(asked(longWaitMs, false));
+      const alone = await ask(requestOf(longWaitMs, false));
       expect('FET-031', alone.elapsedMs, 'milliseconds when nothing exists', 'duration').atMost(patienceMs);
-      expect('FET-031', alone.errors, 'error code when nothing exists', 'error').equals([isUnknown]);
+      expect('FET-031', alone.errors, 'error code when nothing exists', 'error').equals([unknownError]);
     });
 
-    await connection.send('Fetch', version, asked(longWaitMs, true));
+    await connection.send('Fetch', version, requestOf(longWaitMs, true));
     await client.store(name, 0, await aBatch(client));
     const reply = await connection.receive(patienceMs);
     const response = expectResponse<'Fetch'>(
@@ -74,7 +79,10 @@ export default defineCase({
       reply,
       'response after an append to the partition that exists',
     );
-    expect('FET-031', errorsOf(response), 'error codes after the append', 'error').equals([NONE, isUnknown]);
+    expect('FET-031', errorsOf(response), 'error codes after the append', 'error').equals([
+      NONE,
+      unknownError,
+    ]);
     evidence('woken');
   },
 });
