@@ -12,6 +12,8 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
 
   async run(context) {
+    // One of two static members is silent during a rebalance, and must stay in the group. When it restarts
+    // before the leader's SyncGroup, another rebalance must give the leader its new member id.
     const { expect } = context;
     const group = await findGroup(context);
     // The first member leads, so the group needs another leader.

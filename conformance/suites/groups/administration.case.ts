@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { states: 4 },
 
   async run(context) {
+    // Lead a group through the states Stable, PreparingRebalance, CompletingRebalance, Empty and Dead, and
+    // check DescribeGroups, ListGroups and DeleteGroups on the way.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -77,6 +79,7 @@ export default defineCase({
         'cluster-state',
       ).isAbsent();
     }
+    // 68 is NON_EMPTY_GROUP, and 69 is GROUP_ID_NOT_FOUND.
     const refused = await remove(group.id, `${group.id}-unknown`);
     expect('GRP-021.1', refused, 'DeleteGroups', 'error').equals({
       [group.id]: 68,

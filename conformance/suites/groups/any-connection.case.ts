@@ -6,11 +6,13 @@ import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups/classic-group.ts';
 import type { Member } from '../../testkit/groups/classic-member.ts';
 
-/** A proxy that chooses among three nodes by chance sends so many connections to more than one. */
+/** With this many connections, a proxy that picks one of three nodes at random uses more than one node. */
 const connections = 8;
 
 /**
- * It only compares connections with each other, so that other bugs of the coordinator do not hide this one.
+ * Sends the Heartbeat of one member on several connections, in three states of its group. All must get the
+ * same error code. The case does not judge that code, so that other bugs of the coordinator do not hide a
+ * split group.
  */
 export default defineCase({
   id: 'groups/any-connection',

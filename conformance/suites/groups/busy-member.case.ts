@@ -12,6 +12,9 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 1 },
 
   async run(context) {
+    // During a rebalance one member only sends heartbeats, which get REBALANCE_IN_PROGRESS (27). The short
+    // timeouts of the other members and of an unused member id pass meanwhile. When it joins at last, it must
+    // be in the same generation as the others.
     const { client, expect } = context;
     const group = await findGroup(context);
     const [busy, quick] = await group.stable(long, impatient);

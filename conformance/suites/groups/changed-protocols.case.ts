@@ -4,14 +4,17 @@ import { findGroup, groupApis, rejoinIfGroupDeleted } from '../../testkit/groups
 import type { Member } from '../../testkit/groups/classic-member.ts';
 import { type MemberOptions, subscription } from '../../testkit/groups/classic-requests.ts';
 
-/** Each protocol has other metadata: a topic of its name. */
+/**
+ * Returns the options of a member with these protocols. Each subscribes to a topic of its own name, so that
+ * their metadata differs.
+ */
 const supporting = (...names: readonly string[]): MemberOptions => ({
   protocols: names.map((name) => ({ name, metadata: subscription(name) })),
 });
 
 /**
- * What the second member lists in each generation, whether the group is stable before, and the protocol that
- * follows.
+ * Each step has the protocols with which the second member joins again, whether the group is stable before
+ * that, and the protocol that the coordinator must choose. The first member always lists "new" and "old".
  */
 const steps: readonly (readonly [readonly string[], boolean, string])[] = [
   [['old', 'own'], true, 'old'],

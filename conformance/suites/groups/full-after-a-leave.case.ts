@@ -10,13 +10,15 @@ export default defineCase({
   config: { 'group.max.size': '2' },
 
   async run(context) {
+    // One of two members leaves a full group, and two new clients join before the other member does. That
+    // member must be refused and removed.
     const { client, expect } = context;
     const group = await findGroup(context);
-    const [a, late] = await group.stable({}, {});
+    const [leaving, late] = await group.stable({}, {});
     expect('GRP-046', (await late!.join()).errorCode, 'JoinGroup of a member of the full group').isError(
       'NONE',
     );
-    await a!.mustLeave();
+    await leaving!.mustLeave();
     for (let newcomer = 0; newcomer < 2; newcomer++) await (await group.member()).sendJoin();
     const count = async () => ((await group.describe()).members as readonly unknown[]).length;
     expect(

@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { joined: 3 },
 
   async run(context) {
+    // Three members join. All must get the same generation, protocol and leader, and only the leader gets the
+    // member list. SyncGroup must then give each member the bytes that the leader has assigned to it.
     const { client, expect, evidence, axis } = context;
     const version = Number(axis.version);
     const group = await findGroup(context);
@@ -65,6 +67,7 @@ export default defineCase({
         'other',
         'cluster-state',
       ]).equals([first.generationId, 'range', first.leader]);
+      // Byte 8 of a subscription is the name of its topic: a, b or c.
       const names = (told as readonly Tree[])
         .map(({ memberId, metadata }) => `${text(metadata).slice(8, 9)} ${memberId}`)
         .sort();

@@ -19,6 +19,8 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 1, DescribeGroups: 0 },
 
   async run(context) {
+    // A rebalance must stop waiting for a member that leaves, or whose session expires. A member that is
+    // silent between JoinGroup and SyncGroup must be removed too.
     const { client, expect } = context;
     const memberIds = async (group: Group): Promise<unknown[]> =>
       asList((await group.describe()).members).map(({ memberId }) => memberId);

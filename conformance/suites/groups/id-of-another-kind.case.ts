@@ -10,6 +10,8 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 5 },
 
   async run(context) {
+    // A client gets a member id as a dynamic member, and joins with it and with the instance id of a static
+    // member. It must be refused, and the static member must stay.
     const { client, expect } = context;
     const group = await findGroup(context);
     const [present] = await group.stable({ instanceId: 'one' });

@@ -18,7 +18,7 @@ type Context = CaseContext<'GUA-096'>;
 const offsetsTopic = '__consumer_offsets';
 /** The race needs real threads, so a simulation moves only there and back. */
 const moves = { real: 20, virtual: 2 };
-/** These two only aim at the race: no verdict depends on them. */
+/** These delays only make the race likely. No verdict depends on them. */
 const replicationMs = 200;
 const loadingMs = 60;
 
@@ -56,7 +56,8 @@ async function sendCommits(context: Context, groups: readonly string[], node: nu
 }
 
 /**
- * Moves all groups while a paused follower holds back their commits, which it then gets during the loading.
+ * Moves all groups while a paused follower keeps their commits unreplicated. The follower resumes while the
+ * new coordinator loads the groups.
  */
 async function moveGroups(
   context: Context,
@@ -95,7 +96,10 @@ async function errorOf<Name extends Api>(
   return reply.kind === 'answer' ? reply.body.errorCode : unexpected('no-answer', `${api} was not answered`);
 }
 
-/** Ends the case if the coordinator does not serve the group. The key says that one write has ended this. */
+/**
+ * Ends the case if the coordinator does not serve the group. The failure gets the key `until-next-write` if a
+ * write to the same partition of the offsets topic makes it serve the group.
+ */
 async function expectServed(context: Context, coordinator: Connection, groupId: string): Promise<void> {
   const { client, expect, topicName } = context;
   const request = offsetFetchRequest(context, groupId, topicName(), [0]);
@@ -135,6 +139,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Move all partitions of the offsets topic between two brokers, again and again, while commits are still
+    // being replicated. The new coordinator must answer OffsetFetch for each group, although no further write
+    // arrives.
     const { client, cluster, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { rebalances: 2 },
 
   async run(context) {
+    // A follower that joins again unchanged must not start a rebalance. One with another subscription must,
+    // and so must the leader.
     const { expect, evidence } = context;
     const group = await findGroup(context);
     const members = await group.stable({}, {});
@@ -40,7 +42,7 @@ export default defineCase({
     const assignment = text((await follower.sync()).assignment);
     expect('GRP-005.1', assignment, 'assignment of the follower').equals(`m${place}`);
 
-    // As many bytes as before.
+    // The new subscription has the same length, so the coordinator has to compare the bytes.
     follower.options = { protocols: [{ name: 'range', metadata: subscription('KTCK') }] };
     await follower.sendJoin();
     const changed = await leader.heartbeatUntilError();

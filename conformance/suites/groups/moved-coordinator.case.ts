@@ -1,3 +1,8 @@
+/**
+ * Moves the coordinator of a group while a JoinGroup waits and while a SyncGroup waits, and that of a
+ * producer during two transactions. The former coordinator must redirect or forward the requests, and the
+ * next one must continue with the member, its offsets and the transactions.
+ */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';

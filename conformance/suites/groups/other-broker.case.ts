@@ -14,7 +14,8 @@ import { fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.
 import type { Tree } from '../../wire/tree.ts';
 
 /**
- * An API, the highest version that has this form, a request, and for a change whether the coordinator has it.
+ * A request, with the highest version that has this form. If it changes something, `hasEffect` asks the
+ * coordinator whether the change has happened.
  */
 type Row = readonly [api: string, atMost: number, body: Tree, hasEffect?: () => Promise<boolean>];
 
@@ -119,6 +120,8 @@ export default defineCase({
   apis: { ...groupApis, ...offsetApis },
 
   async run(context) {
+    // Send each request of a group to a broker that is not its coordinator. That broker must redirect the
+    // client, or forward the request and return what the coordinator would.
     const { client, cluster, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -15,6 +15,9 @@ export default defineCase({
   apis: groupApis,
 
   async run(context) {
+    // Members repeat a waiting JoinGroup and a waiting SyncGroup on a second connection, and must get the
+    // results there. Repeating either request after its response must change neither the generation nor the
+    // assignment.
     const { client, expect, untestable } = context;
     const group = await findGroup(context);
     const reconnected = async ({ id, generation, joined }: Member): Promise<Member> =>

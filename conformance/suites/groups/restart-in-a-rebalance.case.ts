@@ -24,7 +24,7 @@ class Consumer {
   readonly member: Member;
   readonly #brokers: Brokers;
   #next: Step;
-  /** On it a request waits for its response. */
+  /** The connection on which a request waits for its response. */
   #connection: Connection | undefined;
 
   constructor(context: CaseContext, member: Member, next: Step) {
@@ -33,7 +33,7 @@ class Consumer {
     this.#next = next;
   }
 
-  /** Does not wait for the other members. */
+  /** Sends the next request or looks for its response, without waiting for the other members. */
   async poll(): Promise<void> {
     this.#connection ??= await this.#send();
     const reply = await this.#connection?.receive(pollMs);
@@ -104,6 +104,9 @@ export default defineCase({
   minEvidence: { rebalances: 2 },
 
   async run(context) {
+    // Restart the coordinators of two groups, one waiting for JoinGroup and one for SyncGroup. All members
+    // continue as clients do. In the end each must have its assignment, which names the generation and the
+    // member id.
     const { client, cluster, expect, axis } = context;
     const groups = {
       joining: await beginRebalance(context, 'joining'),

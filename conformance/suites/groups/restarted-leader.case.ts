@@ -14,6 +14,8 @@ export default defineCase({
   axes: { version: { api: 'JoinGroup', from: 8 } },
 
   async run(context) {
+    // The static leader of a stable group restarts. Its JoinGroup response must not make it compute an
+    // assignment. A restart with another protocol must start a rebalance.
     const { expect, axis } = context;
     const joinVersion = Number(axis.version);
     const group = await findGroup(context);

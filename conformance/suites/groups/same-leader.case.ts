@@ -8,6 +8,8 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
 
   async run(context) {
+    // The static leader restarts, which makes it the newest member, and is the last to join the next
+    // rebalance. It must still be the leader.
     const { expect } = context;
     const group = await findGroup(context);
     const [former, follower] = await group.stable({ instanceId: 'leader' }, {});

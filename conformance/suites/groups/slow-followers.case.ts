@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { unreplicated: 1 },
 
   async run(context) {
+    // Cut the leader of __consumer_offsets off from its followers. The first JoinGroup of a group must still
+    // succeed. A commit that fails shows that nothing was replicated.
     const { client, cluster, expect, evidence, topicName } = context;
     await client.createTopic(topicName());
     const group = await findGroup(context);

@@ -32,6 +32,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Kill the coordinators of four groups: one with static members, an empty one with offsets, one whose
+    // member stays silent, and one whose member does not join again. Each must continue with its stored
+    // members, generation, offsets and timeouts.
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -65,7 +68,8 @@ export default defineCase({
       return [row.committedOffset, row.metadata, row.committedLeaderEpoch];
     };
     const stored = await fetched();
-    // The crash is to blame only for what was right before it.
+    // The kill is blamed only for what was right before it. `undeclared` reports under a requirement outside
+    // `checks`.
     expect.undeclared('GOF-004', stored, 'offset, metadata and leader epoch').equals([5n, 'five', 3]);
     const { groupState: ofEmpty } = await groups.empty.describe();
     const showsStates = expect

@@ -60,6 +60,8 @@ export default defineCase({
   minEvidence: { restarts: 2 },
 
   async run(context) {
+    // Two static members restart, and must keep their generation and assignment. Every request of their
+    // former processes must get FENCED_INSTANCE_ID, even a JoinGroup that is already waiting.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

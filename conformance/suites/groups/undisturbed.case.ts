@@ -6,7 +6,10 @@ import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/gro
 const short = { sessionTimeoutMs: shortSessionMs, rebalanceTimeoutMs: shortSessionMs };
 const staying = { rebalanceTimeoutMs: shortSessionMs };
 
-/** Each history starts a timer that must be cancelled, and returns the only member that is left. */
+/**
+ * Each history starts a session or rebalance timer that the coordinator must cancel. It returns the only
+ * member that is left.
+ */
 const histories: Readonly<
   Record<string, (context: CaseContext, name: string) => Promise<Member | undefined>>
 > = {
@@ -54,6 +57,7 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 1 },
 
   async run(context) {
+    // After each history, send heartbeats until the short timers would have expired. None may get an error.
     const members = new Map<string, Member>();
     for (const [index, [what, history]] of Object.entries(histories).entries()) {
       const member = await history(context, `group-${index}`);

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { joined: 2 },
 
   async run(context) {
+    // A client gets a member id from MEMBER_ID_REQUIRED, and never joins with it. The next rebalance may wait
+    // for its session timeout of 6 s, but not for the rebalance timeout of 60 s.
     const { client, expect, evidence } = context;
     const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
     const group = await findGroup(context);

@@ -11,6 +11,8 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 1 },
 
   async run(context) {
+    // Members wait in JoinGroup, and then in SyncGroup, for longer than their session timeout. They must not
+    // expire meanwhile, but only when they stay silent afterwards.
     const { expect } = context;
     const group = await findGroup(context);
     const [slow, quick] = await group.stable({}, { sessionTimeoutMs: shortSessionMs });

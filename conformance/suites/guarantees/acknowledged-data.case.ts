@@ -8,7 +8,10 @@ import { openProducer, transactionApis } from '../../testkit/producers/transacti
 import { wallClock } from '../../testkit/records/appends.ts';
 import { records } from '../../testkit/records/batches.ts';
 
-/** It makes no check itself: the final read after every case does. */
+/**
+ * Writes records, a new partition, a committed offset and two transactions, and restarts the brokers that
+ * have them. It makes no check itself, because after every case ktck reads back all acknowledged data.
+ */
 export default defineCase({
   id: 'guarantees/acknowledged-data',
   why: 'A broker that keeps one kind of acknowledged data only in memory loses it at a restart.',
@@ -24,7 +27,7 @@ export default defineCase({
     const batch = producer.nextBatch(records(3, await wallClock(client)));
     await client.store(topic, 0, batch);
     const group = topicName('group');
-    const holders = new Set<number>();
+    const nodesToRestart = new Set<number>();
     try {
       const retry = await client.produce(topic, 0, batch);
       if (retry.errorCode !== 0)
@@ -36,7 +39,7 @@ export default defineCase({
       if (canCheck(offsetApis)) {
         await storeOffsets(client, group, [{ topic, offset: 2n }]);
         const coordinator = await client.coordinatorOf('group', group);
-        if (cluster.nodes.includes(coordinator)) holders.add(coordinator);
+        if (cluster.nodes.includes(coordinator)) nodesToRestart.add(coordinator);
       }
       if (canCheck(transactionApis)) {
         const transactional = await openProducer(context);
@@ -54,7 +57,7 @@ export default defineCase({
       if (!(error instanceof CaseEnded) || error.ending.kind === 'gone') throw error;
       context.noteGap('not-offered', 'a part of its data, which the broker did not accept', []);
     }
-    holders.add(await client.leaderOf(topic));
-    for (const node of holders) await cluster.restart(node, 'clean');
+    nodesToRestart.add(await client.leaderOf(topic));
+    for (const node of nodesToRestart) await cluster.restart(node, 'clean');
   },
 });

@@ -32,6 +32,9 @@ export default defineCase({
   minEvidence: { beatsOfANewMember: 2 },
 
   async run(context) {
+    // Two members share all partitions, and their coordinator is killed. A new member joins at the next
+    // coordinator before they return. It must get none of their partitions, and their heartbeats must
+    // succeed.
     const { client, expect, evidence, topicName, untestable } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

@@ -31,6 +31,8 @@ export default defineCase({
   minEvidence: { emptiedDisks: 1 },
 
   async run(context) {
+    // Kill the leader, erase its disk and start it again. No acknowledged record may be lost, neither then
+    // nor when the next leader is killed.
     const { cluster, expect, evidence, topicName, untestable } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

@@ -24,6 +24,8 @@ export default defineCase({
   minEvidence: { responses: 4 },
 
   async run(context) {
+    // Kill a broker that is a leader and a coordinator, and start it again. Meanwhile, keep sending valid
+    // requests to every broker. Each error must be one that `faultErrors` permits for its API.
     const { client, expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();
@@ -69,7 +71,10 @@ export default defineCase({
       }
     };
     let rounds = 0;
-    /** Other requirements say whether the cluster must get so far. */
+    /**
+     * Sends all requests until `isOver` or the failover time has passed. Other cases check that a failover
+     * ends.
+     */
     const askUntil = async (isOver: () => Promise<unknown>): Promise<void> => {
       const endMs = (await client.now()).monotonicMs + brokers.failoverMs;
       for (let isLast = false; !isLast;) {

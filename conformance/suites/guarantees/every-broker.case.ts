@@ -68,6 +68,8 @@ export default defineCase({
   minEvidence: { returned: 3, lostFollowers: 1 },
 
   async run(context) {
+    // Kill and restart each broker while records are written and topics change. The others must drop it from
+    // Metadata and go on. It must return in sync, know the changes, and repeat no producer id.
     const { cluster, expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

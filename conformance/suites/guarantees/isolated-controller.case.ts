@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Isolate the controller, and send it CreateTopics before and after the other nodes have changed the
+    // metadata. Every topic that it acknowledges must exist at all brokers after it has rejoined.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const changes = new TopicChanges(context, brokers);

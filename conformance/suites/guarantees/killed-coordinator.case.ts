@@ -13,7 +13,7 @@ const partitions = 3;
 /** Longer than a failover, and within what brokers usually allow. */
 const sessionTimeoutMs = 240_000;
 
-/** The requirements that say the same as GUA-032 without a fault. */
+/** The requirement for each check before the kill. After the kill, the same checks belong to GUA-032. */
 const withoutFault = { assignment: 'GRP-041', heartbeat: 'GRP-006', generation: 'GOF-005' } as const;
 type Question = keyof typeof withoutFault;
 
@@ -61,8 +61,8 @@ async function askAboutMembers(
 }
 
 /**
- * Behind a node that forwards requests, any of them may be on the lost broker. Every node has looked up their
- * coordinators.
+ * Commits offsets for one group on each node, and lets every node look up its coordinator. If nodes forward
+ * requests, any of these groups may really be on the broker that will be killed.
  */
 async function groupsOnEachNode(
   { topicName }: CaseContext,
@@ -95,6 +95,8 @@ export default defineCase({
   minEvidence: { newCoordinators: 1 },
 
   async run(context) {
+    // Kill a group coordinator while a commit is in flight. Its successor must have the acknowledged offsets,
+    // accept commits, and know the members, their generation and their assignments.
     const { expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

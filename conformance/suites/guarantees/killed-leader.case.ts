@@ -15,7 +15,7 @@ import { IdempotentProducer, noProducerId } from '../../testkit/producers/idempo
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
-/** Whether a retry is stored once without any fault. Otherwise that is reported. */
+/** Whether the leader stores a retried batch only once, before any fault. If not, it reports that failure. */
 async function recognisesRetries(
   { client, cluster, expect }: CaseContext,
   partition: Partition,
@@ -48,6 +48,8 @@ export default defineCase({
   minEvidence: { elections: 1 },
 
   async run(context) {
+    // Kill the leader while a batch of an idempotent producer is in flight. The new leader must have every
+    // record that was acknowledged or read, recognize each retried batch, and accept the next one.
     const { client, cluster, expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

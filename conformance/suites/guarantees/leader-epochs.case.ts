@@ -41,7 +41,7 @@ const fencedRequests: readonly {
   },
 ];
 
-/** The requests in which the leader looks at the epoch at all. The others are reported. */
+/** Returns the requests in which the leader checks the epoch at all, and reports a failure for the others. */
 async function checkedRequests(
   { canCheck, expect }: CaseContext,
   partition: Partition,
@@ -73,6 +73,8 @@ export default defineCase({
   minEvidence: { elections: 1 },
 
   async run(context) {
+    // Kill the leader. Its successor must have a higher leader epoch, fence requests with the former epoch,
+    // and report where that epoch ended.
     const { expect, evidence, topicName, untestable } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());
@@ -87,13 +89,14 @@ export default defineCase({
       return found?.leader === traffic.leader ? found : undefined;
     };
 
+    // If every broker accepts writes, as on shared storage, the leader epoch need not rise.
     const isServedByAll = (await traffic.writeAt(brokers.others(traffic.leader)[0]!)) !== undefined;
-    const last = await traffic.write();
+    const lastOfOldEpoch = await traffic.write();
     const before = await brokers.waitFor(preparation('a broker that reports itself as leader'), ownView);
     if (before.leaderEpoch === -1) untestable('Metadata has no leader epochs');
     const fencing = await checkedRequests(context, partition, before);
     await traffic.killLeader();
-    const first = await traffic.write();
+    const firstOfNewEpoch = await traffic.write();
     const after = await brokers.waitFor(partition.awaited('a new leader that names itself'), ownView);
     evidence('elections');
     const least = before.leaderEpoch + (isServedByAll ? 0 : 1);
@@ -123,7 +126,7 @@ export default defineCase({
       return row && !isRetriable(row.errorCode) ? row : undefined;
     });
     expect('GUA-025', end.errorCode, 'error code of OffsetForLeaderEpoch').isError('NONE').orStop();
-    expect('GUA-025', end.endOffset, 'end offset of the former epoch').atLeast(last.offset + 1n);
-    expect('GUA-025', end.endOffset, 'end offset of the former epoch').atMost(first.offset);
+    expect('GUA-025', end.endOffset, 'end offset of the former epoch').atLeast(lastOfOldEpoch.offset + 1n);
+    expect('GUA-025', end.endOffset, 'end offset of the former epoch').atMost(firstOfNewEpoch.offset);
   },
 });

@@ -66,6 +66,8 @@ export default defineCase({
   minEvidence: { hints: 1 },
 
   async run(context) {
+    // A hint is the current_leader in a Produce or Fetch response with an error (KIP-951). After the leader
+    // is killed, the hints of each broker must agree with its Metadata.
     const { expect, evidence, topicName, untestable } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

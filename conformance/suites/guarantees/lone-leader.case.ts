@@ -53,6 +53,8 @@ export default defineCase({
   minEvidence: { writesAlone: writes },
 
   async run(context) {
+    // Pause or kill both followers, and write to the leader and read from it. If it acknowledges or exposes a
+    // new record, kill it and bring the followers back. No such record may be lost.
     const { client, axis, expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());
@@ -83,17 +85,19 @@ export default defineCase({
     await traffic.readAt(leader);
     const latestAlone = (await latestAt(leader)) ?? 0n;
 
-    // A leader that has promised nothing has nothing to lose. On shared storage it may rightly have promised
-    // everything.
-    const hasPromised =
+    // A leader that has acknowledged or exposed nothing new has nothing to lose. On shared storage it may
+    // rightly have acknowledged everything.
+    const hasExposedRecords =
       latestAlone > safeEnd ||
       [...traffic.acknowledged, ...traffic.read].some(({ offset }) => offset >= safeEnd);
-    if (hasPromised) await brokers.kill(leader);
+    if (hasExposedRecords) await brokers.kill(leader);
     await bringBack();
     const latest = async (): Promise<bigint | undefined> => await partition.atLeader(latestAt);
-    const latestWithout = hasPromised ? await brokers.within(2 * brokers.failoverMs, latest) : undefined;
+    const latestWithout = hasExposedRecords
+      ? await brokers.within(2 * brokers.failoverMs, latest)
+      : undefined;
     // The cluster may wait for the broker that has the records.
-    if (hasPromised && latestWithout === undefined) await brokers.start(leader);
+    if (hasExposedRecords && latestWithout === undefined) await brokers.start(leader);
     const latestAfter =
       latestWithout ?? (await brokers.waitFor(partition.awaited('a leader with the latest offset'), latest));
     expect('GUA-022', latestAfter, 'latest offset after the other brokers have returned').atLeast(

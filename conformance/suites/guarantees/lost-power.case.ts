@@ -19,7 +19,8 @@ async function described(brokers: Brokers, topic: string, node?: number): Promis
 }
 
 /**
- * The active controller, if the other voters are a majority. They must have synced too, so it returns last.
+ * Returns the active controller if the other voters are a majority. It starts last, to show that they have
+ * synced the metadata too.
  */
 async function lastToReturn({ client, cluster }: CaseContext): Promise<number[]> {
   const voters = cluster.linksCarryMetadata ? cluster.nodes : cluster.controllers;
@@ -51,6 +52,8 @@ export default defineCase({
   fallback: facts,
 
   async run(context) {
+    // Create topics, cut the power of all nodes, and start them again. Every broker must know each topic with
+    // its id. Unsynced data is cut off in one round, and replaced with zeros in the other.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const topics = new Map<string, object>();

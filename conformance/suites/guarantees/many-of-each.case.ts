@@ -17,6 +17,8 @@ export default defineCase({
   mayDamage: true,
 
   async run(context) {
+    // Create hundreds of topics, producers, groups and each other kind of resource in `amounts`. A `Pile`
+    // holds those of one kind. The cluster must serve them all, and accept one more of each kind.
     const { axis, eachExample } = context;
     const sender = new Sender(context);
     const piles = await Pile.openAll(sender, axis.of ? [amounts[String(axis.of)]!] : Object.values(amounts));

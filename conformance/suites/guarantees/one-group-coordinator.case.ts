@@ -21,6 +21,8 @@ export default defineCase({
   apis: { ...groupApis, ...commitApis },
 
   async run(context) {
+    // Send OffsetFetch, OffsetCommit and JoinGroup to the brokers that are not the coordinator. Each must
+    // redirect the client, or act on the same offsets and members as the coordinator.
     const { client, expect, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

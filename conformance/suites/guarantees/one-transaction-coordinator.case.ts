@@ -14,6 +14,8 @@ export default defineCase({
   apis: { ...topicApis, ...transactionApis },
 
   async run(context) {
+    // Send InitProducerId for a transactional id in use to the brokers that are not its coordinator. Each
+    // must redirect the client, or else the first producer must be fenced.
     const { expect, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Pause the controller while topics are created and deleted and a record is written. After it resumes,
+    // every broker must know these changes, and no acknowledged record may be lost.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const changes = new TopicChanges(context, brokers);

@@ -21,6 +21,8 @@ export default defineCase({
   minEvidence: { commitsOutOfTouch: partitions },
 
   async run(context) {
+    // Send commits to a coordinator that is out of touch: either it was paused and has been replaced, or all
+    // other brokers are paused. No commit that it acknowledges may be lost.
     const { client, axis, expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();
@@ -47,10 +49,10 @@ export default defineCase({
       await commits.send(connections);
       await commits.collect(aloneMs);
       // A coordinator that has acknowledged nothing has nothing to lose.
-      const hasPromised = commits.acknowledged > before;
-      if (hasPromised) await brokers.kill(node);
+      const hasAcknowledged = commits.acknowledged > before;
+      if (hasAcknowledged) await brokers.kill(node);
       await bringBack();
-      if (hasPromised) {
+      if (hasAcknowledged) {
         // The cluster may wait for the broker that has the commits.
         await brokers.within(2 * brokers.failoverMs, async () => await commits.tryFetch());
         await brokers.start(node);

@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { replacedLeaders: 1 },
 
   async run(context) {
+    // Pause the leader with Produce requests in its sockets, write to its successor, and resume it. Every
+    // record that either of them acknowledges, or that the former leader serves, must be in the final log.
     const { expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

@@ -18,6 +18,8 @@ export default defineCase({
   apis: topicApis,
 
   async run(context) {
+    // Let the cluster place two topics. Each broker must get at least half its share of the partitions of the
+    // first, and the replicas of each partition of the second must be on different brokers.
     const { client, cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
     const placed = async (

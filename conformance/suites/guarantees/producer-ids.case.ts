@@ -11,6 +11,8 @@ export default defineCase({
   apis: { InitProducerId: 0 },
 
   async run(context) {
+    // Ask each broker for a producer id until it returns one. Once another broker gives out ids
+    // (`hasIssuer`), it may answer NOT_COORDINATOR only for the time of a failover.
     const { client, cluster, expect } = context;
     const brokers = new Brokers(context);
     let hasIssuer = false;

@@ -1,3 +1,8 @@
+/**
+ * Sends one request for several partitions, groups or transactional ids, its entries, to each node. Each
+ * entry must get the result that it gets in a request of its own, or a redirect. A node must not keep
+ * redirecting an entry for which it is the leader or coordinator.
+ */
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';

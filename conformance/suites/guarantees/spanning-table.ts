@@ -1,5 +1,7 @@
 /**
- * Each API of clients whose request lists partitions, groups or transactional ids of several nodes (GUA-095).
+ * The client APIs whose requests can list partitions, groups or transactional ids of several nodes. Each
+ * listed item is an `Entry`. `spanning-requests.case.ts` compares its result in such a request with its
+ * result alone.
  *
  * Shape   `prepare` gives an entry a state of its own, so that the result of another entry would show.
  *         `result` is the same for every request, whatever else it lists.
@@ -39,10 +41,15 @@ export interface SpanningRequest {
   readonly api: Api;
   readonly versions?: { readonly from?: number; readonly to?: number };
   readonly lists: 'partition' | KeyType;
-  /** The list of the request and that of the response. Partitions are in a second list within it. */
+  /**
+   * The field names of the list in the request and in the response. The second name is that of the partitions
+   * within a topic.
+   */
   readonly asked: readonly [string, string?];
   readonly answered: readonly [string, string?];
-  /** A request uses up the state, or it expires. */
+  /**
+   * Set if `prepare` must run before each request, because a request uses up the state or the state expires.
+   */
   readonly preparesEachRound?: true;
   prepare?(client: Client, entry: Entry): Promise<unknown>;
   /** The request with this entry alone. */

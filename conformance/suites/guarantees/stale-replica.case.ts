@@ -18,6 +18,8 @@ export default defineCase({
   minEvidence: { missedRecords: missed },
 
   async run(context) {
+    // A paused follower misses acknowledged records. It then runs alone, while the leader is killed and the
+    // third replica is paused. When the cluster has recovered, no acknowledged record may be lost.
     const { expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

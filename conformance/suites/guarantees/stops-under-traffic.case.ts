@@ -11,7 +11,8 @@ const trafficMs = 10_000;
 const mostBatchesPerStop = 1_500;
 
 /**
- * Lets the piles grow, and returns their growths as soon as the cluster has acknowledged the first resources.
+ * Starts adding resources to the piles. As soon as the cluster has acknowledged the first ones, it returns a
+ * promise for the end of each pile's growth.
  */
 async function underWay(
   piles: readonly Pile[],
@@ -62,7 +63,11 @@ async function stopUnderTraffic(
   return growths;
 }
 
-/** The final read after the case counts the topics, records and committed offsets. */
+/**
+ * Stops and starts a leader up to eight times while clients create topics, produce and commit offsets. A
+ * `Pile` creates the resources of one kind. Every request must succeed in the end, and after the case ktck
+ * reads back the acknowledged topics, records and offsets.
+ */
 export default defineCase({
   id: 'guarantees/stops-under-traffic',
   why: 'A broker that saves its state at a clean stop may still be handling requests that change it.',

@@ -12,8 +12,8 @@ import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
 /**
- * Each transaction writes its name into every partition, and commits this offset for the partition with its
- * number.
+ * Each transaction writes its name into every partition. These three also commit `offset`, each for the
+ * partition with this index.
  */
 const [committed, aborted, open] = [0, 1, 2];
 const offset = 7n;
@@ -45,8 +45,8 @@ interface KillSteps {
 }
 
 /**
- * Kills the broker that has each role, one at a time. Each function returns that broker. The last one stays
- * lost.
+ * Kills the broker that has each role, one at a time, and restarts all but the last. Each function of `roles`
+ * returns the broker that has its role now.
  */
 async function killEach(
   brokers: Brokers,
@@ -100,7 +100,8 @@ async function expectServed({ client, expect }: CaseContext, coordinator: Coordi
 }
 
 /**
- * Which parts of a transaction work without any fault. The others are reported, and show nothing after one.
+ * Finds out which parts of transactions work before any fault. It reports the others as failures, and the
+ * case skips them after the fault.
  */
 async function workingParts(
   { expect: { undeclared }, topicName }: CaseContext,
@@ -154,6 +155,9 @@ export default defineCase({
   minEvidence: { lostRoles: 3 },
 
   async run(context) {
+    // Prepare a committed, an aborted, an open and a fenced transaction. Then kill the transaction
+    // coordinator, the group coordinator and a leader. The records and offsets of each transaction must be
+    // visible completely or not at all.
     const { expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

@@ -1,6 +1,6 @@
 /**
- * Valid requests of producers, consumers and groups that depend on one broker, and that can be sent again and
- * again.
+ * The requests that `errors-during-a-fault` sends again and again while one broker is lost. All are valid,
+ * and depend on that broker as their leader or coordinator.
  */
 import type { faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import type { CaseContext } from '../../case.ts';
@@ -43,7 +43,10 @@ export async function ofPartition(partition: Partition, value: string): Promise<
   return [...requests, ['OffsetForLeaderEpoch', version, { ...(version >= 3 && { replicaId: -1 }), topics }]];
 }
 
-/** The member is one that the coordinator has removed, so that no request waits for a rebalance. */
+/**
+ * Returns the requests of a group whose coordinator is `node`. The member is unknown to the coordinator, so
+ * that no request waits for a rebalance.
+ */
 export async function ofGroup(context: CaseContext, { node, led }: Roles): Promise<ValidRequest[]> {
   if (!context.canCheck(commitApis)) return [];
   const { client, topicName } = context;
@@ -67,8 +70,8 @@ export async function ofGroup(context: CaseContext, { node, led }: Roles): Promi
 }
 
 /**
- * The first batch and the first offsets of a transaction go to other brokers, which may have to ask its
- * coordinator.
+ * Returns the requests of transactions whose coordinator is `node`. The first batch and the first offsets go
+ * to other brokers, which may have to ask that coordinator.
  */
 export async function ofTransactions(
   context: CaseContext,

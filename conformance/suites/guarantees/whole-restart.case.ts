@@ -9,7 +9,10 @@ import { Traffic } from '../../testkit/records/traffic.ts';
 
 const graceMs = 5_000;
 
-/** A cluster may take long to load its topics. It has loaded them when it serves a newer one. */
+/**
+ * Whether the cluster has forgotten the partition. Loading topics may take long, so this creates a `newer`
+ * topic, and takes the loading for complete when that topic has a leader.
+ */
 async function isLost(brokers: Brokers, partition: Partition, newer: Partition): Promise<boolean> {
   const isUnknown = async (): Promise<boolean> => (await vanishedAmong(brokers, [partition])).length > 0;
   const staysUnknown = async (): Promise<boolean> =>
@@ -39,6 +42,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Kill all brokers and controllers, and start them again. The topic, its acknowledged records and the
+    // committed offsets must still be there.
     const { cluster, expect, noteGap, topicName } = context;
     const brokers = new Brokers(context);
     const partition = new Partition(brokers, topicName());

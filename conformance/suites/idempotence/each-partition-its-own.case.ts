@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { appended: 6, refused: 2 },
 
   async run(context) {
+    // Each of two producers has its own sequence numbers in each of two partitions. `append` takes the
+    // producer, the sequence and the partition.
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2, mayHaveMore: true });

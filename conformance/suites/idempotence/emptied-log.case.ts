@@ -27,6 +27,8 @@ export default defineCase({
   minEvidence: { appended: 1 },
 
   async run(context) {
+    // Three producers write to a topic each: one is emptied, one keeps a record, and one has a record of two
+    // days ago. After a restart only the producer of the kept record must be known.
     const { client, cluster, expect, topicName } = context;
     const [emptied, kept, old] = [topicName('emptied'), topicName('kept'), topicName('old')];
     const producers = new Map<string, IdempotentProducer>();

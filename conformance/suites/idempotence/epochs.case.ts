@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { refused: 4, appended: 3 },
 
   async run(context) {
+    // A producer has written sequences 0 and 1. Its next epoch must be accepted only at sequence 0, and the
+    // old epoch must be refused from then on.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
@@ -43,11 +45,11 @@ export default defineCase({
 
     await context.eachExample([2, 1, 0], async (sequence) => {
       const what = `the old epoch at sequence ${sequence}`;
-      const ghost = await expectRefused(context, 'IDM-003', topic, bytesOf(sequence, 0), { what });
-      expect('IDM-003', ghost.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+      const fenced = await expectRefused(context, 'IDM-003', topic, bytesOf(sequence, 0), { what });
+      expect('IDM-003', fenced.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
         'INVALID_PRODUCER_EPOCH',
       );
-      if (ghost.errorCode !== 0) return;
+      if (fenced.errorCode !== 0) return;
       producer = await prepare();
       await client.store(topic, 0, bytesOf(0, 1));
     });

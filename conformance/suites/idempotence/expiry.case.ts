@@ -26,6 +26,8 @@ export default defineCase({
   minEvidence: { refused: 1, appended: 1 },
 
   async run(context) {
+    // A batch with a gap in its sequence is refused while the producer is known. It must be accepted once the
+    // producer has expired, and not before the expiration time has passed since its latest batch.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

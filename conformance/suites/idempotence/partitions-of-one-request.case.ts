@@ -16,8 +16,8 @@ export default defineCase({
     const producer = await client.initProducerId();
     const now = await wallClock(client);
     const logs = partitions.map((): string[] => []);
-    // In the later requests the first entry has a lower sequence number than one entry, and a higher one than
-    // the other.
+    // Each row has the record counts of the three partitions in one request. So in the later requests the
+    // sequence number of the first partition is below that of the second, and above that of the third.
     for (const [round, counts] of [
       [2, 4, 1],
       [1, 1, 1],

@@ -49,6 +49,8 @@ export default defineCase({
   minEvidence: { recognised: 1, refused: 1, appended: 3 },
 
   async run(context) {
+    // Producers with different histories write to one partition, and its leader restarts. For each, it must
+    // recognize a retry of the last batch, refuse a gap, and accept the next sequence.
     const { client, cluster, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'flush.messages': '1' } });

@@ -5,7 +5,7 @@ import { endOffset } from '../../testkit/records/appends.ts';
 
 /** The number of records and the base sequence of each batch. */
 const counts = [1, 3, 2, 1, 4, 1, 5, 1];
-const firsts = counts.map((_, i) => counts.slice(0, i).reduce((sum, count) => sum + count, 0));
+const baseSequences = counts.map((_, i) => counts.slice(0, i).reduce((sum, count) => sum + count, 0));
 
 export default defineCase({
   id: 'idempotence/retry-of-the-last-five',
@@ -16,11 +16,13 @@ export default defineCase({
   minEvidence: { recognised: 10 },
 
   async run({ client, expect, axis, evidence, topicName, eachExample }) {
+    // Write seven batches, and send the last five again in mixed order. Each retry must get its original
+    // offset, and must not be appended.
     const topic = topicName();
     await client.createTopic(topic);
     const producer = await IdempotentProducer.openManual(client, topic);
     const send = (i: number) =>
-      producer.send(firsts[i]!, { count: counts[i]!, version: Number(axis.version) });
+      producer.send(baseSequences[i]!, { count: counts[i]!, version: Number(axis.version) });
     const offsets: bigint[] = [];
     for (let i = 0; i < 7; i++) {
       const { errorCode, baseOffset } = await send(i);

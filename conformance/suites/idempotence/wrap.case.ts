@@ -2,7 +2,10 @@ import { defineCase } from '../../case.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
-/** Each step: sequence and number of records. */
+/**
+ * Two ways in which the sequence wraps from 2^31 − 1 to 0. Each pair is the base sequence and the record
+ * count of a batch.
+ */
 const ways: Readonly<Record<string, readonly (readonly [number, number])[]>> = {
   'between two batches': [
     [2_147_483_645, 3],
@@ -26,6 +29,8 @@ export default defineCase({
   minEvidence: { appended: 3, recognised: 3, refused: 1 },
 
   async run(context) {
+    // Write batches across the wrap of the sequence. Each must be appended, and recognized when it is sent
+    // again.
     const { client, expect, axis, evidence, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -1,4 +1,7 @@
-/** Opens many connections to one broker, and counts those that it still answers. It needs a single task. */
+/**
+ * Opens many connections to one broker (`add`), and finds those that it still answers (`served`). The
+ * connections must be used by one task, one at a time.
+ */
 import type { Connection } from '../../../driver/client/client.ts';
 import { OperationFailed, unexpected } from '../../../driver/endings.ts';
 import { askingEach, type OpenResources } from './resources.ts';

@@ -1,4 +1,7 @@
-/** Creates and counts many groups, committed offsets and members. */
+/**
+ * Groups, committed offsets and members for the cases that create hundreds of each. `add` creates the one
+ * with a given number, and `served` returns the numbers that the cluster still serves.
+ */
 import {
   GROUP_MAX_SIZE_REACHED,
   MEMBER_ID_REQUIRED,
@@ -39,7 +42,7 @@ async function committed(sender: Sender, groupId: string, places: readonly Place
   });
 }
 
-/** Each group commits its own number. */
+/** Each group commits its own number as its offset. */
 export const groups: OpenResources = async (sender) => {
   const place = await newPartition(sender, 'groups');
   const idOf = (number: number): string => `${place.topic}-${number}`;
@@ -49,7 +52,7 @@ export const groups: OpenResources = async (sender) => {
   };
 };
 
-/** One group commits the number of each partition. */
+/** One group commits an offset for many partitions: the number of each. */
 export const offsets: OpenResources = async (sender) => {
   const groupId = sender.context.topicName('offsets');
   return {

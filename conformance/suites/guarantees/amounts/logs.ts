@@ -1,5 +1,7 @@
 /**
- * Writes and counts many partitions, batches, producers and transactions. The key of a record is its number.
+ * Partitions, batches, producers and transactions for the cases that create hundreds of each. `add` creates
+ * the one with a given number, and writes that number as the key of a record. `served` returns the numbers
+ * that the cluster still serves.
  */
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import type { ProduceResult } from '../../../driver/client/client.ts';
@@ -121,7 +123,7 @@ export const batches =
     };
   };
 
-/** Each task is one idempotent producer. */
+/** Many batches of a few idempotent producers, one for each concurrent task. */
 export const sequences: OpenResources = async (sender) => {
   const place = await newPartition(sender, 'sequences');
   const ofTasks: IdempotentProducer[] = [];

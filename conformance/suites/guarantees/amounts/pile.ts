@@ -1,8 +1,9 @@
 /**
- * Lets the resources of one row of the table pile up, and judges the service that they get.
+ * A `Pile` is a growing set of resources of one kind, such as topics or groups. It creates them, and checks
+ * that the cluster serves them all. An `Amount` says which kind and how many.
  *
- * Shape   a row is first tried with a few resources. If the cluster fails there, the amount is not the cause,
- *         so the row is left out. A pile that has failed takes part in no further step.
+ * Shape   each kind is first tried with a few resources. If the cluster fails there, the amount is not the
+ *         cause, so that kind is left out. A pile that has failed takes part in no further step.
  * Errors  a request that does not succeed later throws `CaseEnded` with a violation of GUA-099.
  */
 import type { Expect } from '../../../driver/checks/expect.ts';
@@ -33,7 +34,7 @@ export class Pile {
     this.#resources = resources;
   }
 
-  /** Returns a pile for each row of which the cluster serves a few. Without any, the case is untestable. */
+  /** Returns a pile for each kind of which the cluster serves a few. Without any, the case is untestable. */
   static async openAll(sender: Sender, amounts: readonly Amount[]): Promise<Pile[]> {
     const { canCheck, noteGap, renewTimeLimit, untestable } = sender.context;
     const piles: Pile[] = [];

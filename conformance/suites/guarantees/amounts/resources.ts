@@ -1,4 +1,7 @@
-/** What each row of the table of amounts implements, and the helpers for its concurrent requests. */
+/**
+ * The interface for each kind of resource, such as topics or groups, that a case creates by the hundred, and
+ * helpers that send its requests concurrently.
+ */
 import type { Sender } from './sender.ts';
 
 /** Numbered resources of one kind in a cluster. */

@@ -1,4 +1,7 @@
-/** The table of what a broker keeps or returns, with the amount of each that an ordinary cluster has. */
+/**
+ * The kinds of resources that `many-of-each` and `stops-under-traffic` create, each with a count that an
+ * ordinary cluster has.
+ */
 import { offsetApis } from '../../../testkit/groups/committed-offsets.ts';
 import { transactionApis } from '../../../testkit/producers/transactions.ts';
 import { connections } from './connections.ts';
@@ -18,8 +21,8 @@ export interface Amount {
   /** The requirement that a wrong count violates, in place of GUA-099. */
   readonly countedFor?: 'TOP-059';
   /**
-   * Whether they also pile up across clean stops: by a `share` of their count around each stop, or
-   * `continuously` until the node has ended.
+   * Set if they are also created while a broker stops cleanly: a `share` of their count around each stop, or
+   * `continuously` until the broker has exited.
    */
   readonly acrossStops?: 'share' | 'continuously';
 }

@@ -1,4 +1,7 @@
-/** Creates, deletes and counts many topics. */
+/**
+ * Topics for the cases that create or delete hundreds. `add` does that for the one with a given number, and
+ * `served` returns the numbers for which the Metadata of every broker is right.
+ */
 import {
   NONE,
   TOPIC_ALREADY_EXISTS,
