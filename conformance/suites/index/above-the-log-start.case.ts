@@ -20,6 +20,8 @@ export default defineCase({
   minEvidence: { deletedMatches: 20 },
 
   async run({ client, expect, evidence, topicName, eachExample }) {
+    // Move the log start forward one record at a time, and look up every timestamp after each step. The
+    // result must be the first matching record that has not been deleted.
     const place = { topic: topicName(), partition: 0 };
     await client.createTopic(place.topic, { configs: { 'index.interval.bytes': '200' } });
     const now = await wallClock(client);

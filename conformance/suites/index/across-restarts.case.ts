@@ -106,6 +106,8 @@ export default defineCase({
   minEvidence: { times: 200 },
 
   async run(context) {
+    // Each partition gets one pattern of timestamps from `shapes`, written around a clean restart and a kill.
+    // After each step, ListOffsets by time and Fetch by offset must find the right records.
     const { client, topicName } = context;
     const topic = topicName();
     const all = Object.keys(shapes).map(

@@ -23,6 +23,9 @@ export default defineCase({
   minEvidence: { unreplicated: 2 },
 
   async run(context) {
+    // With min.insync.replicas=3, one follower stops fetching. A write with acks=all first fails after its
+    // append, and is refused outright once the ISR has shrunk. A write with acks=1 succeeds, but the high
+    // watermark stays until the follower is back.
     const { client, expect, evidence, topicName, untestable } = context;
     const replicas = await rolesOf(context);
     const [leader, other, slow] = replicas;

@@ -17,6 +17,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // A fake follower outside the ISR fetches from the leader. It must not join while it is fenced, nor while
+    // its log ends before the start of the leader epoch. With all records it must join.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

@@ -17,6 +17,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // For twice replica.lag.time.max.ms, one follower replicates a busy partition over a slow link, and
+    // another gets nothing for an idle partition. Both must stay in the ISR.
     const { client, cluster, expect, topicName } = context;
     await requireEffectiveCuts(context);
     const lagTimeMaxMs = await lagTimeOf(context);

@@ -17,7 +17,7 @@ import { aBatch, longWaitMs, patienceMs, sendProduce } from '../../testkit/recor
 
 /** Apache Kafka does not always end a waiting DeleteRecords before its timeout. */
 const deletionTimeoutMs = 3_000;
-const gone = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'];
+const notLeaderErrors = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'];
 
 /** Connections to the leader on which a request waits. */
 interface Waiting {
@@ -27,8 +27,8 @@ interface Waiting {
 }
 
 /**
- * The partition has one committed record. Returns when the leader has a second one, and has deleted the
- * first.
+ * Sends the three requests that will wait. The partition has one committed record. Returns when the leader
+ * has a second one, and has deleted the first.
  */
 async function leaveWaiting(
   { client }: CaseContext,
@@ -58,7 +58,10 @@ async function leaveWaiting(
   return { produce, fetch, deletion };
 }
 
-/** The checks follow after the pause, so each value keeps its exchanges. */
+/**
+ * A value with the requests and responses that led to it. The checks run after the pause, and a failure
+ * report shows these.
+ */
 type Seen<Value> = Value & { readonly after: RecentExchanges };
 type Replies = Readonly<Record<'produce' | 'fetch' | 'deletion', Reply>>;
 
@@ -76,20 +79,20 @@ function expectRefused(
   { expect }: CaseContext,
   { after, ...replies }: Seen<Replies>,
   when: string,
-  ofFetch: readonly string[],
+  fetchErrors: readonly string[],
 ): void {
   const produced = responseIfAny(expect, 'ISR-024', replies.produce, `reply to Produce ${when}`);
   if (produced)
     expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`, {
       api: 'Produce',
       after,
-    }).isOneOfErrors(gone);
+    }).isOneOfErrors(notLeaderErrors);
   const fetched = responseIfAny(expect, 'PURG-009', replies.fetch, `reply to Fetch ${when}`);
   if (fetched)
     expect('PURG-009.1', readFetch(fetched).errorCode, `error code of Fetch ${when}`, {
       api: 'Fetch',
       after,
-    }).isOneOfErrors(ofFetch);
+    }).isOneOfErrors(fetchErrors);
   const deleted = responseIfAny<'DeleteRecords'>(
     expect,
     'DRC-010',
@@ -100,7 +103,7 @@ function expectRefused(
     expect('DRC-010', onlyRow(deleted.topics)?.errorCode, `error code of DeleteRecords ${when}`, {
       api: 'DeleteRecords',
       after,
-    }).isOneOfErrors([...gone, 'REQUEST_TIMED_OUT']);
+    }).isOneOfErrors([...notLeaderErrors, 'REQUEST_TIMED_OUT']);
 }
 
 /** The error codes of the new leader for the latest offset, with versions 5 and 4. */
@@ -132,6 +135,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A paused follower makes a Produce, a Fetch and a DeleteRecords wait at the leader, in each of two
+    // topics. An election moves one leadership, and a reassignment the other. The requests must fail, and the
+    // next leader must refuse ListOffsets while its high watermark is behind.
     const { client, expect, topicName, untestable } = context;
     const replicas = await rolesOf(context);
     const [, other, paused] = replicas;
@@ -166,7 +172,7 @@ export default defineCase({
     });
 
     expectRefused(context, seen.first, 'after an election', ['FENCED_LEADER_EPOCH']);
-    expectRefused(context, seen.second, 'after a reassignment', gone);
+    expectRefused(context, seen.second, 'after a reassignment', notLeaderErrors);
     const known = await client.eventually(
       async () => await client.listOffset(elected, 0, offsetSpec.latest),
       ({ errorCode }) => errorCode === NONE,

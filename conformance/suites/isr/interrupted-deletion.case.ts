@@ -53,6 +53,8 @@ export default defineCase({
   axes,
 
   async run(context) {
+    // DeleteRecords waits for a fake follower that keeps its log start offset at 0. That follower then
+    // becomes the leader, so the request must not succeed.
     const { client, cluster, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const follower = await joinCluster(context);

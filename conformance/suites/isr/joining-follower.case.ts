@@ -29,6 +29,9 @@ export default defineCase({
   minEvidence: { belowEpochStart: 1 },
 
   async run(context) {
+    // The first leader is killed with a record that its successor has, but cannot commit. The case then
+    // fetches in the name of the first broker. At offset 0 it has reached the high watermark but not the
+    // start of the leader epoch, and must stay out of the ISR. At offset 1 it must join.
     const { client, cluster, expect, evidence, topicName } = context;
     await requireEffectiveCuts(context);
     const [first, next, stuck] = cluster.nodes as [number, number, number];

@@ -22,6 +22,8 @@ export default defineCase({
   minEvidence: { behind: 1 },
 
   async run(context) {
+    // A record is committed while the follower is out of the ISR. The follower then fetches again over a slow
+    // link. It must not join before that record can have reached it.
     const { client, cluster, expect, evidence, topicName } = context;
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);

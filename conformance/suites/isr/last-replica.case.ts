@@ -18,6 +18,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Kill the only follower of two topics. With min.insync.replicas=1, a waiting Produce must succeed when
+    // the ISR shrinks. With 2, the leader must still serve the committed record after a clean restart.
     const { client, cluster, expect, topicName } = context;
     const [, leader, follower] = await rolesOf(context);
     const replicas = [leader, follower];

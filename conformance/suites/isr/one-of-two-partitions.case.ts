@@ -37,6 +37,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // One Produce with acks=all goes to a partition without followers and to one whose follower never
+    // fetches. The first must succeed, and only the second must time out.
     const { cluster, topicName } = context;
     const [node] = cluster.nodes as [number];
     const silent = await joinCluster(context);

@@ -10,7 +10,7 @@ import { aBatch, patienceMs, requireWaitingFetch, sendProduce } from '../../test
 
 /** Longer than the case, so that only the loss of the leadership ends the wait. */
 const endlessMs = 600_000;
-const gone = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'];
+const notLeaderErrors = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'];
 
 /**
  * Leaves a Fetch waiting behind the first record. Returns the error that it must get from a former leader.
@@ -53,6 +53,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A Fetch, a Produce and a DeleteRecords wait at the leader while its follower is paused. Then the leader
+    // is paused instead, and the follower is elected. When the former leader resumes, all three requests must
+    // get an error.
     const { client, cluster, expect, topicName, canCheck, untestable } = context;
     const [, leader, follower] = await rolesOf(context);
     // The Fetch has a topic of its own, because a truncation or a copied record would end its wait too.
@@ -86,7 +89,9 @@ export default defineCase({
 
     const produced = responseIfAny(expect, 'ISR-024', await produce.receive(patienceMs), 'reply to Produce');
     if (produced)
-      expect('ISR-024', readProduce(produced).errorCode, 'error code of Produce').isOneOfErrors(gone);
+      expect('ISR-024', readProduce(produced).errorCode, 'error code of Produce').isOneOfErrors(
+        notLeaderErrors,
+      );
 
     const fetched = responseIfAny(expect, 'PURG-009', await fetch.receive(patienceMs), 'reply to Fetch');
     if (fetched)
@@ -97,7 +102,7 @@ export default defineCase({
     const deleted = responseIfAny<'DeleteRecords'>(expect, 'DRC-010', reply, 'reply to DeleteRecords');
     if (deleted)
       expect('DRC-010', onlyRow(deleted.topics)?.errorCode, 'error code of DeleteRecords').isOneOfErrors([
-        ...gone,
+        ...notLeaderErrors,
         'REQUEST_TIMED_OUT',
       ]);
   },

@@ -26,6 +26,8 @@ export default defineCase({
   minEvidence: { readBelowTheEnd: rounds / 2 },
 
   async run(context) {
+    // Append, read and let a fake follower fetch, all at once and many times. The follower stays a few
+    // records behind, and neither the consumer nor the high watermark may pass it.
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
     const follower = await joinCluster(context);

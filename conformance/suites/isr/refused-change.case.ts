@@ -28,12 +28,16 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The follower catches up while the leader cannot reach the controller, so the proposal to add it stays
+    // open. The follower stops before that proposal arrives. After the refusal the leader must acknowledge
+    // writes without it.
     const { client, cluster, expect, topicName, untestable } = context;
     await requireSingleCuts(context);
     const roles = await rolesBesideController(context);
     const { leader, follower, other } = roles;
     const controllers = controllersOf(context, roles);
     const replicas = [leader, follower];
+    // The ISR of `witness`, which another broker leads, shows when the controller knows of the stop.
     const [topic, witness] = [topicName(), topicName('witness')];
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '1' } });
     await client.createTopic(witness, { replicas: [other, follower] });

@@ -31,7 +31,7 @@ const timeoutMs = 200;
 /** Two records are committed, and three more are not. */
 const [highWatermark, logEndOffset] = [2n, 5n];
 
-async function bodyForAll(
+async function produceBodyFor(
   { client }: CaseContext,
   names: readonly string[],
   waitMs: number,
@@ -71,12 +71,15 @@ async function afterRefusedFetch(
 /** The error codes of one Produce with a batch for each topic, in the order of the topics. */
 async function produceToAll(context: CaseContext, names: readonly string[]): Promise<unknown[]> {
   const { client } = context;
-  const body = await bodyForAll(context, names, timeoutMs);
+  const body = await produceBodyFor(context, names, timeoutMs);
   const { responses } = await client.call('Produce', client.version('Produce', 12), body);
   return names.map((name) => responses.find((one) => one.name === name)?.partitionResponses[0]?.errorCode);
 }
 
-/** What a consumer is told. `newest` is the timestamp of the last record. */
+/**
+ * Returns the results of Fetch and ListOffsets around the high watermark. `newest` is the timestamp of the
+ * last record.
+ */
 async function readsOf({ client }: CaseContext, topic: string, newest: bigint) {
   const fetch = async (offset: bigint, isolationLevel = 0) =>
     await client.fetch(topic, 0, offset, { maxWaitMs: 0, isolationLevel });
@@ -140,6 +143,9 @@ export default defineCase({
   ...withPausedFollower,
 
   async run(context) {
+    // While an in-sync follower is paused, the leader appends records that it cannot commit. Produce must
+    // time out, Fetch and ListOffsets must hide the records, and DeleteRecords must keep them. When the
+    // follower resumes, the waiting requests must complete.
     const { client, expect, topicName } = context;
     const canRetry = context.canCheck({ InitProducerId: 0 });
     const canDelete = context.canCheck({ DeleteRecords: 0 }, 'DRC-004', 'DRC-008');
@@ -171,7 +177,7 @@ export default defineCase({
       await producingToTwo.send(
         'Produce',
         client.version('Produce', 12),
-        await bodyForAll(context, [alone, second], longWaitMs),
+        await produceBodyFor(context, [alone, second], longWaitMs),
       );
       return {
         first,

@@ -23,6 +23,8 @@ export default defineCase({
   config: fakeBrokerConfig,
 
   async run(context) {
+    // Two fake followers report their log start offsets in Fetch requests. DeleteRecords must wait until both
+    // have reached its offset, or the slow one is fenced, and must never delete above the high watermark.
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const quick = await joinCluster(context);

@@ -52,6 +52,8 @@ export default defineCase({
   axes: { event: Object.keys(events) },
 
   async run(context) {
+    // A Produce with acks=all waits for a fake follower that never confirms the record. Then one of the
+    // `events` happens, and the request must get an error.
     const { client, cluster, expect, axis, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [happen, errors] = events[String(axis.event)]!;

@@ -13,6 +13,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake broker leads a new partition, and answers LeaderAndIsr with KAFKA_STORAGE_ERROR. The controller
+    // must elect the other replica.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

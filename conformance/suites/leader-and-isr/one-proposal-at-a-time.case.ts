@@ -10,7 +10,7 @@ import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { isApi } from '../../testkit/peers/own-requests.ts';
 import type { Draft } from '../../wire/messages.ts';
 
-const [first, second] = [901, 902];
+const [firstFollower, secondFollower] = [901, 902];
 /** A leader that has queued a proposal sends it within this time. */
 const queuedMs = 500;
 
@@ -35,20 +35,27 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The real broker leads a partition, and two fake followers catch up. The first one also acts as the
+    // controller, and decides when and how each proposal (AlterPartition) is answered. The leader must have
+    // only one proposal open, drop it after a refusal, and repeat it after a timeout.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { replicas: [node] });
     const [controller, other] = [
-      await FakeZkBroker.register(context, first),
-      await FakeZkBroker.register(context, second),
+      await FakeZkBroker.register(context, firstFollower),
+      await FakeZkBroker.register(context, secondFollower),
     ];
     const { zookeeper } = controller;
-    await withoutController({ client, zookeeper }, [node], controllerData(first));
+    await withoutController({ client, zookeeper }, [node], controllerData(firstFollower));
     const fakeController = await FakeZkController.open(context, node);
-    const state = { leaderEpoch: 5, replicas: [node, first, second], isr: [node] };
-    await fakeController.updateMetadata(topic, state, { controllerId: first });
-    await fakeController.leaderAndIsr(topic, { ...state, partitionEpoch: 7 }, { controllerId: first });
+    const state = { leaderEpoch: 5, replicas: [node, firstFollower, secondFollower], isr: [node] };
+    await fakeController.updateMetadata(topic, state, { controllerId: firstFollower });
+    await fakeController.leaderAndIsr(
+      topic,
+      { ...state, partitionEpoch: 7 },
+      { controllerId: firstFollower },
+    );
 
     const { apiKeys } = await client.call('ApiVersions', 0, {});
     controller.answerTo = (request) => {
@@ -84,47 +91,50 @@ export default defineCase({
         errorCode: NONE,
         leaderId: node,
         leaderEpoch,
-        isr: [node, first],
+        isr: [node, firstFollower],
         leaderRecoveryState: 0,
         partitionEpoch,
       });
 
-    const one = await proposalFor(controller);
-    expect('ISR-006', proposed(one), 'partition epoch and ISR of the first proposal')
-      .equals([7, [node, first]])
+    const firstProposal = await proposalFor(controller);
+    expect('ISR-006', proposed(firstProposal), 'partition epoch and ISR of the first proposal')
+      .equals([7, [node, firstFollower]])
       .orStop();
     await catchUp(other);
-    await accept(one!, 5, 8);
-    const two = await proposalFor(other);
-    expect('ISR-006', proposed(two), 'the proposal after the response')
-      .equals([8, [node, first, second]])
+    await accept(firstProposal!, 5, 8);
+    const afterAcceptance = await proposalFor(other);
+    expect('ISR-006', proposed(afterAcceptance), 'the proposal after the response')
+      .equals([8, [node, firstFollower, secondFollower]])
       .orStop();
-    await answer(two!, { errorCode: INELIGIBLE_REPLICA });
-    const three = await proposalFor(other);
-    expect('ISR-006', proposed(three), 'the proposal after INELIGIBLE_REPLICA')
-      .equals(proposed(two))
+    await answer(afterAcceptance!, { errorCode: INELIGIBLE_REPLICA });
+    const afterRefusal = await proposalFor(other);
+    expect('ISR-006', proposed(afterRefusal), 'the proposal after INELIGIBLE_REPLICA')
+      .equals(proposed(afterAcceptance))
       .orStop();
 
     // No follower fetches, so only a proposal that is still open can be sent.
-    await answer(three!, { errorCode: REQUEST_TIMED_OUT });
-    const four = await proposalFor();
-    expect('ISR-006', proposed(four), 'the proposal after REQUEST_TIMED_OUT').equals(proposed(two)).orStop();
+    await answer(afterRefusal!, { errorCode: REQUEST_TIMED_OUT });
+    const afterTimeout = await proposalFor();
+    expect('ISR-006', proposed(afterTimeout), 'the proposal after REQUEST_TIMED_OUT')
+      .equals(proposed(afterAcceptance))
+      .orStop();
 
     // A new leader epoch replaces the open proposal, whose refusal arrives after the first follower's Fetch.
     const next = { ...state, leaderEpoch: 6, partitionEpoch: 9 };
-    await fakeController.leaderAndIsr(topic, next, { controllerId: first });
+    await fakeController.leaderAndIsr(topic, next, { controllerId: firstFollower });
     await catchUp(controller);
-    await answer(four!, { errorCode: INELIGIBLE_REPLICA });
+    await answer(afterTimeout!, { errorCode: INELIGIBLE_REPLICA });
     // Another Fetch would make a leader that has dropped the new proposal open it again.
-    const five = (await client.within(queuedMs, waitingProposal, Boolean)) ?? (await proposalFor(controller));
-    expect('ISR-006', proposed(five), 'the proposal after a late refusal of the one before')
-      .equals([9, [node, first]])
+    const inNewEpoch =
+      (await client.within(queuedMs, waitingProposal, Boolean)) ?? (await proposalFor(controller));
+    expect('ISR-006', proposed(inNewEpoch), 'the proposal after a late refusal of the one before')
+      .equals([9, [node, firstFollower]])
       .orStop();
     await catchUp(other);
-    await accept(five!, 6, 10);
+    await accept(inNewEpoch!, 6, 10);
     expect('ISR-006', proposed(await proposalFor(other)), 'the proposal after that one is accepted').equals([
       10,
-      [node, first, second],
+      [node, firstFollower, secondFollower],
     ]);
   },
 });

@@ -11,6 +11,8 @@ export default defineCase({
   needs: ['zookeeper'],
 
   async run(context) {
+    // A fake controller sends StopReplica. An old leader epoch is refused, a plain stop keeps the records,
+    // and delete_partition removes them. Leader epoch −2 means that the topic is being deleted.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

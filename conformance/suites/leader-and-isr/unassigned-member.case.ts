@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A fake controller gives the leader an ISR with a broker that is no longer among the replicas, and never
+    // fetches. A write with acks=all must not succeed until that broker has left the ISR.
     const { client, cluster, expect, topicName, untestable } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

@@ -20,6 +20,8 @@ export default defineCase({
   minEvidence: { refused: 4 },
 
   async run(context) {
+    // Send messages of the old formats with a wrong CRC: alone, in a set, and on or inside a wrapper, which
+    // is the message that holds a compressed set. Each request must be refused.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     const format = axis.format as Format;

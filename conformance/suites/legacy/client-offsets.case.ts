@@ -12,6 +12,8 @@ export default defineCase({
   axes: { version: { api: 'Produce', to: 2 } },
 
   async run({ client, expect, axis, topicName, eachRequiredExample }) {
+    // Send sets of three messages with all kinds of offsets in them, plain and in a compressed wrapper
+    // message. The log must have consecutive offsets.
     const topic = topicName();
     await client.createTopic(topic);
     const set = three(await wallClock(client));

@@ -3,7 +3,10 @@ import type { FetchResult } from '../../driver/client/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
-/** The bytes after the last complete message, and whether they begin a message that did not fit. */
+/**
+ * The bytes after the last complete message, and whether they begin a message that did not fit. A message
+ * begins with 12 bytes: its offset and its size.
+ */
 function rest({ records: bytes, batches }: FetchResult): { length: number; tooLarge: boolean } {
   const from = batches.reduce((sum, one) => sum + one.bytes.length, 0);
   const length = bytes.length - from;
@@ -20,6 +23,8 @@ export default defineCase({
   axes: { version: { api: 'Fetch', to: 3 } },
 
   async run({ client, expect, axis, topicName, eachExample }) {
+    // Fetch batches of format 2 with an old version and various limits. Each response must have valid
+    // converted messages, followed by at most the beginning of one that does not fit.
     const topic = topicName();
     const version = Number(axis.version);
     await client.createTopic(topic);

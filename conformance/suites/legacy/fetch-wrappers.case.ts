@@ -25,7 +25,7 @@ function frameOf({ bytes, magic }: ParsedBatch): Uint8Array {
   return bytes.subarray((magic === 0 ? 18 : 26) + 8);
 }
 
-/** The offsets inside a wrapper. */
+/** The offsets inside a wrapper, which are absolute in format 0 and relative in format 1. */
 function innerOffsets(wrapper: ParsedBatch): bigint[] {
   const codec = codecNames[wrapper.attributes & 7]!;
   const unpacked = decompressPartly(codec, frameOf(wrapper), { legacyLz4: wrapper.magic === 0 });
@@ -44,6 +44,8 @@ export default defineCase({
   axes: { version: { api: 'Fetch', to: 3 }, codec: oldCodecs },
 
   async run(context) {
+    // Fetch compressed batches of 1, 5 and 60 records with an old version. Each must become one wrapper: a
+    // message whose value is the compressed messages, and whose offset is that of the last one.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     const version = Number(axis.version);

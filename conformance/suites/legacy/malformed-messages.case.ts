@@ -51,6 +51,8 @@ export default defineCase({
   axes: { format: [0, 1] },
 
   async run(context) {
+    // Messages whose key or value does not fit their size must be refused despite a valid checksum, both
+    // plain and inside a compressed wrapper message. Valid messages of extreme lengths must be stored.
     const { client, expect, axis, topicName } = context;
     const [format, version] = [axis.format as Format, 2];
     const topic = topicName();

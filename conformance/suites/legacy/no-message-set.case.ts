@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { refused: 12 },
 
   async run(context) {
+    // A wrapper is a message of format 0 or 1 whose value is a compressed message set. Empty or nested
+    // wrappers, a wrapper beside other messages, mixed formats and unknown codecs must be refused.
     const { client, axis, topicName } = context;
     const topic = topicName();
     const version = Number(axis.version);

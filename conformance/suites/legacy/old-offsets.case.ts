@@ -13,6 +13,8 @@ export default defineCase({
   minEvidence: { lists: 6 },
 
   async run(context) {
+    // Write 60 records into several segments, and ask for the latest offset (−1), the earliest (−2) and two
+    // times. Version 0 returns a list of offsets in descending order.
     const { client, expect, evidence, topicName, untestable } = context;
     if ((client.versions('ListOffsets')?.min ?? 1) > 0)
       untestable('the subject does not offer ListOffsets v0');

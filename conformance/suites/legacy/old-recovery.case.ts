@@ -5,7 +5,10 @@ import { batch, contents, flipBit, records } from '../../testkit/records/batches
 import { expectEnd } from '../../testkit/records/log-contents.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 
-/** A log in which the part with this index is damaged: in a value, in the checksum or in the timestamp. */
+/**
+ * Which part of the log gets a flipped bit, and at which byte: in a value, in the checksum or in the
+ * timestamp.
+ */
 const damages: readonly { readonly piece: number; readonly at: (piece: Piece) => number }[] = [
   { piece: 1, at: ({ bytes }) => bytes.length - 2 },
   { piece: 3, at: () => 13 },
@@ -22,6 +25,8 @@ export default defineCase({
   minEvidence: { recovered: 5 },
 
   async run(context) {
+    // Kill the broker, and give it segments with 19 messages of formats 0 and 1. Some have a flipped bit, one
+    // is truncated, and one ends with an unknown format. Recovery must keep the records before the damage.
     const { client, expect, evidence, topicName } = context;
     const now = await wallClock(client);
     const pieces = everyShape(now);

@@ -34,6 +34,8 @@ export default defineCase({
   minEvidence: { records: 22 },
 
   async run(context) {
+    // Write a segment of formats 0 and 1, and one with a transaction, into the files of a killed broker. An
+    // old Fetch must get the formats that it supports unchanged, the others converted, and no commit marker.
     const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
     const [ancient, marked] = [topicName('ancient'), topicName('marked')];

@@ -17,6 +17,8 @@ export default defineCase({
   minEvidence: { records: 19, versions: 1, offsets: 19 },
 
   async run(context) {
+    // Write a segment with 19 messages of formats 0 and 1 into the files of a stopped broker. It must serve
+    // these bytes unchanged, and append a batch of format 2 behind them.
     const { client, cluster, expect, evidence, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

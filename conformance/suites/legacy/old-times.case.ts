@@ -13,6 +13,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
+    // Write segments of formats 0 and 1 into the files of a stopped broker. ListOffsets by time must find
+    // only messages of format 1.
     const { client, expect, axis, topicName } = context;
     const [timed, without] = [topicName('timed'), topicName('without')];
     await client.createTopic(timed);
@@ -20,6 +22,8 @@ export default defineCase({
     const now = await wallClock(client);
     const at = (times: readonly bigint[]) =>
       times.map((each) => ({ key: 'k', value: `${each}`, timestamp: now + each }));
+    // `plain` and `packed` (compressed) take the format first and the base offset last. Times are relative to
+    // now.
     const segments = new Map([
       [
         timed,
@@ -34,6 +38,7 @@ export default defineCase({
       [without, bytesOf([plain(0, at([0n, 0n]), 0n), packed(0, 'gzip', at([0n, 0n]), 2n)])],
     ]);
     await plant(context, axis.how === 'clean' ? 'clean' : 'kill', segments);
+    // Each row has the time to look up, and the offset and time that must be found.
     const answers: readonly (readonly [bigint, bigint, bigint])[] = [
       [-1_000n, 2n, 10n],
       [10n, 2n, 10n],

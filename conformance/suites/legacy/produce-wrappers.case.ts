@@ -12,6 +12,8 @@ export default defineCase({
   axes: { version: { api: 'Produce', to: 2 }, format: [0, 1], codec: oldCodecs },
 
   async run({ client, expect, axis, topicName, eachRequiredExample }) {
+    // A wrapper is a message of format 0 or 1 whose value is a compressed message set. Each must be stored as
+    // one batch of format 2 with the same codec and records.
     const topic = topicName();
     const format = axis.format as Format;
     const codec = axis.codec as (typeof oldCodecs)[number];

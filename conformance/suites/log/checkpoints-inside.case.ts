@@ -43,6 +43,8 @@ export default defineCase({
   minEvidence: { entries: 4 },
 
   async run(context) {
+    // No offset in the recovery point and high watermark checkpoints may exceed the log end: not after a
+    // clean stop or a kill, and not after recovery has removed a truncated batch.
     const { client, cluster, topicName } = context;
     const node = cluster.nodes[0]!;
     const topic = topicName();

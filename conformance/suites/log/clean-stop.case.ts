@@ -60,6 +60,9 @@ export default defineCase({
   minEvidence: { segments: 4, epochs: 2 },
 
   async run(context) {
+    // After a clean stop the shutdown marker must exist, the checkpoints must have the log end offsets 20 and
+    // 6, and the indexes must be trimmed. The next start must remove the marker, and the leader epoch
+    // checkpoint must agree with the batches.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 1_024, {

@@ -1,4 +1,7 @@
-/** Damage that a crash leaves in a log with transactions, on both sides of its recovery point. */
+/**
+ * The kinds of damage that `state-after-restarts.case.ts` does to the files of a partition after a kill. A
+ * `Log` is the list of its batches. Segments are numbered from 0, and −1 is the last one.
+ */
 import type { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
 import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
 import { flipBit } from '../../testkit/records/batches.ts';
@@ -6,17 +9,18 @@ import { endOf, type Log } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
 export interface Crash {
+  /** The offset that the case writes to the recovery point checkpoint. */
   recoveryPoint(files: PartitionFiles, log: Log): bigint;
   /** Changes the files, and returns the batches that the log must have after the next start. */
   damage(files: PartitionFiles, log: Log): Promise<Log>;
 }
 
-const baseOf = (segment: number) => (files: PartitionFiles) => files.segment(segment).base;
+const baseOffsetOfSegment = (segment: number) => (files: PartitionFiles) => files.segment(segment).base;
 const atEnd = (_: PartitionFiles, log: Log): bigint => endOf(log);
 const snapshotAt = (offset: bigint): string => `${String(offset).padStart(20, '0')}.snapshot`;
 
 /** The number of the first batch of the segment in the log. */
-const firstOf = (files: PartitionFiles, log: Log, segment: number): number =>
+const firstBatchOf = (files: PartitionFiles, log: Log, segment: number): number =>
   log.findIndex(({ baseOffset }) => baseOffset === files.segment(segment).base);
 
 /** Flips a bit of the checksum, and returns the log with this batch. */
@@ -33,9 +37,9 @@ const removed = (pattern: RegExp) => async (files: PartitionFiles, log: Log) => 
 
 export const crashes: Readonly<Record<string, Crash>> = {
   'only-logs': { recoveryPoint: () => 0n, damage: removed(/index$|\.snapshot$|^leader-epoch/) },
-  'no-snapshots': { recoveryPoint: baseOf(3), damage: removed(/\.snapshot$/) },
+  'no-snapshots': { recoveryPoint: baseOffsetOfSegment(3), damage: removed(/\.snapshot$/) },
   'torn-abort': {
-    recoveryPoint: baseOf(-1),
+    recoveryPoint: baseOffsetOfSegment(-1),
     async damage(files, log) {
       await files.cut(files.name(-1, 'log'), files.segment(-1).sizeBytes - 1);
       return log.slice(0, -1);
@@ -44,19 +48,19 @@ export const crashes: Readonly<Record<string, Crash>> = {
   'last-of-a-segment': {
     recoveryPoint: (files) => files.segment(1).stream.batches.at(-1)!.baseOffset,
     async damage(files, log) {
-      const number = firstOf(files, log, 2) - 1;
+      const number = firstBatchOf(files, log, 2) - 1;
       return (await flipped(files, log, number)).slice(0, number);
     },
   },
   'first-of-a-segment': {
-    recoveryPoint: baseOf(3),
+    recoveryPoint: baseOffsetOfSegment(3),
     async damage(files, log) {
-      const number = firstOf(files, log, 3);
+      const number = firstBatchOf(files, log, 3);
       return (await flipped(files, log, number)).slice(0, number);
     },
   },
   'stale-files': {
-    recoveryPoint: baseOf(1),
+    recoveryPoint: baseOffsetOfSegment(1),
     async damage(files, log) {
       for (const name of await files.names())
         if (name.endsWith('.txnindex') && name >= files.name(1, 'txnindex')) await files.cut(name, 0);
@@ -79,11 +83,14 @@ export const crashes: Readonly<Record<string, Crash>> = {
 
 /** A batch that was flushed is not verified. */
 export const damageBelowRecoveryPoint: Crash = {
-  recoveryPoint: baseOf(2),
-  damage: async (files, log) => await flipped(files, log, firstOf(files, log, 2) - 1),
+  recoveryPoint: baseOffsetOfSegment(2),
+  damage: async (files, log) => await flipped(files, log, firstBatchOf(files, log, 2) - 1),
 };
 
-/** Lets the first entry of the second transaction index end one offset before its segment. */
+/**
+ * Gives the first aborted transaction in the index of segment 1 a range that ends before that segment. Bytes
+ * 10 and 18 of the entry are its first and last offset.
+ */
 export async function misplaceMarker(files: PartitionFiles): Promise<void> {
   const name = files.name(1, 'txnindex');
   const bytes = Uint8Array.from(await files.read(name));

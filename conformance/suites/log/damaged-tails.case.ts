@@ -11,7 +11,10 @@ import { joinBytes } from '../../wire/bytes.ts';
 
 const [batches, recordsEach] = [12, 2];
 
-/** How many bytes are cut off the last batch, which has `size`. */
+/**
+ * How many bytes are cut off the last batch, which has `size` bytes. What stays is all but one byte, the
+ * header of 61 bytes, the 17 bytes up to the magic, or one byte.
+ */
 const cuts: readonly ((size: number) => number)[] = [
   () => 1,
   (size) => size - 61,
@@ -26,6 +29,7 @@ const flips: readonly { readonly batch: number; readonly at: (batch: ParsedBatch
   { batch: 11, at: () => 10 },
 ];
 
+/** How many zero bytes are appended. */
 const zeros = [4_096, 3];
 
 /** The segment with the batch, and the batch. */
@@ -91,6 +95,8 @@ export default defineCase({
   minEvidence: { torn: 4, padded: 2 },
 
   async run(context) {
+    // Kill the broker, and damage each partition in another way. Recovery must keep exactly the batches
+    // before the damage.
     const { client, cluster, expect, evidence } = context;
     const topics = await prepare(context);
     const whole = await served(context, topics.torn);

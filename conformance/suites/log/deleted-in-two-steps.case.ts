@@ -13,6 +13,8 @@ export default defineCase({
   minEvidence: { renamed: 2 },
 
   async run(context) {
+    // Retention deletes the segments 0 and 1 of two topics. Their files must be renamed to *.deleted, and
+    // removed only after file.delete.delay.ms, which is a second in one topic and an hour in the other.
     const { client, cluster, expect, evidence, topicName } = context;
     const disk = cluster.disk(cluster.nodes[0]!);
     const files = async (name: string): Promise<string[]> =>

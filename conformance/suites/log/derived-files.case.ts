@@ -55,6 +55,9 @@ export default defineCase({
   minEvidence: { snapshots: 2, refused: 2 },
 
   async run(context) {
+    // Damage three topics while the broker is down. The emptied one must be an empty log, the high watermark
+    // must return to the log end, and the producer state must be rebuilt, so that a gap in a sequence is
+    // still refused.
     const { client, cluster, expect, axis, topicName } = context;
     const how = axis.how === 'clean' ? 'clean' : 'kill';
     const topics = {

@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.bootstraps;
 
+/** Starts a broker with a damaged bootstrap.checkpoint. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

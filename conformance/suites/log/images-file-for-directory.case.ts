@@ -3,4 +3,7 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.files;
 
+/**
+ * Starts a broker with a file named like a partition directory. Each image is one such state of its files.
+ */
 export default imageCase(`log/${slug}`, why, images);

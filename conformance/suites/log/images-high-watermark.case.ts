@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.watermarks;
 
+/** Starts a broker with a wrong stored high watermark. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

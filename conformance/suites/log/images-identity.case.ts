@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.identities;
 
+/** Starts a broker with a wrong or invalid meta.properties. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.logStarts;
 
+/** Starts a broker with a changed log start offset checkpoint. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

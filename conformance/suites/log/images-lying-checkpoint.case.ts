@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.lyingCheckpoints;
 
+/** Starts a broker with wrong values in a checkpoint. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

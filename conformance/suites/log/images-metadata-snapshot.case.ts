@@ -3,4 +3,7 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.metadataSnapshots;
 
+/**
+ * Starts a broker with a snapshot in place of the metadata log. Each image is one such state of its files.
+ */
 export default imageCase(`log/${slug}`, why, images);

@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.tornTails;
 
+/** Starts a broker with a partly written last batch. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.trustedFlips;
 
+/** Starts a broker with a wrong checksum after a clean stop. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.unreadableCheckpoints;
 
+/** Starts a broker with an unreadable checkpoint file. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

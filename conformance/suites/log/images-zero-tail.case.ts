@@ -3,4 +3,5 @@ import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.zeroTails;
 
+/** Starts a broker with zeros after the last batch. Each image is one such state of its files. */
 export default imageCase(`log/${slug}`, why, images);

@@ -9,7 +9,10 @@ import { batch } from '../../testkit/records/batches.ts';
  */
 const segmentIndexBytes = 48;
 
-/** Milliseconds between two batches, and the offsets at which segments begin. */
+/**
+ * Each row has a topic, the milliseconds between two batches, and the offsets at which segments must begin.
+ * With equal timestamps the offset index fills first, and with rising ones the time index.
+ */
 const logs: readonly (readonly [string, bigint, readonly bigint[]])[] = [
   ['still', 0n, [0n, 7n, 14n]],
   ['moving', 1_000n, [0n, 4n, 8n, 12n]],

@@ -104,6 +104,9 @@ export default defineCase({
   minEvidence: { recordsAcknowledged: 60 },
 
   async run(context) {
+    // Kill the broker while batches are in flight, and then do the same with two kinds of power loss:
+    // unsynced data is cut off, or replaced with zeros. The log must have whole batches as they were sent,
+    // including all that were acknowledged and flushed.
     const { client, offers, topicName } = context;
     const small = await segmentSetting(client, topicName('probe'), regularSegmentBytes / 4);
     const segments = small ?? { 'segment.bytes': String(regularSegmentBytes) };

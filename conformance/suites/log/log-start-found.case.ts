@@ -11,8 +11,12 @@ import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { offsetSpec, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectEnd } from '../../testkit/records/log-contents.ts';
 
+/** The log end offset before the restart. */
 const ends = 12n;
-/** The offset in log-start-offset-checkpoint, and the expected log start and log end offsets. */
+/**
+ * Each row has the offset that is written to log-start-offset-checkpoint (−1 for none), and the log start and
+ * log end offsets that the broker must have after its start.
+ */
 const rows: readonly (readonly [string, bigint, bigint, bigint])[] = [
   ['without a line', -1n, 0n, ends],
   ['inside a segment', 5n, 5n, ends],

@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { records: 12 },
 
   async run(context) {
+    // Give a killed broker one segment whose offsets span more than the 2^31 that an index can hold. Recovery
+    // must split it, and keep every record.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A restart must remove directories that were marked for deletion, and must not reset the age of the
+    // active segment of `rolling`.
     const { client, cluster, expect, topicName } = context;
     const [node, topic, rolling] = [cluster.nodes[0]!, topicName(), topicName('rolling')];
     const disk = cluster.disk(node);
@@ -49,6 +51,8 @@ export default defineCase({
       false,
     );
 
+    // The checkpoint has the log start offset 7 for this name. It must not apply to the new topic after a
+    // kill.
     await client.deleteTopic(topic);
     await client.waitFor(
       promised('LOG-009', 'the directory of the deleted topic to be renamed'),

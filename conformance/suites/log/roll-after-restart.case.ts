@@ -11,10 +11,16 @@ type Batch = readonly [sizeBytes: number, afterMs: number];
 interface Row {
   readonly id: 'LOG-004' | 'LOG-005';
   readonly before: readonly Batch[];
-  /** All but the last one belong to the segment that was active at the stop. */
+  /**
+   * The batches after the restart. All but the last must fit into the segment that was active at the stop.
+   */
   readonly after: readonly Batch[];
 }
 
+/**
+ * Each row is a topic with its batches before and after a restart, each as [size in bytes, timestamp in ms
+ * after the first]. Only the last batch exceeds segment.bytes or segment.ms, and must begin a new segment.
+ */
 const rows: Readonly<Record<string, Row>> = {
   size: {
     id: 'LOG-004',

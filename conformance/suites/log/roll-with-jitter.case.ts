@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { logs: 8 },
 
   async run(context) {
+    // A record at segment.ms minus the jitter must roll no segment, and one after segment.ms must roll each.
+    // One just before segment.ms must roll at least one of the partitions.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     const configs = { 'segment.ms': String(segmentMs), 'segment.jitter.ms': String(jitterMs) };

@@ -1,3 +1,8 @@
+/**
+ * Writes the same transactions to one topic for each kind of damage in crashes.ts, restarts the broker
+ * cleanly, and writes more. Then it kills the broker and damages the files. After recovery the indexes,
+ * producers, transactions and leader epochs must match the batches that are left.
+ */
 import { type CaseContext, defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
@@ -26,7 +31,11 @@ const segmentBytes = 14 * markerBytes;
 const interval = 'index.interval.bytes';
 const [firstIntervalBytes, secondIntervalBytes] = [2 * markerBytes, 6 * markerBytes];
 
-/** Transactions overlap each other, the ends of segments and the restarts. */
+/**
+ * The batches of the three rounds of writes. `a2` is two records of producer a. `p` has no producer, `i` is
+ * idempotent, and `a` to `d` are transactional: `+` commits, `-` aborts, and `!` aborts with the next epoch.
+ * Transactions overlap each other, the ends of segments and the restarts.
+ */
 const scripts = [
   'a2 i2 b1 b- i3 a1 c1 b2 a- p1 c+ a1 d! b- i1 c2 a+ p3 b1 c! d1 i2 b2',
   'a1 d- b+ p1 c1 d2 a- i2 c- b1 p2 a2 d+ b-',

@@ -10,7 +10,10 @@ import { served } from '../../testkit/records/log-contents.ts';
 /** A power loss takes whole blocks of 4 KiB, so these batches fill more than two. */
 const tail = { batches: 3, recordsEach: 1, valueBytes: 3_000 };
 
-/** `crash` ends the leader, and starts it again. */
+/**
+ * Lets `crash` end the leader, damage the end of its log and start it again. A record that is written
+ * afterwards must survive a clean restart.
+ */
 async function writeAfter(
   context: CaseContext,
   name: string,
