@@ -14,6 +14,8 @@ export default defineCase({
   axes: { mechanism: ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] },
 
   async run(context) {
+    // Ann logs in with her own credentials and a SASL authorization id, which names the user to act as. Her
+    // own name is accepted. With another name the broker must not serve the connection.
     const { client, security, expect, axis, topicName } = context;
     const name = axis.mechanism as MechanismName;
     const ann = await security.user(name);

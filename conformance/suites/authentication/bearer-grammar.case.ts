@@ -4,10 +4,13 @@ import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts
 import { failed, saslApis } from '../../testkit/security/logins.ts';
 import { bearerReply } from './bearer-replies.ts';
 
-/** In seconds, and more than any difference between clocks. */
+/** An hour in seconds, which is more than any difference between clocks. */
 const hour = 3600;
 
-/** `|` stands for the byte 1, and `$` for a valid token. */
+/**
+ * First messages of an OAUTHBEARER login, each with its expected result. `|` stands for the separator byte 1,
+ * and `$` for a valid token. `failed` is SASL_AUTHENTICATION_FAILED.
+ */
 const messages: readonly (readonly [string, string])[] = [
   ['n,,|auth=Bearer $||', 'accepted'],
   ['n,,|auth=bEARER  $||', 'accepted'],
@@ -25,25 +28,25 @@ const messages: readonly (readonly [string, string])[] = [
   ['n,,|auth=Bearer $|one||', failed],
 ];
 
-const part = (text: string): string => Buffer.from(text).toString('base64url');
+const base64url = (text: string): string => Buffer.from(text).toString('base64url');
 
-function invalidTokens(sub: string, seconds: number): Record<string, string> {
-  const exp = seconds + 2 * hour;
+function invalidTokens(sub: string, nowSeconds: number): Record<string, string> {
+  const exp = nowSeconds + 2 * hour;
   const [header, claims] = unsecuredToken({ sub, exp }).split('.');
   return {
     'two parts': `${header}.${claims}`,
     'four parts': `${header}.${claims}..${claims}`,
-    'a signature': `${header}.${claims}.${part('signed')}`,
+    'a signature': `${header}.${claims}.${base64url('signed')}`,
     'a signature that is not valid base64': `${header}.${claims}.a`,
-    'an algorithm': `${part('{"alg":"HS256"}')}.${claims}.`,
-    'a header that is no JSON': `${part('{')}.${claims}.`,
-    'claims that are no JSON': `${header}.${part('{')}.`,
-    'null as its claims': `${header}.${part('null')}.`,
+    'an algorithm': `${base64url('{"alg":"HS256"}')}.${claims}.`,
+    'a header that is no JSON': `${base64url('{')}.${claims}.`,
+    'claims that are no JSON': `${header}.${base64url('{')}.`,
+    'null as its claims': `${header}.${base64url('null')}.`,
     'a blank subject': unsecuredToken({ sub: ' ', exp }),
     'a number as its subject': unsecuredToken({ sub: 7, exp }),
     'no expiry': unsecuredToken({ sub }),
     'a text as its expiry': unsecuredToken({ sub, exp: String(exp) }),
-    'an issue time in the future': unsecuredToken({ sub, exp, iat: seconds + hour }),
+    'an issue time in the future': unsecuredToken({ sub, exp, iat: nowSeconds + hour }),
   };
 }
 
@@ -57,8 +60,8 @@ export default defineCase({
   async run(context) {
     const { client, security, expect } = context;
     const { name: sub } = await security.user('OAUTHBEARER');
-    const seconds = Math.floor((await client.now()).wallMs / 1000);
-    const token = unsecuredToken({ sub, iat: seconds - hour, exp: seconds + hour });
+    const nowSeconds = Math.floor((await client.now()).wallMs / 1000);
+    const token = unsecuredToken({ sub, iat: nowSeconds - hour, exp: nowSeconds + hour });
     await context.eachExample(messages, async ([text, wanted]) => {
       const message = utf8(text.replaceAll('|', '\x01').replace('$', token));
       expect('AUN-049', await bearerReply(context, message), `response to ${text}`).equals(wanted);
@@ -66,7 +69,7 @@ export default defineCase({
     const basic = utf8(`n,,\x01auth=Basic ${token}\x01\x01`);
     expect('AUN-049', await bearerReply(context, basic), 'response to auth=Basic').notEquals('accepted');
 
-    await context.eachExample(Object.entries(invalidTokens(sub, seconds)), async ([what, invalid]) => {
+    await context.eachExample(Object.entries(invalidTokens(sub, nowSeconds)), async ([what, invalid]) => {
       expect(
         'AUN-050',
         await bearerReply(context, bearerMessage(invalid)),

@@ -1,9 +1,12 @@
-/** The first answer of a broker in an OAUTHBEARER login. */
+/** Reads the first answer of a broker in an OAUTHBEARER login. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { textOf } from '../../driver/sasl/mechanism.ts';
 import { afterHandshake, type Context } from '../../testkit/security/logins.ts';
 
-/** `accepted`, `error 58`, `closed`, or the status of a token that is refused. */
+/**
+ * Sends one message on a new connection. Returns `accepted`, an error such as `error 58`, `closed`, or the
+ * status in the JSON with which the broker refuses a token, such as `invalid_token`.
+ */
 export async function bearerReply(context: Context, authBytes: Uint8Array): Promise<string> {
   const connection = await afterHandshake(context, 'OAUTHBEARER');
   const reply = await connection.tryRequest('SaslAuthenticate', 1, { authBytes });

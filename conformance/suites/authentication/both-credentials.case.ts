@@ -18,6 +18,8 @@ export default defineCase({
   since: '3.5',
 
   async run(context) {
+    // A user gets a password for SCRAM-SHA-256, then another for SCRAM-SHA-512, and then loses the first.
+    // After each step, a login works only with the password of its own mechanism.
     const { client, security, expect, topicName, untestable } = context;
     const [old, fresh] = scramNames;
     const { mechanisms } = await (await security.connect()).call('SaslHandshake', 1, { mechanism: old });

@@ -19,6 +19,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Create two SCRAM users, delete one, and restart a broker. Only the other user can log in afterwards.
     const { client, cluster, expect, topicName } = context;
     const name = await offeredScram(context);
     // Both names have the same hash code in Java, so their order in a map is the same in each run.

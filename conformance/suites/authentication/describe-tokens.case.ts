@@ -14,7 +14,7 @@ export default defineCase({
     const { client, security, expect } = context;
     const [ann, renewer, other] = [await security.user(), await security.user(), await security.user()];
     const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
-    /** Returns for each entry of the token whether it has the right secret. */
+    /** Describes the tokens as this user. Returns for each entry of Ann's token whether its HMAC is right. */
     const shownTo = async (account: Account): Promise<boolean[]> => {
       const { tokens } = await security.as(account).call('DescribeDelegationToken', 1, { owners: null });
       return tokens

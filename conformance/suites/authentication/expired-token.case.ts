@@ -18,6 +18,7 @@ export default defineCase({
   since: '3.6',
 
   async run(context) {
+    // Create a delegation token that lives for 1 ms. A second later it can neither log in nor be renewed.
     const { client, security, expect } = context;
     const name = await offeredScram(context);
     const ann = await security.user();

@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { afterHandshake, endOf, saslApis } from '../../testkit/security/logins.ts';
 
+/** The default of sasl.server.max.receive.size. */
 const limitBytes = 524_288;
 
 export default defineCase({
@@ -13,6 +14,8 @@ export default defineCase({
   since: '3.3',
 
   async run(context) {
+    // Before the login, announce a frame that is one byte too large, before or after the handshake: the
+    // broker closes the connection. After the login it answers a request above that size.
     const { client, security, expect } = context;
     const ann = await security.user('PLAIN');
     const size = new Uint8Array(4);

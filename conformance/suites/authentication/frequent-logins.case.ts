@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { 'handshakes within a second': 1 },
 
   async run({ client, security, expect, evidence, untestable }) {
+    // Log in twice on one connection, and send a third handshake at once. Within a second of the second login
+    // the broker refuses it, but keeps serving. A round that takes too long shows nothing.
     const mechanism = await security.mechanism(await security.user('PLAIN'), 'PLAIN');
     for (let round = 0; round < 3; round++) {
       const connection = await security.connect();

@@ -33,14 +33,14 @@ export default defineCase({
       topicName('twice'),
       topicName('missing'),
     ];
-    const of = (user: string): Upsertion => upsertion(user, name, 'secret');
+    const upsertionOf = (user: string): Upsertion => upsertion(user, name, 'secret');
     const upsertions = [
-      of(''),
-      { ...of(weak), iterations: 4095 },
-      { ...of(unknown), mechanism: 9 },
-      of(twice),
-      of(valid),
-      of(twice),
+      upsertionOf(''),
+      { ...upsertionOf(weak), iterations: 4095 },
+      { ...upsertionOf(unknown), mechanism: 9 },
+      upsertionOf(twice),
+      upsertionOf(valid),
+      upsertionOf(twice),
     ];
 
     expect(

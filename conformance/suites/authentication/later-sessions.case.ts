@@ -14,6 +14,8 @@ export default defineCase({
   config: { 'connections.max.reauth.ms': String(sessionMs) },
 
   async run({ client, security, expect, untestable }) {
+    // One connection logs in again twice, each time in the middle of its session, and is closed after the
+    // third session. Another logs in again with a wrong password, and is no longer served.
     const ann = await security.user('PLAIN');
     const mechanism = await security.mechanism(ann, 'PLAIN');
     const [renewed, guessing] = [await security.connect(), await security.connect()];

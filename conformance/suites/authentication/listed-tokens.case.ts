@@ -12,6 +12,7 @@ import {
   whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
 
+/** The fields of an ACL that allows a literal resource name from any host. */
 const allowed = { permissionType: 3, resourcePatternType: 3, host: '*' };
 const describeOnToken = { ...allowed, operation: 8, resourceType: 6 };
 const describeTokensOnUser = { ...allowed, operation: 14, resourceType: 7 };
@@ -25,6 +26,8 @@ export default defineCase({
   since: '3.6',
 
   async run(context) {
+    // Ann owns two delegation tokens, and Bob a third. Each list of three booleans says which of them
+    // DescribeDelegationToken shows: first by a filter of owners, then by the ACLs of the caller.
     const { client, security, expect } = context;
     const [ann, bob, renewer] = [await security.user(), await security.user(), await security.user()];
     const renewers = [principalOf(renewer)];
@@ -39,12 +42,12 @@ export default defineCase({
         (found) => found.join() === wanted.join(),
       );
 
-    const [ofOne, ofOwner] = [await security.user(), await security.user()];
+    const [tokenViewer, ownerViewer] = [await security.user(), await security.user()];
     const filters: readonly (readonly [string, Account[], boolean[]])[] = [
       ['both owners', [bob, ann], [true, true, true]],
       ['the first owner', [ann], [true, true, false]],
-      ['the second owner and another user', [ofOne, bob], [false, false, true]],
-      ['another user', [ofOne], [false, false, false]],
+      ['the second owner and another user', [tokenViewer, bob], [false, false, true]],
+      ['another user', [tokenViewer], [false, false, false]],
     ];
     await context.eachExample(filters, async ([what, owners, wanted]) => {
       expect('AUN-055', await listed(renewer, owners, wanted), `tokens listed for ${what}`).equals(wanted);
@@ -52,13 +55,13 @@ export default defineCase({
 
     await client.request('CreateAcls', 3, {
       creations: [
-        { ...describeOnToken, resourceName: tokens[0]!.tokenId!, principal: ofOne.principal },
-        { ...describeTokensOnUser, resourceName: ann.principal, principal: ofOwner.principal },
+        { ...describeOnToken, resourceName: tokens[0]!.tokenId!, principal: tokenViewer.principal },
+        { ...describeTokensOnUser, resourceName: ann.principal, principal: ownerViewer.principal },
       ],
     });
     const permissions: readonly (readonly [string, Account, boolean[]])[] = [
-      ['Describe on the first token', ofOne, [true, false, false]],
-      ['DescribeTokens on the first owner', ofOwner, [true, true, false]],
+      ['Describe on the first token', tokenViewer, [true, false, false]],
+      ['DescribeTokens on the first owner', ownerViewer, [true, true, false]],
     ];
     await context.eachRequiredExample(permissions, async ([what, account, wanted]) => {
       expect('AUN-056', await listed(account, null, wanted), `tokens listed with ${what}`).equals(wanted);

@@ -18,12 +18,14 @@ export default defineCase({
   since: '3.3',
 
   async run(context) {
+    // The broker delays its response to a wrong password, and limits frames before the login, each by its
+    // setting. A frame of exactly the limit is answered; one byte more closes the connection.
     const { client, security, expect } = context;
     const guessing = await afterHandshake(context, 'PLAIN');
     const before = await client.now();
     await replyTo(guessing, plainMessage('ann', 'wrong'));
     const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
-    // Timers round.
+    // The margin of 50 ms allows for the rounding of timers.
     expect('AUN-062', tookMs, 'milliseconds until the response to a wrong password', 'duration').atLeast(
       failureDelayMs - 50,
     );

@@ -5,7 +5,7 @@ import { accepted, attempt, refused } from '../../testkit/security/logins.ts';
 import { bearerReply } from './bearer-replies.ts';
 import { loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
 
-/** In seconds. The clock skew of the listener is two hours. */
+/** An hour in seconds. The listener allows a clock skew of two hours. */
 const hour = 3600;
 
 export default defineCase({
@@ -17,6 +17,9 @@ export default defineCase({
   config: loginSettings,
 
   async run(context) {
+    // The broker runs with the JAAS options of login-settings.ts. For PLAIN, only the options `user_<name>`
+    // outside comments define users. For OAUTHBEARER, the user is in the claim `name`, and the claim `roles`
+    // must have `read` and `write`.
     const { client, expect } = context;
     await needListener(context);
     await context.eachExample(Object.entries(passwords), async ([user, password]) => {

@@ -15,6 +15,7 @@ export default defineCase({
   axes: { mechanism: [...scramNames, 'OAUTHBEARER'] },
 
   async run(context) {
+    // Ann and Bob may each describe one topic. After Ann's login, Metadata refuses only Bob's topic.
     const { security, expect, axis, topicName, untestable } = context;
     const name = axis.mechanism as MechanismName;
     const [ann, bob] = [await security.user(name), await security.user()];

@@ -1,10 +1,13 @@
-/** One cluster on which the settings about logins have other values than their defaults. */
+/**
+ * Broker settings for logins, with other values than the defaults. The cases that use them share a cluster.
+ */
 import { untestable } from '../../driver/endings.ts';
 import { BROKER, described } from '../../testkit/admin/configs.ts';
 import { type Context, saslApis } from '../../testkit/security/logins.ts';
 
+/** The prefix of settings that apply only to PLAIN on the listener SASL_PLAINTEXT. */
 export const ofPlain = 'listener.name.sasl_plaintext.plain.';
-const ofBearer = 'listener.name.sasl_plaintext.oauthbearer.';
+const bearerPrefix = 'listener.name.sasl_plaintext.oauthbearer.';
 export const plainModule = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 
 export const limits = {
@@ -16,8 +19,10 @@ export const limits = {
   frameBytes: 2_000,
 } as const;
 
+/** Passwords that test the JAAS parser: separators within double quotes, single quotes, and no quotes. */
 export const passwords = { ann: "a; b='c' //", bob: 'd "e"', carl: 'one-word' } as const;
 
+/** Neither dora, who is in a comment, nor emil, whose option lacks `user_`, may become a user. */
 const plainOptions = [
   `user_ann="${passwords.ann}"`,
   '/* user_dora="in a comment" */',
@@ -38,10 +43,10 @@ export const settingsApis = { ...saslApis, DescribeConfigs: 1 } as const;
 
 export const loginSettings: Readonly<Record<string, string>> = {
   [`${ofPlain}sasl.jaas.config`]: `${plainModule} Sufficient ${plainOptions.join(' ')}; // the end`,
-  [`${ofBearer}sasl.jaas.config`]: `org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ${bearerOptions.join(' ')};`,
+  [`${bearerPrefix}sasl.jaas.config`]: `org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ${bearerOptions.join(' ')};`,
   'connections.max.reauth.ms': String(limits.sessionMs),
   [`${ofPlain}connections.max.reauth.ms`]: String(limits.plainSessionMs),
-  [`${ofBearer}connections.max.reauth.ms`]: '0',
+  [`${bearerPrefix}connections.max.reauth.ms`]: '0',
   'delegation.token.secret.key': 'key-of-a-ktck-case',
   'delegation.token.max.lifetime.ms': String(limits.tokenLifetimeMs),
   'delegation.token.expiry.time.ms': String(limits.tokenExpiryMs),
@@ -50,7 +55,7 @@ export const loginSettings: Readonly<Record<string, string>> = {
   'sasl.server.max.receive.size': String(limits.frameBytes),
 };
 
-/** The settings have the name of the listener in their prefix. With another one the case is untestable. */
+/** Ends the case as untestable unless the broker has the listener that the prefixes above name. */
 export async function needListener({ client, cluster }: Context): Promise<void> {
   const entries = await described(client, BROKER, String(cluster.nodes[0]), ['listeners']);
   if (!/(^|,)SASL_PLAINTEXT:/.test(String(entries.get('listeners')?.value)))

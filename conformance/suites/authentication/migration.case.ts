@@ -20,6 +20,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Create a SCRAM user in ZooKeeper mode, and begin the migration to KRaft. Then add another user and
+    // delete the first. The KRaft controller must write both changes to ZooKeeper too.
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const [old, added] = [topicName('old'), topicName('added')];

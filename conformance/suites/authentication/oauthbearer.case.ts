@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
 
-/** In seconds, and more than any difference between clocks. */
+/** An hour in seconds, which is more than any difference between clocks. */
 const hour = 3600;
 
 export default defineCase({
@@ -15,19 +15,21 @@ export default defineCase({
   async run(context) {
     const { client, security, expect } = context;
     const { name: sub } = await security.user('OAUTHBEARER');
-    const seconds = Math.floor((await client.now()).wallMs / 1000);
+    const nowSeconds = Math.floor((await client.now()).wallMs / 1000);
     const tried = (claims: Record<string, unknown>, extensions = {}) =>
       attempt(context, oauthBearer(unsecuredToken(claims), { extensions }));
 
-    expect('AUN-022', await tried({ sub, exp: seconds + hour }), 'login with a valid token').equals(accepted);
+    expect('AUN-022', await tried({ sub, exp: nowSeconds + hour }), 'login with a valid token').equals(
+      accepted,
+    );
     expect(
       'AUN-022',
-      await tried({ sub, exp: seconds + hour }, { ktck: 'a b' }),
+      await tried({ sub, exp: nowSeconds + hour }, { ktck: 'a b' }),
       'login with an unknown extension',
     ).equals(accepted);
-    expect('AUN-023', await tried({ sub, exp: seconds - hour }), 'login with an expired token').equals(
+    expect('AUN-023', await tried({ sub, exp: nowSeconds - hour }), 'login with an expired token').equals(
       refused,
     );
-    expect('AUN-023', await tried({ exp: seconds + hour }), 'login without a subject').equals(refused);
+    expect('AUN-023', await tried({ exp: nowSeconds + hour }), 'login without a subject').equals(refused);
   },
 });

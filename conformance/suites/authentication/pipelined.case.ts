@@ -20,6 +20,7 @@ export default defineCase({
   apis: saslApis,
 
   async run({ client, security, expect }) {
+    // Send the handshake, the token and a Metadata request in one write, and expect three responses in order.
     // An unsigned token is no secret, so these bytes may stand in a report.
     const { name: sub } = await security.user('OAUTHBEARER');
     const exp = Math.floor((await client.now()).wallMs / 1000) + 3600;

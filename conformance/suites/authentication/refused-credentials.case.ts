@@ -19,6 +19,8 @@ export default defineCase({
   since: '3.5',
 
   async run(context) {
+    // Send invalid changes of the SCRAM credentials of Ann and Bob. Afterwards Ann's old password still
+    // works, and Bob has not been created.
     const { client, expect, topicName, untestable } = context;
     const name = await offeredScram(context);
     const [ann, bob, last] = [topicName('ann'), topicName('bob'), topicName('last')];
@@ -33,6 +35,8 @@ export default defineCase({
 
     const [replaced, deleted] = [upsertion(ann, name, 'second'), deletion(ann, name)];
     const ofBob = upsertion(bob, name, 'second');
+    // Upsertions, deletions, and the error codes by user: 33 is UNSUPPORTED_SASL_MECHANISM, 92
+    // DUPLICATE_RESOURCE, and 93 UNACCEPTABLE_CREDENTIAL.
     const rows: readonly (readonly [
       string,
       Upsertion[],

@@ -18,6 +18,8 @@ export default defineCase({
   since: '3.6',
 
   async run(context) {
+    // The owner renews a delegation token for half its lifetime. A renewer asks for twice the lifetime, and
+    // gets the maximum. A third user can neither renew nor expire the token.
     const { security, expect } = context;
     const [ann, renewer, other] = [await security.user(), await security.user(), await security.user()];
     const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });

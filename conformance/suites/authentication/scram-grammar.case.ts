@@ -4,6 +4,10 @@ import { type Attempt, accepted, attempt, refused, saslApis } from '../../testki
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 import { type ScramTexts, scramWith, usualTexts } from './scram-texts.ts';
 
+/**
+ * Changes to the messages of a valid SCRAM login (RFC 5802): `header` and `bare` are the two parts of the
+ * first message, and `final` is the last one without its proof. `biws` is `n,,` in base64.
+ */
 type Rows = Readonly<Record<string, Partial<ScramTexts>>>;
 
 const valid = (user: string): Rows => ({

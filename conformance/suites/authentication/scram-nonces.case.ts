@@ -3,6 +3,7 @@ import { scram } from '../../driver/sasl/scram.ts';
 import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
+/** All characters that a SCRAM nonce may have: printable ASCII without the comma. */
 const printable = Array.from({ length: 94 }, (_, at) => String.fromCharCode(33 + at))
   .join('')
   .replace(',', '');

@@ -1,14 +1,19 @@
-/** SCRAM logins with messages that the case writes. The proof is right for whatever they say. */
+/**
+ * SCRAM logins with messages that a case writes itself. The client proof (RFC 5802) is computed over these
+ * messages, so a malformed one still comes with a correct proof.
+ */
 import { createHash, createHmac } from 'node:crypto';
 import { type Mechanism, utf8 } from '../../driver/sasl/mechanism.ts';
 import { parseServerFirst, type ScramName, saltedPassword } from '../../driver/sasl/scram.ts';
 
 export interface ScramTexts {
-  /** The first message has these two parts. */
+  /** The GS2 header, such as `n,,`, with which the first message begins. */
   readonly header: string;
+  /** The rest of the first message, with the user and the nonce of the client. */
   readonly bare: string;
   /** The final message without its proof. */
   readonly final: (nonce: string) => string;
+  /** The text between the final message and the proof. */
   readonly proofField: string;
 }
 

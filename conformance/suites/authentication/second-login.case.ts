@@ -15,11 +15,11 @@ export default defineCase({
   async run(context) {
     const { security, expect } = context;
     const [ann, bob] = [await security.user('PLAIN'), await security.user('PLAIN')];
-    const seconds = {
+    const secondLogins = {
       'another user': await security.mechanism(bob, 'PLAIN'),
       'another mechanism': await security.mechanism(ann, 'OAUTHBEARER'),
     };
-    await context.eachExample(Object.entries(seconds), async ([what, second]) => {
+    await context.eachExample(Object.entries(secondLogins), async ([what, second]) => {
       const connection = await security.connect();
       await logIn(connection, await security.mechanism(ann, 'PLAIN'));
       expect('AUN-028', resultOf(await logIn(connection, second)), `second login with ${what}`).notEquals(

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { 'requests within the new session': 1 },
 
   async run({ client, security, expect, evidence, untestable }) {
+    // Two connections log in, and outwait their session. The one that then sends a request is closed. The one
+    // that first logs in again is served.
     const ann = await security.user('PLAIN');
     const mechanism = await security.mechanism(ann, 'PLAIN');
     const [idle, renewed] = [await security.connect(), await security.connect()];

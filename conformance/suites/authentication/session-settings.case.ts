@@ -22,6 +22,8 @@ export default defineCase({
   since: '3.9',
 
   async run(context) {
+    // Log in with each mechanism, and compare the session lifetime in the response. SCRAM gets the general
+    // connections.max.reauth.ms, PLAIN its own, and a token the time until it expires.
     const { client, security, expect } = context;
     await needListener(context);
     const lifetimeOf = async (mechanism: Mechanism): Promise<number | string> => {

@@ -17,12 +17,14 @@ export default defineCase({
   since: '3.6',
 
   async run(context) {
+    // Create and renew delegation tokens with the period −1, which asks for the default. Each expiry must be
+    // later than the issue time.
     const { client, security, expect } = context;
     const owner = await security.user();
     const owning = security.as(owner);
     const lasting = await askForToken(owning, { maxLifetimeMs: -1n });
     expect('AUN-054', lasting.errorCode, 'error code of the creation').isError('NONE').orStop();
-    // It would stay usable after the run.
+    // Revoke the token, which would otherwise stay usable after the run.
     await whenKnown(context, () => expire(owning, lasting, -1n));
     expect('AUN-054', lasting.expiryTimestampMs, 'expiry of the new token', 'other').atLeast(
       (lasting.issueTimestampMs as bigint) + 1n,

@@ -20,6 +20,8 @@ export default defineCase({
   since: '3.6',
 
   async run(context) {
+    // Call ExpireDelegationToken with half the lifetime, with twice the lifetime, and with 0. The expiry of
+    // the token moves each time, at most to its maximum. That of a second token stays.
     const { client, security, expect } = context;
     const [ann, renewer] = [await security.user(), await security.user()];
     const [owning, renewing] = [security.as(ann), security.as(renewer)];

@@ -21,6 +21,8 @@ export default defineCase({
   since: '3.6',
 
   async run({ client, security, expect }) {
+    // Ann asks for a delegation token that Bob owns. She gets it only with an ACL for CreateTokens on Bob,
+    // and the token then names her as its requester.
     const [ann, bob] = [await security.user(), await security.user()];
     const owner = { ownerPrincipalType: 'User', ownerPrincipalName: principalOf(bob).principalName! };
     const ask = (): Promise<Tree> => askForToken(security.as(ann), owner, 3);

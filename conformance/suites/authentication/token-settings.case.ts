@@ -28,6 +28,8 @@ export default defineCase({
   since: '3.9',
 
   async run(context) {
+    // Create and renew four delegation tokens, with periods that ask for the default, exceed the maximum
+    // lifetime, or stay just below it. The settings of the broker limit each of them.
     const { client, security, expect, untestable } = context;
     await needListener(context);
     const connection = await security.connect();
@@ -66,6 +68,7 @@ export default defineCase({
       },
     );
 
+    // Let the first token expire. It must become unknown, and the other three must stay.
     const listed = (wanted: boolean[]): Promise<boolean[]> =>
       client.eventually(
         async () => (await entriesFor(connection, tokens)).map((entry) => entry !== undefined),

@@ -15,6 +15,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Allow Ann a prefix, deny her one name with it, and delete another Allow. The first Metadata after a
+    // restart must follow all three. No topic exists, so an allowed name is reported as unknown.
     const { client, cluster, security, expect, topicName } = context;
     const [open, closed, former] = [topicName('a-open'), topicName('a-closed'), topicName('former')];
     const ann = await security.user();

@@ -19,6 +19,7 @@ export default defineCase({
     const tried = async () => await describeError(security.as(ann), topic);
     expect('ACL-007.1', await tried(), 'error code of Metadata for a topic without ACLs').isError('NONE');
     const bob = await security.user();
+    // An ACL for Bob, and the error code that Ann then gets: 29 is TOPIC_AUTHORIZATION_FAILED.
     const trials = [
       ['for another user on the topic', allow(bob, 'Write', 'Topic', topic), 29],
       ['on another topic', allow(bob, 'Write', 'Topic', topicName('other')), 0],

@@ -3,7 +3,9 @@ import { byName } from '../../testkit/cluster/metadata.ts';
 import { Acls, aclApis, allow, deny, valuesAt } from '../../testkit/security/acls.ts';
 import { createResources } from './row-requests.ts';
 
-const notAsked = -2_147_483_648;
+/** The value of a field of authorized operations that is not filled in. */
+const omitted = -2_147_483_648;
+/** The bits of all operations that a topic has. The number of a bit is the code of its operation. */
 const allOnTopic = 3_576;
 
 export default defineCase({
@@ -38,8 +40,9 @@ export default defineCase({
       ];
     };
     const [read, write, alter, describe] = [1 << 3, 1 << 4, 1 << 7, 1 << 8];
+    // Ann's ACLs, and the bits that she then sees for the topic, the group and the cluster.
     const trials = [
-      ['no ACL', [], [notAsked, notAsked, 0]],
+      ['no ACL', [], [omitted, omitted, 0]],
       [
         'Write on the topic, Read on the group, Alter on the cluster',
         [

@@ -11,6 +11,8 @@ export default defineCase({
   apis: aclApis,
 
   async run(context) {
+    // Send the requests that only brokers and controllers may send, as a user with one operation on the
+    // cluster at a time. They need ClusterAction; permission-table.ts lists them.
     await tryTable(context, 'ACL-016', nodeRows, 'Cluster');
   },
 });

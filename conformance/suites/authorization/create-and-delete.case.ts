@@ -23,6 +23,8 @@ export default defineCase({
   axes: { version: { api: 'CreateAcls', from: 1 } },
 
   async run(context) {
+    // Create four ACLs, one of them three times; each is stored once. Then delete with three filters: one for
+    // a single ACL, one for all of Ann's, and one that matches nothing. Only Bob's ACL remains.
     const { client, expect, axis, topicName } = context;
     const name = topicName();
     const [ann, bob] = [{ principal: `User:${name}-ann` }, { principal: `User:${name}-bob` }];

@@ -31,6 +31,8 @@ export default defineCase({
       (await user.fetch(topic, 0, 0n, { maxWaitMs: 0 })).errorCode,
     ];
     const read = allow(ann, 'Read', 'Topic', topic);
+    // Ann's ACLs, and the error codes of Metadata (needs Describe) and Fetch (needs Read); 29 is
+    // TOPIC_AUTHORIZATION_FAILED. An Allow of Read, Write, Delete or Alter implies Describe.
     const trials = [
       ['ACL-005', 'Allow Read', [read], [0, 0]],
       [

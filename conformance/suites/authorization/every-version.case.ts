@@ -11,6 +11,8 @@ export default defineCase({
   apis: aclApis,
 
   async run(context) {
+    // A user without ACLs sends each client request of permission-table.ts in every version. Each is refused
+    // for the first permission that it needs.
     const { client, security, expect } = context;
     const resources = await createResources(context);
     const ann = security.as(await security.user());

@@ -11,11 +11,14 @@ export default defineCase({
   apis: aclApis,
 
   async run(context) {
+    // A user without ACLs sends each request of permission-table.ts about a topic or group twice: for a name
+    // that exists and for one that does not. The errors must be equal. A request by topic id must not reveal
+    // the name.
     const { client, security, expect, topicName } = context;
     const existing = await createResources(context);
     const missing = { ...existing, topic: topicName('missing'), groupId: topicName('no-group') };
     const ann = security.as(await security.user());
-    // These versions name topics, and do not use their ids.
+    // The last versions that identify a topic by its name instead of its id.
     const lastByName: Readonly<Record<string, number>> = {
       Produce: 12,
       Fetch: 12,

@@ -29,6 +29,7 @@ export default defineCase({
     ];
     await acls.set(literal, samePrefix, shorterPrefix, wildcard, group, ofBob, ...others);
     const named = { resourceTypeFilter: 2, resourceNameFilter: name };
+    // Filters for DescribeAcls, and the ACLs that each matches. A filter is for Ann unless it names Bob.
     const trials: readonly (readonly [string, Tree, readonly Tree[]])[] = [
       ['the principal', {}, [literal, samePrefix, shorterPrefix, wildcard, group]],
       ['a literal name', { ...named, patternTypeFilter: patternTypes.literal }, [literal]],

@@ -21,6 +21,7 @@ export default defineCase({
     });
     const codes = valuesAt(created, 'results.errorCode');
     const what = 'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL';
+    // An invalid ACL must get some error, and should get INVALID_REQUEST.
     const anyErrors = invalid.map((_, at) => codes[at] || INVALID_REQUEST);
     if (expect('ACL-022.1', codes, what, 'error').equals([...anyErrors, NONE]).passed)
       expect('ACL-035', codes, what, 'error').equals([...invalid.map(() => INVALID_REQUEST), NONE]);

@@ -11,6 +11,8 @@ export default defineCase({
   apis: { ...aclApis, Metadata: 1, OffsetCommit: 2, OffsetFetch: 2 },
 
   async run(context) {
+    // Ann may describe one of two topics, and one of two groups; each list shows her only that one. Describe
+    // on the cluster shows her all groups, but no topic.
     const { client, security, expect, topicName } = context;
     const [shown, hidden] = [topicName('shown'), topicName('hidden')];
     const both = [shown, hidden];
@@ -27,14 +29,17 @@ export default defineCase({
 
     const expectListed = async (
       api: string,
-      atMost: number,
+      maxVersion: number,
       body: Tree,
       path: string,
       expected = [shown],
     ): Promise<void> => {
       if (client.versions(api) === undefined) return;
       const ask = async () => {
-        const names = valuesAt(await security.as(ann).request(api, client.version(api, atMost), body), path);
+        const names = valuesAt(
+          await security.as(ann).request(api, client.version(api, maxVersion), body),
+          path,
+        );
         return both.filter((name) => names.includes(api === 'ListGroups' ? groupIdFor(name) : name));
       };
       expect('ACL-012.1', await acls.soon(ask, expected), `names in ${api}`).equals(expected);

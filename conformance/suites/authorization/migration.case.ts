@@ -7,7 +7,10 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
-/** A controller that the case starts has no settings of the brokers. They reach it without a login. */
+/**
+ * The KRaft controller does not get the settings of the brokers, so it needs an authorizer of its own. The
+ * brokers reach it without a login, as the anonymous user.
+ */
 const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
@@ -25,6 +28,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Create an ACL in ZooKeeper mode, and begin the migration to KRaft. The ACL still applies, its deletion
+    // reaches ZooKeeper, and a new ACL takes effect.
     const { client, cluster, security, expect, topicName } = context;
     const [before, later] = [topicName('before'), topicName('later')];
     const ann = await security.user();

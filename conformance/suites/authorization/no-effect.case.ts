@@ -13,6 +13,8 @@ export default defineCase({
   apis: { ...aclApis, Metadata: 4 },
 
   async run(context) {
+    // A user without permission sends each kind of request that changes something. The state that a super
+    // user reads is the same before and after.
     const { client, security, expect, topicName } = context;
     const { topic, groupId, transactionalId, nowMs } = await createResources(context);
     await client.store(topic, 0, batch(records(2, nowMs)));

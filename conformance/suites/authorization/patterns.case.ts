@@ -10,6 +10,7 @@ export default defineCase({
   apis: aclApis,
 
   async run(context) {
+    // Give Ann ACLs with literal, prefixed and wildcard patterns, and see which topic names she may describe.
     const { security, expect, topicName } = context;
     const ann = await security.user();
     const acls = new Acls(context);
@@ -21,7 +22,8 @@ export default defineCase({
       bySuffix: Readonly<Record<string, boolean>>,
     ): Promise<void> => {
       await context.eachExample(Object.entries(bySuffix), async ([suffix, isAllowed]) => {
-        // The topics do not exist: a user who may describe them is told so.
+        // The topics do not exist, so an allowed name gets UNKNOWN_TOPIC_OR_PARTITION (3), and any other
+        // TOPIC_AUTHORIZATION_FAILED (29).
         const expected = isAllowed ? 3 : 29;
         const errorCode = await acls.soon(
           async () => await describeError(security.as(ann), name(suffix)),
@@ -37,7 +39,7 @@ export default defineCase({
           `error code of Metadata for …-${suffix} ${why}`,
           meaning,
         ).equals(expected);
-        // Patterns show no effect where everything is allowed, or nothing.
+        // If the broker allows everything or nothing, the later checks of patterns would show nothing.
         if (requirement === 'ACL-001' && [3, 29].includes(Number(errorCode))) outcome.orStop();
       });
     };

@@ -19,6 +19,7 @@ import {
 } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 
+/** The topic, group and transactional id that the requests name. */
 export interface Resources {
   readonly topic: string;
   readonly topicId: string;
@@ -33,19 +34,20 @@ export interface Row {
   readonly api: string;
   /** Tells several rows of one API apart. */
   readonly form?: string;
+  /** The first and the last version of the API to which the row applies. */
   readonly from?: number;
   readonly to?: number;
-  /** An API and its version that came with the row's feature. */
+  /** The row applies only to a broker that has this version of this API, which came with the same feature. */
   readonly cameWith?: readonly [string, number];
-  /** All are needed; the first that is lacking gives the error code. */
+  /** The request needs all these permissions; the first that is lacking gives the error code. */
   readonly needs: readonly Permission[];
-  /** Enough by itself, on the cluster. */
+  /** An operation on the cluster that allows the request in place of `needs`. */
   readonly or?: Operation;
-  /** Enough in some releases or modes, on the cluster; not judged. */
+  /** An operation on the cluster that allows the request in some releases or modes. It is not checked. */
   readonly perhaps?: Operation;
-  /** Instead of the code of the resource type. */
+  /** The error code of a refusal, if it is not the usual one for the resource type. */
   readonly code?: number;
-  /** Where the error code stands. */
+  /** The path of the error code in the response. */
   readonly field: string | ((version: number, lacking: ResourceType) => string);
   readonly body: (resources: Resources, version: number) => Tree;
 }

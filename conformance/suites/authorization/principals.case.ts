@@ -15,6 +15,7 @@ export default defineCase({
     const ann = await security.user();
     const acls = new Acls(context);
 
+    // The principal of an Allow, and the error code that Ann then gets: 29 is TOPIC_AUTHORIZATION_FAILED.
     const trials = [
       ['User:*', 0],
       [`${ann.principal}2`, 29],

@@ -26,6 +26,8 @@ export default defineCase({
       (await security.as(ann).call('InitProducerId', body)).errorCode === CLUSTER_AUTHORIZATION_FAILED;
     const write = (name: string): Acl => allow(ann, 'Write', 'Topic', name);
     const forbid = (name: string): Acl => deny(ann, 'Write', 'Topic', name);
+    // Ann's ACLs, and whether InitProducerId is then refused. She needs Write on some topic name that no Deny
+    // covers.
     const trials = [
       ['Write on a topic that does not exist', [write(topic)], false],
       ['the same topic denied', [write(topic), forbid(topic)], true],

@@ -12,6 +12,7 @@ export default defineCase({
   apis: { ...aclApis, Fetch: 7 },
 
   async run(context) {
+    // Ann fetches on one connection and in one fetch session, while her Allow is created and deleted again.
     const { client, security, expect, topicName } = context;
     const topic = topicName();
     const { topicId } = await client.createTopic(topic);
@@ -36,7 +37,7 @@ export default defineCase({
       session = { sessionId, sessionEpoch: sessionId === 0 ? 0 : session.sessionEpoch + 1 };
       return valuesAt(response, 'responses.partitions.errorCode');
     };
-    // Each response then has the partition, because it has a record that the client has not passed.
+    // An incremental Fetch omits a partition without news. This record keeps it in each response.
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
     expect('ACL-008', await fetch(), 'error codes before the Allow', 'error').equals([
       TOPIC_AUTHORIZATION_FAILED,

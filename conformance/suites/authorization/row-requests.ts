@@ -38,8 +38,8 @@ export async function createResources({
 const refusals: ReadonlySet<unknown> = new Set(Object.values(refusalCodes));
 
 /**
- * The authorization errors anywhere in a response. The settings of a new topic have a requirement of their
- * own.
+ * Collects the authorization errors anywhere in a response. It leaves out topic_config_error_code of
+ * CreateTopics, which has a requirement of its own.
  */
 function refusalsIn(value: Value | undefined): Value[] {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
@@ -58,6 +58,10 @@ export interface Trial {
   readonly send: () => Promise<Value[]>;
 }
 
+/**
+ * Pairs the request of a row with its expected result. `lacking` is the type of the resource on which the
+ * user lacks a permission, or undefined if the request is allowed.
+ */
 export function trialOf(
   user: Client,
   row: Row,

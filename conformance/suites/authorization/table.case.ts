@@ -12,6 +12,9 @@ export default defineCase({
   axes: { resource: ['Topic', 'Group', 'TransactionalId', 'Cluster'] },
 
   async run(context) {
+    // Give a user one operation on the resource at a time, and send each client request of
+    // permission-table.ts that depends on this resource. Exactly those whose permission the user lacks are
+    // refused.
     const { axis } = context;
     await tryTable(context, 'ACL-010', clientRows, axis.resource as 'Topic');
   },

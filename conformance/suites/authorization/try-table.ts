@@ -1,11 +1,11 @@
-/** Sends the rows of the table as a user who has one operation at a time on one type of resource. */
+/** Sends the requests of permission-table.ts as a user who has one operation at a time on one resource. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { Acls, allow, type Operation, type ResourceType, theCluster } from '../../testkit/security/acls.ts';
 import type { Row } from './permission-table.ts';
 import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
 
-/** Delete comes last, because its requests remove the resource. */
+/** The operations to grant in turn. Delete comes last, because its requests remove the resource. */
 const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> = {
   Topic: ['Describe', 'Read', 'Write', 'Create', 'Alter', 'DescribeConfigs', 'AlterConfigs', 'Delete'],
   Group: ['Describe', 'Read', 'DescribeConfigs', 'AlterConfigs', 'Delete'],
@@ -30,8 +30,9 @@ const gives = (granted: Operation | undefined, needed: Operation): boolean =>
   granted !== undefined && (granted === needed || impliedBy[needed]?.includes(granted) === true);
 
 /**
- * Beside a topic, group or transactional id the user may do everything with the other two. Beside the cluster
- * it has nothing.
+ * Grants no operation and then each operation on the resource of this type, and expects that a request is
+ * refused exactly if the user lacks a permission of its row. While a topic, group or transactional id is
+ * tested, the user may do everything with the other two. While the cluster is tested, it has no other ACL.
  */
 export async function tryTable(
   context: CaseContext,
@@ -65,6 +66,7 @@ export async function tryTable(
       const version = versionsOf(client, row).at(-1);
       if (version === undefined || (granted !== undefined && granted === row.perhaps)) return;
       const isEnough = type === 'Cluster' && granted !== undefined && granted === row.or;
+      // On another type of resource, the user lacks a permission only while the cluster is tested.
       const lacking = row.needs.find(([needed, on]) =>
         on === type ? !gives(granted, needed) : type === 'Cluster',
       );

@@ -12,6 +12,8 @@ export default defineCase({
   until: '4.0',
 
   async run(context) {
+    // ACLs that the broker creates appear in their znodes, and go with their deletion. An ACL that the case
+    // writes to ZooKeeper with a change notification, as another broker would, takes effect.
     const { client, security, expect, topicName } = context;
     const topic = topicName();
     const ann = await security.user();
