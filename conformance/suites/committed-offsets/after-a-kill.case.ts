@@ -30,9 +30,13 @@ export default defineCase({
   minEvidence: { restarts: 1 },
 
   async run(context) {
+    // A member and a consumer without membership commit offsets, and their coordinators are killed. While a
+    // coordinator loads, it returns only retriable errors. Then the last offsets are back, and the member
+    // still has its generation and assignment.
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
+    // First ask each broker about an unused group. One that is not its coordinator returns a retriable error.
     const earlyId = topicName('early');
     const early: unknown[] = [];
     for (const node of cluster.nodes) early.push(await groupError(client, node, earlyId, topic));

@@ -5,7 +5,7 @@ import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/group
 import { offsetAt } from '../../testkit/records/list-offsets.ts';
 
 const internal = '__consumer_offsets';
-/** Together larger than the smallest segment that every release allows. */
+/** So many commits with this metadata exceed the smallest segment that every release allows. */
 const commits = 600;
 const metadata = 'm'.repeat(4_000);
 
@@ -24,6 +24,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Delete a group, commit until __consumer_offsets is compacted, delete one offset, and kill the
+    // coordinator. The last commit survives; the deleted group and offset do not return.
     const { client, cluster, expect, topicName } = context;
     const [topic, other] = [topicName('a'), topicName('b')];
     for (const name of [topic, other]) await client.createTopic(name);

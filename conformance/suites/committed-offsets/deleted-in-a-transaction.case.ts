@@ -17,6 +17,8 @@ export default defineCase({
   axes: { api: ['OffsetDelete', 'DeleteGroups'] },
 
   async run(context) {
+    // Send an offset in a transaction, delete the offset or its group, and then commit the transaction. The
+    // offset must stay deleted.
     const { client, axis, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

@@ -13,16 +13,23 @@ export default defineCase({
   minEvidence: { deleted: 1 },
 
   async run(context) {
+    // Delete the offsets of two topics while a member subscribes to one of them. That one gets
+    // GROUP_SUBSCRIBED_TO_TOPIC (86) and keeps its offset; the other offset is deleted.
     const { client, expect, evidence, topicName } = context;
-    const [read, left] = [topicName('read'), topicName('left')];
-    for (const topic of [read, left]) await client.createTopic(topic);
+    const [subscribed, unsubscribed] = [topicName('read'), topicName('left')];
+    for (const topic of [subscribed, unsubscribed]) await client.createTopic(topic);
     const group = await findGroup(context);
-    const offsets = [read, left].map((topic) => ({ topic, offset: 4n }));
+    const offsets = [subscribed, unsubscribed].map((topic) => ({ topic, offset: 4n }));
     await storeOffsets(client, group.id, offsets);
-    const [member] = await group.stable({ protocols: [{ name: 'range', metadata: subscription(read) }] });
+    const [member] = await group.stable({
+      protocols: [{ name: 'range', metadata: subscription(subscribed) }],
+    });
 
     const remove = async (groupId: string): Promise<Tree> => {
-      const topics = [read, left].map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
+      const topics = [subscribed, unsubscribed].map((name) => ({
+        name,
+        partitions: [{ partitionIndex: 0 }],
+      }));
       return await client.call('OffsetDelete', 0, { groupId, topics });
     };
     await independently(context, async () => {
@@ -34,9 +41,16 @@ export default defineCase({
       name,
       (partitions as readonly Tree[])[0]?.errorCode,
     ]);
-    expect('GOF-012', Object.fromEntries(codes), 'codes by topic', 'error').equals({ [read]: 86, [left]: 0 });
+    expect('GOF-012', Object.fromEntries(codes), 'codes by topic', 'error').equals({
+      [subscribed]: 86,
+      [unsubscribed]: 0,
+    });
     const offsetOf = async (topic: string) => (await fetchOffset(client, group.id, topic)).committedOffset;
-    expect('GOF-012.2', [await offsetOf(read), await offsetOf(left)], 'offsets after it').equals([4n, -1n]);
+    expect(
+      'GOF-012.2',
+      [await offsetOf(subscribed), await offsetOf(unsubscribed)],
+      'offsets after it',
+    ).equals([4n, -1n]);
     evidence('deleted');
     await member!.leave(); // No check follows.
   },

@@ -3,6 +3,7 @@ import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
+/** The last version of OffsetCommit that has retention_time_ms. */
 const lastWithRetentionTime = 4;
 
 export default defineCase({
@@ -14,6 +15,8 @@ export default defineCase({
   config: { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '500' },
 
   async run(context) {
+    // Two groups with a member commit an offset with a short retention, for a topic outside their
+    // subscription. It expires in the consumer group, and stays in the group of the protocol type `connect`.
     const { client, expect, topicName } = context;
     const topic = topicName('committed');
     await client.createTopic(topic);
@@ -36,7 +39,7 @@ export default defineCase({
     const [workers, consumers] = [await groupOf('connect'), await groupOf('consumer')];
 
     await workers.commit();
-    // When a later offset has expired for the second time, a whole check has looked at the first one.
+    // After a later offset has expired twice, a whole expiry check has seen the offset of the workers.
     for (const round of ['first', 'second']) {
       await consumers.commit();
       const expired = await client.eventually(consumers.offset, (offset) => offset === -1n);

@@ -4,6 +4,7 @@ import type { Member } from '../../testkit/groups/classic-member.ts';
 import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
+/** The last version of OffsetCommit that has retention_time_ms. */
 const lastWithRetentionTime = 4;
 
 export default defineCase({
@@ -15,16 +16,18 @@ export default defineCase({
   config: { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '500' },
 
   async run(context) {
+    // Two groups commit offsets with a short retention, for a subscribed topic and for another. The stable
+    // group loses only the offset of the other topic. The group in a rebalance keeps both.
     const { client, expect, topicName } = context;
-    const [read, left] = [topicName('read'), topicName('left')];
-    for (const topic of [read, left]) await client.createTopic(topic);
+    const [subscribed, unsubscribed] = [topicName('read'), topicName('left')];
+    for (const topic of [subscribed, unsubscribed]) await client.createTopic(topic);
     const options = {
-      protocols: [{ name: 'range', metadata: subscription(read) }],
+      protocols: [{ name: 'range', metadata: subscription(subscribed) }],
       sessionTimeoutMs: 300_000,
       rebalanceTimeoutMs: 300_000,
     };
     const commitBriefly = async (group: Group, { id, generation }: Member): Promise<void> => {
-      const offsets = [read, left].map((topic) => ({ topic, offset: 4n }));
+      const offsets = [subscribed, unsubscribed].map((topic) => ({ topic, offset: 4n }));
       const changes = { memberId: id, generationIdOrMemberEpoch: generation, retentionTimeMs: 1_000n };
       await storeOffsets(
         client,
@@ -35,8 +38,8 @@ export default defineCase({
       );
     };
     const offsetsOf = async ({ id }: Group): Promise<unknown[]> => [
-      (await fetchOffset(client, id, read)).committedOffset,
-      (await fetchOffset(client, id, left)).committedOffset,
+      (await fetchOffset(client, id, subscribed)).committedOffset,
+      (await fetchOffset(client, id, unsubscribed)).committedOffset,
     ];
 
     const [rebalancing, stable] = [
@@ -47,8 +50,8 @@ export default defineCase({
     await (await rebalancing.member(options)).sendJoin();
     await slow!.heartbeatUntilError();
     await commitBriefly(rebalancing, slow!);
-    // These offsets are the later ones: when one of them is gone, those of the other group have been looked
-    // at.
+    // The stable group commits later. So when its offset has expired, the expiry check has also seen those of
+    // the rebalancing group.
     const [member] = await stable.stable(options);
     for (const round of ['first', 'second']) {
       await commitBriefly(stable, member!);

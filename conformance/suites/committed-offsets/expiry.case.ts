@@ -3,6 +3,7 @@ import { findGroup, groupApis } from '../../testkit/groups/classic-group.ts';
 import { subscription } from '../../testkit/groups/classic-requests.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
+/** The last version of OffsetCommit that has retention_time_ms. */
 const lastWithRetentionTime = 4;
 const severalChecksMs = 2_000;
 
@@ -16,6 +17,10 @@ export default defineCase({
   minEvidence: { expired: 2, kept: 1 },
 
   async run(context) {
+    // Offsets are kept for a minute. They expire in the group whose member has left (`left`), in one that
+    // never had members (`simple`), and after 5 seconds in one that asks for that (`short`). They stay while
+    // a member subscribes (`read`), or if they are committed again (`renewed`). A group without members and
+    // offsets is removed.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     const other = topicName('other');

@@ -27,6 +27,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Cut a group coordinator off from its followers. It must not confirm a SyncGroup or an OffsetCommit, nor
+    // return the new offset. If it does, `isolation.judged` first makes sure that it had a follower to wait
+    // for.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);

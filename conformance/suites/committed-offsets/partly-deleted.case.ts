@@ -50,6 +50,9 @@ export default defineCase({
   apis: { ...groupApis, ...offsetApis, OffsetFetch: 2, OffsetDelete: 0, DeleteTopics: 0 },
 
   async run(context) {
+    // OffsetDelete is refused while the group has a member that is no consumer. After it has left, delete
+    // partition 1 and the unknown partition 7 (error 3). All other offsets stay, until their topic is
+    // deleted.
     const { client, expect } = context;
     const { topic, other, beside, member, offsets, stored, remove } = await expectRefusals(
       context,

@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { refused: 6 },
 
   async run(context) {
+    // Send commits that the coordinator must refuse, and check that the stored offset stays. The codes 3 and
+    // 12 are UNKNOWN_TOPIC_OR_PARTITION and OFFSET_METADATA_TOO_LARGE.
     const { client, expect, evidence, topicName } = context;
     const [topic, other] = [topicName('a'), topicName('b')];
     for (const name of [topic, other]) await client.createTopic(name);
@@ -108,6 +110,7 @@ export default defineCase({
     );
 
     await storeOffsets(client, group.id, [{ topic, offset: 2n }]);
+    // Once the group has a member, only that member may commit, and only with the current generation.
     const [a] = await group.stable({});
     const { generation: now, id: memberId } = a!;
     const refused = [
@@ -122,6 +125,7 @@ export default defineCase({
       await kept('GOF-005', 2n);
       if (code === 0) await a!.commit(topic, 2n);
     });
+    // In a rebalance a member may commit until it has joined again, but not between JoinGroup and SyncGroup.
     const c = await group.member();
     await c.sendJoin();
     await a!.heartbeatUntilError();

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { records: 3 },
 
   async run(context) {
+    // Commit an offset, let a member join and leave, and delete the offset. Then read the records of the
+    // group in __consumer_offsets. Key version 1 is an offset, and key version 2 the state of a group.
     const { client, expect, evidence, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);

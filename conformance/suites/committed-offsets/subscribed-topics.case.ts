@@ -11,6 +11,8 @@ export default defineCase({
   apis: { ...groupApis, ...offsetApis, OffsetDelete: 0 },
 
   async run(context) {
+    // Two members subscribe to topics a and b; c is named only in a protocol that the group does not use.
+    // OffsetDelete refuses a subscribed topic with GROUP_SUBSCRIBED_TO_TOPIC (86), and deletes the others.
     const { client, expect, topicName } = context;
     const names = [topicName('a'), topicName('b'), topicName('c')] as const;
     const [a, b, c] = names;

@@ -18,6 +18,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // A transaction has offsets for two groups. Before it commits, a consumer joins one group, and the other
+    // is deleted. Each group has the same offset before and after a kill of its coordinator.
     const { client, cluster, expect } = context;
     const [topic, member] = await openOnTopic(context, 1, 1);
     const groups = { joined: member!.groupId, deleted: (await findGroup(context, 'deleted')).id };

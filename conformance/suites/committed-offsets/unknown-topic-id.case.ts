@@ -12,6 +12,7 @@ export default defineCase({
   apis: { ...offsetApis, OffsetCommit: 10, OffsetFetch: 10 },
 
   async run(context) {
+    // Commit and fetch offsets by topic id. Only the unknown id gets UNKNOWN_TOPIC_ID (100).
     const { client, expect, topicName } = context;
     const topic = topicName();
     const { topicId } = await client.createTopic(topic);

@@ -44,8 +44,12 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Cut the group coordinator off from its followers: commits and SyncGroup must not succeed or become
+    // visible. Then do the same to the transaction coordinator: EndTxn must not succeed or write markers
+    // before the followers are back.
     const { client, expect, topicName } = context;
-    // The first member and the first topic may make the case start again, which it cannot after a cut.
+    // The first join and the first topic may make ktck start the case again, which it cannot do after a cut.
+    // So both come first.
     const probe = await (await findGroup(context, 'probe')).member();
     if (client.version('JoinGroup') >= 4) await probe.takeId();
     await requireEffectiveCuts(context);
@@ -150,7 +154,7 @@ export default defineCase({
     ).equals(['a0']);
   },
 
-  // committed-offsets/isolated-coordinator has the offsets.
+  // For a subject without the needs above. committed-offsets/isolated-coordinator checks its offsets.
   fallback: {
     checks: ['TXN-034'],
     cannotMeet: ['TXN-034'],

@@ -30,6 +30,8 @@ export default defineCase({
   minEvidence: { answers: 2 },
 
   async run(context) {
+    // Commit an offset for one of three partitions, and fetch them in each version. A partition without a
+    // commit has the offset −1 and no error. From version 8 on each request also names a second group.
     const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
     const [topic, other] = [topicName('a'), topicName('b')];

@@ -37,6 +37,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // Two members share three partitions. ConsumerGroupDescribe shows their epochs, subscriptions and
+    // partitions. It does not find a classic group, and ListGroups tells the two types apart.
     const { client, expect } = context;
     const [topic, a, b] = await openOnTopic(context, 2, 3);
     await untilAssigned(context, [a!, b!], 3);

@@ -23,6 +23,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Prepare a stable group, a deleted one, and one whose member has been told to give up partitions. After
+    // a kill of the coordinator, the stable group has its epochs, partitions and offset, the deleted one
+    // stays deleted, and the member that never confirms is removed.
     const { client, cluster, expect } = context;
     const [topic, ...members] = await openOnTopic(context, 2, 3);
     const { groupId } = members[0]!;

@@ -11,7 +11,7 @@ import {
 import { describeConsumers } from './described.ts';
 
 const groupResource = 32;
-/** The longest that brokers accept by default. */
+/** The longest assignment interval that brokers accept by default. */
 const intervalMs = 15_000;
 const marginMs = 1_000;
 
@@ -23,6 +23,8 @@ export default defineCase({
   since: '4.3',
 
   async run(context) {
+    // A member swaps one topic of its subscription within the assignment interval. It loses the dropped topic
+    // at once, but gets the added one only when the interval is set to 0.
     const { client, expect, topicName, untestable } = context;
     const [kept, dropped, added] = [topicName('kept'), topicName('dropped'), topicName('added')];
     const named = [kept, dropped, added];

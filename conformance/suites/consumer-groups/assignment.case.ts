@@ -17,6 +17,8 @@ export default defineCase({
   minEvidence: { heartbeats: 6 },
 
   async run(context) {
+    // The first member gets all five partitions. While it ignores new assignments (`hangs`), a second member
+    // gets none. Then three members share them, and no partition ever has two owners.
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 5 });

@@ -11,6 +11,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A group has one member of each protocol, and the one with the consumer protocol leaves. The classic
+    // member is told to join again, and can still commit with its generation before it does.
     const { client, expect, untestable } = context;
     const [topic, consumer] = await openOnTopic(context, 1, 2);
     const group = await findGroup(context);

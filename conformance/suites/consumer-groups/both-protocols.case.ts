@@ -12,7 +12,10 @@ import {
 import type { Tree } from '../../wire/tree.ts';
 import { assigned } from './classic-bytes.ts';
 
-/** The assignment of a member with the classic protocol, once it has joined as often as it is told to. */
+/**
+ * Sends heartbeats of all members, and rejoins the classic one whenever it is told to. Returns its partitions
+ * after six heartbeats in a row without an error.
+ */
 async function follow(
   member: Member,
   others: readonly Consumer[],
@@ -41,14 +44,17 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A member with the consumer protocol joins a classic group, and the two members share four partitions.
+    // When it leaves, the group becomes a classic one again.
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
     const group = await findGroup(context);
     const protocols = [{ name: 'range', metadata: subscription(topic) }];
-    const old = await group.member({ protocols });
-    await old.mustJoin();
-    await old.mustSync({ [old.id]: new Uint8Array([0, 0, 0, 0, 0, 0, 255, 255, 255, 255]) });
+    const classic = await group.member({ protocols });
+    await classic.mustJoin();
+    // The bytes are an assignment of version 0 without partitions or user data.
+    await classic.mustSync({ [classic.id]: new Uint8Array([0, 0, 0, 0, 0, 0, 255, 255, 255, 255]) });
 
     const names = new Map([[await client.topicId(topic), topic]]);
     const { connection } = await group.member();
@@ -58,18 +64,18 @@ export default defineCase({
     const first = await fresh.beat();
     expect('CGP-016', first.errorCode, 'join with the consumer protocol').isError('NONE').orStop();
     const sleep = async (): Promise<void> => await client.sleep(250);
-    const shared = await follow(old, [fresh], sleep);
+    const shared = await follow(classic, [fresh], sleep);
     const both = [...shared, ...fresh.has()].sort();
     expect('CGP-016', both, 'partitions of both members').equals(partitionsOf(topic, 4));
     expect('CGP-016', shared.length, 'partitions of the member with the classic protocol').equals(2);
 
     expect('CGP-016', await fresh.leave(), 'error code when the other member leaves').isError('NONE');
-    await old.heartbeatUntilError();
-    const joined = await old.join();
+    await classic.heartbeatUntilError();
+    const joined = await classic.join();
     expect('CGP-016', [joined.errorCode, joined.leader], 'error code and leader of the next generation', [
       'error',
       'cluster-state',
-    ]).equals([0, old.id]);
+    ]).equals([0, classic.id]);
     const { groupState } = await group.describe();
     expect('CGP-016', groupState, 'state as a group with the classic protocol', 'cluster-state').equals(
       'CompletingRebalance',

@@ -20,6 +20,9 @@ export default defineCase({
   config: { 'group.consumer.migration.policy': 'downgrade', 'group.consumer.assignors': 'range' },
 
   async run(context) {
+    // The broker offers only the range assignor, and converts groups only to the classic protocol. So a
+    // classic member can join a consumer group, but once that has become classic, the other member cannot
+    // return.
     const { client, expect } = context;
     const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
     expect(
@@ -37,14 +40,14 @@ export default defineCase({
     ).equals('range');
 
     const group = await findGroup(context);
-    const old = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
-    expect('CGP-049', (await old.join()).errorCode, 'JoinGroup in a consumer group')
+    const classic = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    expect('CGP-049', (await classic.join()).errorCode, 'JoinGroup in a consumer group')
       .isError('NONE')
       .orStop();
     await modern.mustLeave();
     const ids = asList((await group.describe()).members).map(({ memberId }) => memberId);
     expect('CGP-049', ids, 'members in DescribeGroups after the other one has left', 'cluster-state').equals([
-      old.id,
+      classic.id,
     ]);
     expect('CGP-049', (await modern.beat()).errorCode, 'later join with the consumer protocol').isError(
       'GROUP_ID_NOT_FOUND',

@@ -16,6 +16,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // Three members change their rack or assignor; null keeps the last value. Each row has the sender, its
+    // change, and then the rack of member `a` and the assignor of the group, which most members prefer.
     const { client, expect } = context;
     const [, a, b, c] = (await openOnTopic(context, 3, 1)) as [string, Consumer, Consumer, Consumer];
     for (const member of [a, b, c]) await member.beat();

@@ -16,6 +16,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A member changes either its topic names or its regular expression, and sends null for the other. It
+    // then owns the topics of both together.
     const { client, expect, topicName } = context;
     const [one, other, matching] = [topicName('one'), topicName('other'), topicName('matching')];
     const named = [one, other, matching];

@@ -162,6 +162,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A group has one member of each protocol. Invalid requests of the classic protocol get the errors of a
+    // classic group, and change nothing. Then the static classic member restarts, and leaves.
     const { expect } = context;
     const { topic, group, modern, old, options } = await expectRefusals(context, async (named) => {
       const mixed = await mixedGroup(named);

@@ -30,6 +30,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A cooperative classic member owns four partitions when a member with the consumer protocol joins. It is
+    // told to keep two. The newcomer gets the others only after it has joined again without them.
     const { client, expect } = context;
     const [topic, modern] = (await openOnTopic(context, 1, 4)) as [string, Consumer];
     const all = partitionsOf(topic, 4);

@@ -1,10 +1,9 @@
-/** DeleteGroups for one group. */
 import type { Client, Connection } from '../../driver/client/client.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 /**
- * Returns the error code. A client retries after a timeout, and may then find no group; a connection does
- * not.
+ * Sends DeleteGroups for one group, and returns the error code. A `Client` retries after a timeout, and the
+ * retry may find the group already deleted. A `Connection` sends the request only once.
  */
 export const deleteGroup = async (requester: Client | Connection, groupId: string): Promise<number> =>
   firstErrorIn(await requester.call('DeleteGroups', { groupsNames: [groupId] }));

@@ -36,6 +36,7 @@ export default defineCase({
 
     await client.deleteTopic(replaced);
     const { topicId } = await client.createTopic(replaced, { partitions: 2 });
+    // The member does not know the name of the new topic id, so it lists these partitions under the id.
     const wanted = [...partitionsOf(kept, 2), ...partitionsOf(topicId, 2)].sort();
     expect(
       'CGP-037.2',

@@ -11,6 +11,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // Two members share six partitions. When a third joins, each keeps two of its three. When one leaves, the
+    // others keep theirs, and get one more.
     const { expect, untestable } = context;
     const [, ...members] = await openOnTopic(context, 3, 6, { assignor: 'uniform' });
     const present = members.slice(0, 2);

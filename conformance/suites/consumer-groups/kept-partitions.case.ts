@@ -16,6 +16,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // Member `a` owns both partitions, and ignores the assignment that gives one to `b`. After its rebalance
+    // timeout it is removed, and `b` gets both.
     const { client, expect } = context;
     const [topic, a, b] = await openOnTopic(context, 2, 2, { rebalanceTimeoutMs: 3_000 });
     await untilAssigned(context, [a!], 2);

@@ -62,6 +62,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A member repeats its previous epoch, as after a lost response. That is accepted only if it lists no
+    // partition that it has lost. An even older epoch is fenced.
     const { expect } = context;
     const { a, b, previous, current } = await expectRefusals(context, memberWithNewEpoch);
     const { errorCode, memberEpoch } = await a.beat({ memberEpoch: previous });

@@ -16,6 +16,8 @@ export default defineCase({
   axes: { version: { api: 'ConsumerGroupHeartbeat', to: 0 } },
 
   async run(context) {
+    // In version 0 a member joins with an empty id, and the broker gives it one. Version 1 refuses that.
+    // Other empty or blank fields are invalid in version 0 too.
     const { client, expect } = context;
     const [topic, { groupId, connection }] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
     const beat = async (changes: Tree, version = 0): Promise<Tree> =>

@@ -18,6 +18,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A member commits and fetches offsets with its epoch; a later epoch is refused. While it gives up a
+    // partition, it may still commit for it. Once another member owns it, the old epoch is refused.
     const { expect, untestable } = context;
     const [topic, a, b] = await openOnTopic(context, 2, 2);
     await untilAssigned(context, [a!], 2);

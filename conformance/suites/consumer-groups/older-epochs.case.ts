@@ -9,6 +9,7 @@ import {
 } from '../../testkit/groups/consumer-member.ts';
 
 const unsupportedVersion = 35;
+/** STALE_MEMBER_EPOCH. */
 const stale = 113;
 
 export default defineCase({
@@ -19,6 +20,8 @@ export default defineCase({
   since: '4.3',
 
   async run(context) {
+    // A member gets one topic in an older epoch, and another in a newer one. A commit with the older epoch is
+    // accepted only for the first topic, and only until the member confirms that it has given it up.
     const { client, expect, topicName } = context;
     const [first, later] = [topicName('first'), topicName('later')];
     const named = [first, later];

@@ -12,6 +12,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A Connect worker, whose metadata looks like a subscription, forms a classic group. A member with the
+    // consumer protocol must not be able to join it, and the worker is not disturbed.
     const { expect } = context;
     const [topic, consumer] = await openOnTopic(context, 1, 1);
     const group = await findGroup(context);

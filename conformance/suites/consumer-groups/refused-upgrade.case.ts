@@ -17,6 +17,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A classic group has a subscription or an assignment that the coordinator cannot convert. A member with
+    // the consumer protocol cannot join it, and the classic member is not disturbed.
     const { client, expect } = context;
     const topic = context.topicName();
     await client.createTopic(topic);

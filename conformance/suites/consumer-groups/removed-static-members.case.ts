@@ -19,6 +19,9 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A static member leaves for good (epoch −1), which frees its instance id for `next`. Another leaves
+    // temporarily (epoch −2). LeaveGroup then removes both instance ids, and gives an unknown one
+    // UNKNOWN_MEMBER_ID (25). The last member gets all partitions.
     const { client, expect } = context;
     const [topic, former, next, away, other] = (await openOnTopic(context, 4, 3)) as [
       string,

@@ -25,6 +25,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // Five classic members join a group with the consumer protocol. Four of them each miss a timeout, and are
+    // removed. The fifth joins again on every REBALANCE_IN_PROGRESS (27), and stays.
     const { client, expect } = context;
     const [topic, modern] = (await openOnTopic(context, 1, 4)) as [string, Consumer];
     await untilAssigned(context, [modern], 4);

@@ -20,6 +20,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Kill the coordinator while `a` has been told to give up partitions to `b`. Afterwards the group is
+    // described as before, and `b` gets its partitions only when `a` confirms.
     const { client, cluster, expect } = context;
     const rebalanceTimeoutMs = 600_000;
     const [topic, a, b, gone] = (await openOnTopic(context, 3, 4, { rebalanceTimeoutMs })) as [

@@ -38,11 +38,14 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A static member leaves temporarily (epoch −2), and returns with a new member id. Its partitions wait
+    // for it, and the former id is fenced. After a second restart with another topic, it gets only that
+    // topic.
     const { expect } = context;
     const { topic, a, b, named } = await expectRefusals(context, groupWithStaticMember);
     const [had, others, formerId] = [a.has(), b.has(), a.id];
     // A broker may correct unequal shares at any time.
-    const isBalanced = had.length === others.length;
+    const hasEqualShares = had.length === others.length;
 
     const gone = await a.beat({ memberEpoch: -2, topicPartitions: null });
     expect('CGP-008.1', gone.errorCode, 'error code when the member leaves temporarily').isError('NONE');
@@ -51,10 +54,11 @@ export default defineCase({
       await b.beat();
       await context.client.sleep(betweenBeatsMs);
     }
-    if (isBalanced) expect('CGP-008.1', b.has(), 'partitions of the other member meanwhile').equals(others);
+    if (hasEqualShares)
+      expect('CGP-008.1', b.has(), 'partitions of the other member meanwhile').equals(others);
     expect('CGP-008.1', (await a.beat()).errorCode, 'join with the same instance id').isError('NONE');
     await settle(context, [a, b], 4);
-    if (isBalanced) expect('CGP-008.1', a.has(), 'partitions after the restart').equals(had);
+    if (hasEqualShares) expect('CGP-008.1', a.has(), 'partitions after the restart').equals(had);
     const late = await a.beat({ memberId: formerId });
     expect('CGP-008', late.errorCode, 'heartbeat with the former member id').isError('FENCED_INSTANCE_ID');
 
@@ -66,6 +70,6 @@ export default defineCase({
     next.begin(memberId(context, 3));
     await settle(context, [next, b], 5);
     expect('CGP-008.3', next.has(), 'partitions after a restart with another topic').equals([`${other}-0`]);
-    if (!isBalanced) context.untestable('the members do not get equal shares of the partitions');
+    if (!hasEqualShares) context.untestable('the members do not get equal shares of the partitions');
   },
 });

@@ -29,6 +29,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A static member restarts with the classic protocol, and then with the consumer protocol again. Then
+    // both members restart as classic ones, which converts the group. Each always keeps its partitions.
     const { client, expect } = context;
     const [topic, a, b, next] = (await openOnTopic(context, 3, 4)) as [string, Consumer, Consumer, Consumer];
     for (const member of [a, next]) member.options = { topics: [topic], instanceId: 'one' };

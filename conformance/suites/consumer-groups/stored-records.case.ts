@@ -9,7 +9,10 @@ import {
 import { deleteGroup } from './delete-group.ts';
 
 const internal = '__consumer_offsets';
-/** Group epoch; then of each member: subscription, target and current partitions. */
+/**
+ * The key versions of the records: the group epoch; the subscription, target and current partitions of a
+ * member; and a regular expression.
+ */
 const kinds = { group: 3, ofMember: [5, 7, 8], expression: 16 } as const;
 
 export default defineCase({
@@ -20,6 +23,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A member joins and leaves, and the group is deleted. __consumer_offsets has a record of each kind, and
+    // in the end a tombstone for each.
     const { client, expect, untestable } = context;
     const [topic, a] = await openOnTopic(context, 1, 1);
     a!.options = { expression: topic.replaceAll('.', '[.]') };
@@ -27,7 +32,7 @@ export default defineCase({
     const { length } = await partitionsOf(client, internal);
     if (length === 0) untestable(`the subject has no topic ${internal}`);
     const partition = partitionOfKey(a!.groupId, length);
-    /** The last value of each key of this group: whether there is one, by kind. */
+    /** Tells for each key version whether the last record of this group has a value or is a tombstone. */
     const look = async (): Promise<ReadonlyMap<number, boolean>> => {
       const stored = (await client.fetchAll(internal, partition)).flatMap(({ records }) => records);
       const own = stored.filter(({ key }) => new TextDecoder().decode(key!).includes(a!.groupId));

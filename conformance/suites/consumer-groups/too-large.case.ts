@@ -24,6 +24,8 @@ export default defineCase({
   config: limitedRecords,
 
   async run(context) {
+    // Subscribe to so many topics that the record of the member exceeds message.max.bytes. The request fails,
+    // with either protocol, and the group stays as it was.
     const { client, expect } = context;
     const [topic, member, newcomer] = await openOnTopic(context, 2, 2);
     await untilAssigned(context, [member!], 2);

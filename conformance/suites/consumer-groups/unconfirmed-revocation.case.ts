@@ -22,6 +22,8 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // Member `a` is told to give up partitions to `b`. Its heartbeats then list null, or all partitions but
+    // one. `b` must not get a partition that `a` still holds.
     const { client, expect } = context;
     const [topic, a, b] = (await openOnTopic(context, 2, 4)) as [string, Consumer, Consumer];
     await untilToldToRevoke(context, [a, b], 4);

@@ -29,11 +29,14 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
+    // A classic member joins while `modern`, which has the consumer protocol, holds both partitions and
+    // ignores new assignments. The classic member is told to join again only when its partition is free. Its
+    // assignment has the version of its subscription.
     const { client, expect, untestable } = context;
     const [topic, modern, newcomer] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
     await untilOwned(context, modern, partitionsOf(topic, 2));
     const group = await findGroup(context);
-    const old = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    const classic = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
     const untilTargets = async (): Promise<void> => {
       const look = async (): Promise<boolean> => {
         await modern.beat();
@@ -43,41 +46,41 @@ export default defineCase({
       if (!(await client.eventually(look, (isDone) => isDone)))
         untestable('the members get no target assignment (CGP-003)');
     };
-    const follow = async (): Promise<readonly unknown[]> => {
-      await old.mustJoin();
-      const { errorCode, assignment } = await old.sync();
+    const rejoin = async (): Promise<readonly unknown[]> => {
+      await classic.mustJoin();
+      const { errorCode, assignment } = await classic.sync();
       expect('CGP-046', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
       return [versionOf(assignment as Uint8Array), assigned(assignment as Uint8Array).length];
     };
 
     modern.hangs = true;
-    await old.mustJoin();
+    await classic.mustJoin();
     await untilTargets();
-    expect('CGP-046', await follow(), 'version and size of the assignment while the other member has all', [
+    expect('CGP-046', await rejoin(), 'version and size of the assignment while the other member has all', [
       'other',
       'other',
     ]).equals([0, 0]);
-    expect('CGP-046', await old.heartbeat(), 'Heartbeat meanwhile').equals(0);
+    expect('CGP-046', await classic.heartbeat(), 'Heartbeat meanwhile').equals(0);
     modern.hangs = false;
     await modern.beat();
     await modern.beat();
-    expect('CGP-046', await old.heartbeat(), 'Heartbeat when its partition is free').isError(
+    expect('CGP-046', await classic.heartbeat(), 'Heartbeat when its partition is free').isError(
       'REBALANCE_IN_PROGRESS',
     );
-    expect('CGP-046', await follow(), 'version and size of the next assignment', ['other', 'other']).equals([
+    expect('CGP-046', await rejoin(), 'version and size of the next assignment', ['other', 'other']).equals([
       0, 1,
     ]);
-    expect('CGP-046', await old.heartbeat(), 'Heartbeat with its partition').equals(0);
+    expect('CGP-046', await classic.heartbeat(), 'Heartbeat with its partition').equals(0);
 
-    old.options = { protocols: [{ name: 'range', metadata: subscriptionWith(topic, [], 'west') }] };
-    expect('CGP-046', await follow(), 'version and size of the assignment for a subscription in version 3', [
+    classic.options = { protocols: [{ name: 'range', metadata: subscriptionWith(topic, [], 'west') }] };
+    expect('CGP-046', await rejoin(), 'version and size of the assignment for a subscription in version 3', [
       'other',
       'other',
     ]).equals([3, 1]);
-    await old.mustJoin();
+    await classic.mustJoin();
     await newcomer.beat();
     await untilTargets();
-    expect('CGP-046', (await old.sync()).errorCode, 'SyncGroup after a third member has joined').isError(
+    expect('CGP-046', (await classic.sync()).errorCode, 'SyncGroup after a third member has joined').isError(
       'REBALANCE_IN_PROGRESS',
     );
   },
