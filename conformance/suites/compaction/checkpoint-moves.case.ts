@@ -22,33 +22,35 @@ export default defineCase({
   config: { ...threeDirectories },
 
   async run(context) {
+    // Clean a log, and move its replica to another log directory, twice. Its entry in
+    // cleaner-offset-checkpoint moves with it, and cleaning goes on afterwards.
     const { client, expect, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName());
-    for (let at = 0; at < 4; at++) await table.send(keyedRows(20, 4, at));
-    await table.closeSegment();
-    await table.expectCleaned('CMP-027', 'remaining offsets before the move');
+    const log = await CompactedTopic.create(context, topicName());
+    for (let at = 0; at < 4; at++) await log.send(keyedRows(20, 4, at));
+    await log.closeSegment();
+    await log.expectCleaned('CMP-027', 'remaining offsets before the move');
 
     // From here on nothing is cleaned, so an entry in the checkpoint can only come from the other directory.
-    await setTopicConfigs(context, table.topic, { 'min.compaction.lag.ms': '3600000' });
+    await setTopicConfigs(context, log.topic, { 'min.compaction.lag.ms': '3600000' });
     for (const round of [1, 2]) {
-      const from = await placeOf(context, table.topic);
+      const from = await placeOf(context, log.topic);
       const to = await anotherThan(context, from.path);
       const [left, entered] = [directoryNumber(from.path), directoryNumber(to)];
-      const before = await untilDirtyOffset(context, table.topic, left, (offset) => offset !== undefined);
+      const before = await untilDirtyOffset(context, log.topic, left, (offset) => offset !== undefined);
       expect('CMP-027', before !== undefined, `the entry in cleaner-offset-checkpoint before move ${round}`)
         .equals(true)
         .orStop();
-      await move(client, to, table.topic, [0]);
-      if (!(await hasMoved(client, to, table.topic))) context.untestable(`the replica did not move to ${to}`);
-      const after = await untilDirtyOffset(context, table.topic, entered, (offset) => offset === before);
+      await move(client, to, log.topic, [0]);
+      if (!(await hasMoved(client, to, log.topic))) context.untestable(`the replica did not move to ${to}`);
+      const after = await untilDirtyOffset(context, log.topic, entered, (offset) => offset === before);
       expect('CMP-027', after, `checkpoint offset in the new directory after move ${round}`).equals(before);
-      await untilDirtyOffset(context, table.topic, left, (offset) => offset === undefined);
-      const stale = await firstDirtyOffset(context, table.topic, left);
+      await untilDirtyOffset(context, log.topic, left, (offset) => offset === undefined);
+      const stale = await firstDirtyOffset(context, log.topic, left);
       expect('CMP-027', stale, `checkpoint offset in the old directory after move ${round}`).isAbsent();
     }
-    await setTopicConfigs(context, table.topic, { 'min.compaction.lag.ms': '0' });
-    table.expectWhole(
-      await table.cleanRound('CMP-027', keyedRows(40, 4, 'again'), 'remaining offsets after the moves'),
+    await setTopicConfigs(context, log.topic, { 'min.compaction.lag.ms': '0' });
+    log.expectWhole(
+      await log.cleanRound('CMP-027', keyedRows(40, 4, 'again'), 'remaining offsets after the moves'),
       'after the moves',
     );
   },

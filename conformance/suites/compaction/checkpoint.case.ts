@@ -17,22 +17,22 @@ const cleanRecords = 200;
 /** A log with a large clean part, and replaced records in a dirty part that is too small for a cleaning. */
 async function mostlyClean(context: CaseContext): Promise<CompactedTopic> {
   const configs = { 'min.cleanable.dirty.ratio': '0.6', 'segment.ms': String(hourMs) };
-  const table = await CompactedTopic.create(context, context.topicName('clean'), configs, 1_048_576, {
+  const log = await CompactedTopic.create(context, context.topicName('clean'), configs, 1_048_576, {
     replicas: [context.cluster.nodes[0]!],
   });
   const now = await wallClock(context.client);
   const segment = async (hoursAgo: bigint, rows: readonly Row[]): Promise<bigint> =>
-    await table.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp: now - hoursAgo * hourMs })));
+    await log.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp: now - hoursAgo * hourMs })));
   await segment(6n, keyedRows(cleanRecords, cleanRecords, 'once', 'only'));
   await segment(3n, keyedRows(10, 2, 'few'));
   await context.client.waitFor(
     preparation(`the first dirty offset ${cleanRecords}`),
-    () => firstDirtyOffset(context, table.topic),
+    () => firstDirtyOffset(context, log.topic),
     (offset) => offset === BigInt(cleanRecords),
     { timeoutMs: 60_000 },
   );
   await segment(0n, keyedRows(1, 1, 'end'));
-  return table;
+  return log;
 }
 
 export default defineCase({
@@ -45,15 +45,18 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // After a cleaning, the checkpoint has the first dirty offset of the log. Restart with this entry
+    // missing, or above the log end: the log is cleaned again. A second log, whose entry is valid and says
+    // that it is clean enough, is left alone.
     const { client, cluster, expect, axis, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName());
+    const log = await CompactedTopic.create(context, topicName());
     const node = cluster.nodes[0]!;
-    for (let at = 0; at < 4; at++) await table.send(keyedRows(20, 4, at));
-    await table.closeSegment();
-    await table.expectCleaned('CMP-020', 'remaining offsets after the first round');
-    const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsets, table.topic);
+    for (let at = 0; at < 4; at++) await log.send(keyedRows(20, 4, at));
+    await log.closeSegment();
+    await log.expectCleaned('CMP-020', 'remaining offsets after the first round');
+    const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsets, log.topic);
     await client.within(60_000, readEntry, (offset) => offset !== undefined);
-    const active = (await segmentsOf(cluster.disk(node), table.topic)).at(-1)!.base;
+    const active = (await segmentsOf(cluster.disk(node), log.topic)).at(-1)!.base;
     const dirty = await readEntry();
     expect('CMP-020', dirty !== undefined, `${cleanerOffsets} is valid and has an entry for the partition`)
       .equals(true)
@@ -63,12 +66,12 @@ export default defineCase({
 
     const clean = await mostlyClean(context);
     await cluster.restart(node, 'clean', async (disk) => {
-      const planted = [table.topic, 0, 1_000_000] as const;
+      const planted = [log.topic, 0, 1_000_000] as const;
       const valid = [clean.topic, 0, cleanRecords] as const;
       await disk.write(cleanerOffsets, checkpointBytes(axis.planted === 'none' ? [valid] : [valid, planted]));
     });
-    await untilServed(client, table.topic);
-    await table.cleanRound(
+    await untilServed(client, log.topic);
+    await log.cleanRound(
       'CMP-020',
       keyedRows(40, 4, 'again'),
       `remaining offsets with the checkpoint entry "${axis.planted}"`,

@@ -11,11 +11,13 @@ export default defineCase({
   minEvidence: { leftAlone: 20, rounds: 5 },
 
   async run(context) {
+    // After a first cleaning, 20 dirty records follow about 200 clean ones. That is below the ratio of 0.6,
+    // so they stay. When a segment of 500 more is closed, the log is cleaned.
     const { client, expect, evidence, topicName } = context;
     const configs = { 'min.cleanable.dirty.ratio': '0.6', 'segment.ms': String(hourMs) };
     const table = await CompactedTopic.create(context, topicName('dirty'), configs, 1_048_576);
     const now = Math.floor((await client.now()).wallMs);
-    /** Sends the records of one segment, hours later than the previous one. */
+    /** Sends records that begin a new segment, because they are more than segment.ms later than the last. */
     const segment = async (hoursAgo: number, rows: ReturnType<typeof keyedRows>): Promise<void> => {
       table.closedBelow = BigInt(table.sent.length);
       const timestamp = BigInt(now - hoursAgo * hourMs);
@@ -37,6 +39,7 @@ export default defineCase({
       );
       evidence('rounds');
     }
+    // The first segment had the offsets below 250.
     const dirty = table.sent.filter(({ offset }) => offset >= 250n && offset < table.closedBelow);
     const found = recordOffsets(await table.read());
     expect(

@@ -18,9 +18,12 @@ export default defineCase({
   minEvidence: { damaged: 1 },
 
   async run(context) {
+    // Change one digit of a value on disk, in a batch from which the cleaner will remove another record. The
+    // damaged value must not end up in a batch with a correct checksum. A second topic shows that the cleaner
+    // has run.
     const { client, cluster, expect, evidence, topicName, untestable } = context;
     const node = cluster.nodes[0]!;
-    // Afterwards the damaged log could keep a control topic from being cleaned too.
+    // Make sure now that the subject compacts at all. Later the damaged log could stop its cleaner.
     await requireWork(context, 'compaction');
     const place = { replicas: [node] };
     const bad = await CompactedTopic.create(context, topicName('bad'), notYetCompacted, undefined, place);

@@ -43,6 +43,8 @@ export default defineCase({
   },
 
   async run(context) {
+    // Throttle the cleaner, and delete a topic while it is being cleaned. A new topic of that name on the
+    // same broker must be empty and take records.
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     const table = await CompactedTopic.create(context, topic, {}, 65_536);

@@ -40,6 +40,7 @@ export default defineCase({
       .equals(base)
       .orStop();
     const epoch = found.at(-1)?.partitionLeaderEpoch;
+    // 61 bytes are a header alone. The batch had three records, with the sequences 3 to 5.
     expect('CMP-008', emptied?.bytes.length, 'bytes of the emptied batch').equals(61);
     expect(
       'CMP-008',

@@ -3,7 +3,7 @@ import type { CaseContext } from '../../case.ts';
 import type { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 
 /**
- * Expects a lookup by time to find the first remaining record of a cleaned table that has this timestamp or a
+ * Expects a lookup by time to find the first remaining record of a cleaned log that has this timestamp or a
  * later one.
  */
 export async function expectFoundByTime(

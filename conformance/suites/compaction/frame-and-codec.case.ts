@@ -15,9 +15,11 @@ export default defineCase({
   minEvidence: { rewritten: 3 },
 
   async run(context) {
+    // An idempotent producer writes three batches of nine records. Later records replace all but one of each.
+    // The rewritten batches keep their offsets, producer fields, leader epoch and codec.
     const { client, expect, axis, evidence, topicName } = context;
     const stamp = String(axis.stamp);
-    const table = await CompactedTopic.create(context, topicName(), { 'message.timestamp.type': stamp });
+    const log = await CompactedTopic.create(context, topicName(), { 'message.timestamp.type': stamp });
     const codec = axis.codec as Codec;
     const { producerId, producerEpoch } = await client.initProducerId();
     for (let at = 0; at < 3; at++) {
@@ -26,13 +28,13 @@ export default defineCase({
         index === at * 4 ? `stays${at}` : key,
         value,
       ]);
-      await table.send(rows, { codec, producerId, producerEpoch, baseSequence: at * 9 });
+      await log.send(rows, { codec, producerId, producerEpoch, baseSequence: at * 9 });
     }
-    const before = await table.read();
-    await table.send(keyedRows(18, 9, 'last'));
-    await table.closeSegment();
-    const wanted = table.survivingOffsets;
-    const after = await table.readUntil((found) => found.length <= wanted.length);
+    const before = await log.read();
+    await log.send(keyedRows(18, 9, 'last'));
+    await log.closeSegment();
+    const wanted = log.survivingOffsets;
+    const after = await log.readUntil((found) => found.length <= wanted.length);
     await context.eachExample(before.entries(), async ([at, old]) => {
       const now = after.find(({ baseOffset }) => baseOffset === old.baseOffset);
       const what = `of batch ${at}`;

@@ -14,6 +14,8 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // End a log with a record without a key, which the cleaner removes, and an empty active segment. A Fetch
+    // at the removed offset must still return a batch that leads the consumer past it.
     const { client, cluster, expect, topicName, untestable } = context;
     const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'delete' });
     const timestamp = await wallClock(client);

@@ -19,6 +19,8 @@ export default defineCase({
   minEvidence: { gaps: 2 },
 
   async run(context) {
+    // Commit an offset and open a transaction. Kill the broker, and add an empty segment a few offsets after
+    // the last batch of each internal partition. Both coordinators must still load their state.
     const { client, cluster, expect, evidence, topicName } = context;
     const producer = await openProducer(context);
     const node = await client.coordinatorOf('transaction', producer.transactionalId);
@@ -28,8 +30,8 @@ export default defineCase({
     await storeOffsets(client, group, [{ topic, offset: 5n }]);
     await producer.add(topic);
 
-    // So the files look after the cleaner has removed the last batch, and a crash has emptied the active
-    // segment.
+    // The files look like this after the cleaner has removed the last batch, and a crash has emptied the
+    // active segment.
     await cluster.restart(node, 'kill', async (disk) => {
       for (const directory of await namesIn(disk, '')) {
         const [, name, partition] = internalPartition.exec(directory) ?? [];

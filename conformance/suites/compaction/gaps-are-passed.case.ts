@@ -14,28 +14,30 @@ export default defineCase({
   minEvidence: { gaps: 3, offsets: 60 },
 
   async run(context) {
+    // Clean a log twice, so that it has gaps within batches and at the ends of segments. A Fetch at any
+    // offset succeeds and skips no record, and a consumer reaches the log end.
     const { client, expect, axis, evidence, topicName } = context;
     const version = Number(axis.version);
-    const table = await CompactedTopic.create(context, topicName());
-    for (let at = 0; at < 8; at++) await table.send(keyedRows(12, at % 2 === 0 ? 12 - at : 2, at));
+    const log = await CompactedTopic.create(context, topicName());
+    for (let at = 0; at < 8; at++) await log.send(keyedRows(12, at % 2 === 0 ? 12 - at : 2, at));
     // Two segments too large to be merged, whose last batches will be replaced.
     for (const at of [0, 1]) {
-      await table.send(keyedRows(40, 40, at, `only${at}-`));
-      await table.send(keyedRows(8, 4, at, `replaced${at}-`));
+      await log.send(keyedRows(40, 40, at, `only${at}-`));
+      await log.send(keyedRows(8, 4, at, `replaced${at}-`));
     }
-    await table.closeSegment();
-    await table.expectCleaned('CMP-009', 'remaining offsets after the first round');
-    for (const at of [0, 1]) await table.send(keyedRows(4, 4, 'again', `replaced${at}-`));
-    await table.closeSegment();
-    const remaining = offsetsOf({ batches: await table.expectCleaned('CMP-009') });
-    const connection = await client.connect(await client.leaderOf(table.topic));
-    const start = await offsetAt(client, table.topic, 0, 'earliest');
-    const end = BigInt(table.sent.length);
-    // The highest version asks at every offset, and the others take turns.
+    await log.closeSegment();
+    await log.expectCleaned('CMP-009', 'remaining offsets after the first round');
+    for (const at of [0, 1]) await log.send(keyedRows(4, 4, 'again', `replaced${at}-`));
+    await log.closeSegment();
+    const remaining = offsetsOf({ batches: await log.expectCleaned('CMP-009') });
+    const connection = await client.connect(await client.leaderOf(log.topic));
+    const start = await offsetAt(client, log.topic, 0, 'earliest');
+    const end = BigInt(log.sent.length);
+    // The highest version fetches at every offset, and each other version at every third.
     const stride = version === client.version('Fetch') ? 1n : 3n;
     await context.eachExample(sequence(start + (BigInt(version) % stride), end, stride), async (from) => {
       const next = remaining.find((offset) => offset >= from) ?? end;
-      const answer = await client.fetch(table.topic, 0, from, { version, connection });
+      const answer = await client.fetch(log.topic, 0, from, { version, connection });
       expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).isError('NONE');
       expect('CMP-009', continuesAt(answer.batches[0], from), `first offset of a Fetch at ${from}`).holds(
         (offset: bigint) => offset >= from && offset <= next,
@@ -45,8 +47,8 @@ export default defineCase({
       evidence('offsets');
     });
     let reached = start;
-    for (let step = 0; step < table.sent.length && reached < end; step++) {
-      const { batches: read } = await client.fetch(table.topic, 0, reached, { version, connection });
+    for (let step = 0; step < log.sent.length && reached < end; step++) {
+      const { batches: read } = await client.fetch(log.topic, 0, reached, { version, connection });
       if (read.length > 0) reached = lastOffset(read.at(-1)!) + 1n;
     }
     expect('CMP-009', reached, 'offset that a consumer reaches by fetching after each batch').equals(end);

@@ -20,6 +20,8 @@ export default defineCase({
   minEvidence: { kills },
 
   async run(context) {
+    // Interrupt a cleaning with three kills and one clean stop. After each restart the log has the last value
+    // of every key, and no record twice. In the end it is fully cleaned.
     const { client, cluster, expect, evidence, random, topicName } = context;
     const configs = { 'flush.messages': '1', 'file.delete.delay.ms': '500' };
     const table = await CompactedTopic.create(context, topicName(), configs, segmentBytes);

@@ -14,15 +14,15 @@ export default defineCase({
 
   async run(context) {
     const { axis, evidence, random, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), {}, 65_536);
+    const log = await CompactedTopic.create(context, topicName(), {}, 65_536);
     for (let at = 0; at < 6; at++) {
       // Digits that no codec compresses below the size of the buffer.
       const digits = () => Array.from({ length: 2_000 }, () => random(36).toString(36)).join('');
       const rows = Array.from({ length: 12 }, (_, index): Row => [`k${(index * (at + 1)) % 7}`, digits()]);
-      await table.send(rows, { codec: axis.codec as Codec });
+      await log.send(rows, { codec: axis.codec as Codec });
       evidence('batches');
     }
-    await table.closeSegment();
-    table.expectWhole(await table.expectCleaned('CMP-014'), 'after cleaning large batches');
+    await log.closeSegment();
+    log.expectWhole(await log.expectCleaned('CMP-014'), 'after cleaning large batches');
   },
 });

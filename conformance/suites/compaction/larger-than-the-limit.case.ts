@@ -4,7 +4,7 @@ import type { Codec } from '../../testkit/records/batches.ts';
 import { CompactedTopic, type Row } from '../../testkit/records/compacted-topic.ts';
 
 /** Smaller than every batch of the case. */
-const lowered = '1000';
+const loweredLimit = '1000';
 
 export default defineCase({
   id: 'compaction/larger-than-the-limit',
@@ -18,18 +18,18 @@ export default defineCase({
 
   async run(context) {
     const { axis, evidence, random, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'delete' }, 65_536);
+    const log = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'delete' }, 65_536);
     for (let at = 0; at < 6; at++) {
       const digits = () => Array.from({ length: 1_000 }, () => random(36).toString(36)).join('');
       const rows = Array.from({ length: 12 }, (_, index): Row => [`k${(index * (at + 1)) % 7}`, digits()]);
-      await table.send(rows, { codec: axis.codec as Codec });
+      await log.send(rows, { codec: axis.codec as Codec });
       evidence('batches');
     }
-    await table.closeSegment();
-    await setTopicConfigs(context, table.topic, {
-      'max.message.bytes': lowered,
+    await log.closeSegment();
+    await setTopicConfigs(context, log.topic, {
+      'max.message.bytes': loweredLimit,
       'cleanup.policy': 'compact',
     });
-    table.expectWhole(await table.expectCleaned('CMP-014'), 'after cleaning batches above the limit');
+    log.expectWhole(await log.expectCleaned('CMP-014'), 'after cleaning batches above the limit');
   },
 });

@@ -9,29 +9,37 @@ import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.
 import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 /**
- * The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch.
+ * The log, with one word for each batch: a producer and its number of records. `i` is idempotent, and `a` to
+ * `d` are transactional; `+` commits, `-` aborts, and `!` aborts with the next producer epoch. The last
+ * transactions of `a` and `b` have data, and those of `c` and `d` end with the next epoch.
  */
 const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b+ b-';
 
-/** Data is removed, then its marker gets a delete horizon, then that is removed, and then nothing changes. */
+/**
+ * The cleanings: one removes the data, one sets the delete horizon of its marker, one removes the marker, and
+ * the last changes nothing.
+ */
 const rounds = 4;
 
 const shown = (offset: bigint, isEmpty: boolean, hasHorizon: boolean): string =>
   `${offset}${isEmpty ? ' empty' : ''}${hasHorizon ? ' with horizon' : ''}`;
 
-/** The batches that remain when all its keys have later values. */
+/** Predicts the batches that remain when all keys of the log have later values. */
 function remains(log: Log, isPastHorizon: boolean): string[] {
   const { producers } = replayed(log);
   const withData = new Set<bigint>();
   return log.flatMap((one) => {
     const producer = producers.get(one.producerId)!;
     if (!one.control) {
+      // Only the last data batch of a producer stays, without its records.
       if (lastOffset(one) !== producer.lastOffset) return [];
       withData.add(one.producerId);
       return [shown(one.baseOffset, true, false)];
     }
+    // The marker after that batch stays too. Any other marker stays until its delete horizon.
     if (withData.delete(one.producerId)) return [shown(one.baseOffset, false, false)];
     if (!isPastHorizon) return [shown(one.baseOffset, false, true)];
+    // The header of a marker stays if no other batch has the last epoch of its producer.
     const isAllOfItsEpoch = producer.lastOffset < 0n && one.producerEpoch === producer.epoch;
     return isAllOfItsEpoch ? [shown(one.baseOffset, true, false)] : [];
   });
@@ -63,6 +71,8 @@ export default defineCase({
   axes: { deleteRetentionMs: [0, 3_600_000] },
 
   async run(context) {
+    // Write transactions, replace all their keys, and clean four times. Only the batches and markers that
+    // `remains` predicts are left, and the broker still knows the state of each producer.
     const { client, expect, axis, topicName } = context;
     const table = await CompactedTopic.create(context, topicName(), {
       'delete.retention.ms': String(axis.deleteRetentionMs),

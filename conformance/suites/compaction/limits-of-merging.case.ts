@@ -11,12 +11,14 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
+/** An offset must be less than this above the base offset of its segment. */
 const span = 2n ** 31n;
 const batchBytes = 100;
 
 interface Layout {
   /** The offsets of the batches of each segment; the last is the active one. */
   readonly segments: readonly (readonly bigint[])[];
+  /** The expected base offsets of the segments after the cleaner has merged them. */
   readonly bases: readonly bigint[];
   readonly segmentBytes?: number;
   readonly configs?: Readonly<Record<string, string>>;
@@ -27,7 +29,10 @@ interface Layout {
 const fours = [[0n, 1n, 2n, 3n], [4n, 5n, 6n, 7n], [8n, 9n, 10n, 11n], [12n]];
 const smallIndexes = { 'index.interval.bytes': '0', 'segment.index.bytes': '48' };
 
-/** In each of them two segments together reach a limit exactly, and the third is too much. */
+/**
+ * One log for each limit. Two segments together reach the limit exactly, and a third would exceed it. In
+ * `size-less-one` two segments exceed it by a byte.
+ */
 const layouts: Readonly<Record<string, Layout>> = {
   size: { segments: fours, segmentBytes: 8 * batchBytes, bases: [0n, 8n, 12n] },
   'size-less-one': { segments: fours, segmentBytes: 8 * batchBytes - 1, bases: [0n, 4n, 8n, 12n] },
@@ -44,7 +49,7 @@ const layouts: Readonly<Record<string, Layout>> = {
   },
 };
 
-/** The batches of a segment have one key. */
+/** Builds a segment file. All its batches have the same key, so only the last one survives. */
 function bytesOf(offsets: readonly bigint[], now: bigint, isTimed: boolean): Uint8Array {
   const key = Buffer.from(String(offsets[0]).padStart(12, '0'));
   const batches = offsets.map((baseOffset) => {
@@ -68,6 +73,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Write the segment files of each layout while the broker is down, and let it clean them.
     const { client, cluster, expect, topicName } = context;
     const [node, now] = [cluster.nodes[0]!, await wallClock(client)];
     const all = Object.entries(layouts).map(([name, layout]) => ({

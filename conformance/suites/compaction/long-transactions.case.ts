@@ -18,14 +18,13 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // A committed and an aborted transaction span several segments, with a short aborted one inside. After
+    // each of four cleanings, a read_committed consumer sees exactly the last committed values.
     const { client, expect, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
-    const [lost, kept] = [
-      await Writer.open(context, table, 'lost'),
-      await Writer.open(context, table, 'kept'),
-    ];
-    const brief = await Writer.open(context, table, 'brief');
-    await table.send([...likeMarkers('before'), ['deleted', 'no']]);
+    const log = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const [lost, kept] = [await Writer.open(context, log, 'lost'), await Writer.open(context, log, 'kept')];
+    const brief = await Writer.open(context, log, 'brief');
+    await log.send([...likeMarkers('before'), ['deleted', 'no']]);
     for (const at of [0, 1, 2]) {
       await kept.send([
         ['shared', `kept${at}`],
@@ -37,10 +36,10 @@ export default defineCase({
         ['shared', `lost${at}`],
         [`own${at}`, 'lost'],
       ]);
-      // It begins after the other aborted transaction, and ends before it. In one segment, every cleaning
-      // meets both.
+      // The short transaction begins after the long aborted one, and ends before it. Both begin in one
+      // segment, so every cleaning meets both.
       if (at === 0) await brief.send([['shared', 'brief']]);
-      await table.closeSegment();
+      await log.closeSegment();
     }
     await brief.end(false);
     await kept.end(true);
@@ -51,14 +50,14 @@ export default defineCase({
     // The abort marker may go in the third round.
     for (const round of [1, 2, 3, 4]) {
       const when = `after round ${round}`;
-      await table.send([
+      await log.send([
         ...keyedRows(2, 1, round),
         ['replaced', when],
         ...(round === 2 ? likeMarkers('after') : []),
       ]);
-      await table.closeSegment();
-      const batches = await table.expectCleaned('CMP-006', `remaining offsets ${when}`);
-      table.expectWhole(batches, when);
+      await log.closeSegment();
+      const batches = await log.expectCleaned('CMP-006', `remaining offsets ${when}`);
+      log.expectWhole(batches, when);
       for (const [name, { id }] of Object.entries({ kept, lost })) {
         const last = batches.findLast(({ producerId }) => producerId === id);
         const isMarker = last?.control === true && last.records.length === 1;
@@ -67,11 +66,11 @@ export default defineCase({
           key: last?.transactional === false ? 'flag' : 'marker',
         }).equals(true);
       }
-      const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
+      const found = (await committedIn(client, log.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${when}`, {
         compares: 'cleaned-log',
         key: 'committed',
-      }).equals(table.survivingOffsets);
+      }).equals(log.survivingOffsets);
     }
   },
 });

@@ -5,7 +5,7 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** A power loss takes whole blocks of 4 KiB, so the remaining records fill several. */
 const segmentBytes = 40_000;
-const grown = ([key, value]: Row): Row => [key, value!.padEnd(1_000, '.')];
+const withLargeValue = ([key, value]: Row): Row => [key, value!.padEnd(1_000, '.')];
 
 export default defineCase({
   id: 'compaction/lost-power',
@@ -17,16 +17,20 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), { 'flush.messages': '1' }, segmentBytes);
+    const log = await CompactedTopic.create(context, topicName(), { 'flush.messages': '1' }, segmentBytes);
     for (const how of powerLosses) {
-      await table.cleanRound('CMP-019', keyedRows(30, 20, how, `${how}-`).map(grown), 'remaining offsets');
-      const leader = await client.leaderOf(table.topic);
+      await log.cleanRound(
+        'CMP-019',
+        keyedRows(30, 20, how, `${how}-`).map(withLargeValue),
+        'remaining offsets',
+      );
+      const leader = await client.leaderOf(log.topic);
       await cluster.stop(leader, 'kill', how);
       await cluster.start(leader);
-      await untilServed(client, table.topic);
+      await untilServed(client, log.topic);
 
-      const found = new Set(dataOf(await table.read()).map(({ offset }) => offset));
-      const lost = table.survivingOffsets.filter((offset) => !found.has(offset));
+      const found = new Set(dataOf(await log.read()).map(({ offset }) => offset));
+      const lost = log.survivingOffsets.filter((offset) => !found.has(offset));
       expect('CMP-037', lost, 'offsets that the power loss has taken from the cleaned log', 'lost-records')
         .equals([])
         .orStop();

@@ -22,7 +22,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), notYetCompacted, 524_288);
+    const log = await CompactedTopic.create(context, topicName(), notYetCompacted, 524_288);
     const timestamp = await wallClock(client);
     for (const [value, step] of [
       ['first', 1],
@@ -31,19 +31,19 @@ export default defineCase({
       const names = Array.from({ length: keys / step }, (_, at) => `key-${at * step}`);
       for (let first = 0; first < names.length; first += perBatch) {
         const records = names.slice(first, first + perBatch).map((key) => ({ key, value, timestamp }));
-        await table.sendRecords(records);
+        await log.sendRecords(records);
       }
     }
-    await table.closeSegment();
-    await setTopicConfigs(context, table.topic, { 'cleanup.policy': 'compact' });
-    const wanted = table.survivingOffsets;
-    const batches = await table.readUntil((found) => found.length <= wanted.length);
+    await log.closeSegment();
+    await setTopicConfigs(context, log.topic, { 'cleanup.policy': 'compact' });
+    const wanted = log.survivingOffsets;
+    const batches = await log.readUntil((found) => found.length <= wanted.length);
     for (const id of ['CMP-013', 'CMP-019'] as const)
       expect(id, recordOffsets(batches), 'remaining offsets of two values', {
         compares: 'cleaned-log',
         key: 'remaining',
       }).equals(wanted);
-    table.expectWhole(batches, 'after several rounds');
-    evidence('keys', table.rows.size - 1);
+    log.expectWhole(batches, 'after several rounds');
+    evidence('keys', log.rows.size - 1);
   },
 });

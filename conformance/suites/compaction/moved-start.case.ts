@@ -17,22 +17,24 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // Move the log start offset into the middle of a batch, between the records of an aborted transaction.
+    // Later cleanings remove the aborted records, keep the last values, and leave the start where it is.
     const { client, expect, topicName, untestable } = context;
-    const table = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
-    const writer = await Writer.open(context, table, 'lost');
-    await table.cleanRound('CMP-019', keyedRows(20, 4, 'first'), 'remaining offsets before DeleteRecords');
+    const log = await CompactedTopic.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
+    const writer = await Writer.open(context, log, 'lost');
+    await log.cleanRound('CMP-019', keyedRows(20, 4, 'first'), 'remaining offsets before DeleteRecords');
 
     // These records are in the active segment, so they are still dirty when the start moves.
     await writer.send([['k0', 'lost']]);
-    await table.send(keyedRows(8, 6, 'second'));
-    const start = table.sent.at(-5)!.offset;
+    await log.send(keyedRows(8, 6, 'second'));
+    const start = log.sent.at(-5)!.offset;
     await writer.send([
       ['k3', 'lost'],
       ['other', 'lost'],
     ]);
     await writer.end(false);
-    await table.send([['k4', 'third']]);
-    const { errorCode } = await deleteRecords(client, table.topic, start);
+    await log.send([['k4', 'third']]);
+    const { errorCode } = await deleteRecords(client, log.topic, start);
     if (errorCode !== NONE) untestable(`DeleteRecords returned ${errorText(errorCode)}`);
     // The cleaner sees the log while its start is in the active segment.
     const other = await CompactedTopic.create(context, topicName('other'));
@@ -41,14 +43,14 @@ export default defineCase({
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);
     for (const round of [1, 2]) {
-      if (round === 2) await table.send([['k5', 'fourth']]);
-      await table.closeSegment();
-      const wanted = fromStart(table.survivors);
-      const found = fromStart(dataOf(await table.readUntil((all) => fromStart(all).length <= wanted.length)));
-      const aborted = found.filter(({ offset }) => table.aborted.has(offset));
+      if (round === 2) await log.send([['k5', 'fourth']]);
+      await log.closeSegment();
+      const wanted = fromStart(log.survivors);
+      const found = fromStart(dataOf(await log.readUntil((all) => fromStart(all).length <= wanted.length)));
+      const aborted = found.filter(({ offset }) => log.aborted.has(offset));
       expect('CMP-006', aborted, `aborted records after round ${round}`, 'cleaned-log').equals([]);
       expect('CMP-019', found, `records from the start on after round ${round}`).equals(wanted).orStop();
-      expect('CMP-002', await earliest(context, table.topic), `log start offset after round ${round}`).equals(
+      expect('CMP-002', await earliest(context, log.topic), `log start offset after round ${round}`).equals(
         start,
       );
     }

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
 
-/** The compared fields of a batch. */
 const shapeOf = (one: ParsedBatch) => ({
   magic: one.magic,
   codec: one.codec,
@@ -16,7 +15,7 @@ const shapeOf = (one: ParsedBatch) => ({
   offsets: one.records.map(({ offset }) => offset),
 });
 
-/** The batches that must replace the messages and wrappers. */
+/** Predicts the batches of format 2 that replace the old messages and their compressed wrappers. */
 function shapesLeft(old: OldTable) {
   const { codec, stamped } = old.form;
   return keptOf(old).map((records) => ({
@@ -45,6 +44,8 @@ export default defineCase({
   minEvidence: { forms: forms.length, batches: 59 },
 
   async run(context) {
+    // Put a segment of format 0 or 1 on disk for each codec and timestamp type (`forms`), and have it
+    // cleaned. Each message or wrapper with a remaining record becomes a batch of format 2.
     const { expect, evidence } = context;
     await context.eachExample(await plantOldTables(context), async (old) => {
       const end = old.pieces.flatMap(({ seen }) => seen).at(-1)!.offset;

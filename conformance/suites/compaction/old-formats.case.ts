@@ -4,7 +4,6 @@ import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
 
-/** The compared fields of a message or wrapper. */
 const shapeOf = (one: ParsedBatch) => ({
   magic: one.magic,
   codec: one.codec,
@@ -14,7 +13,7 @@ const shapeOf = (one: ParsedBatch) => ({
   offsets: one.records.map(({ offset }) => offset),
 });
 
-/** The messages and wrappers that must remain. */
+/** Predicts the messages and compressed wrappers that remain. */
 function shapesLeft(old: OldTable) {
   const { magic, codec, stamped } = old.form;
   const typed = stamped === true ? 'LogAppendTime' : 'CreateTime';
@@ -40,6 +39,8 @@ export default defineCase({
   minEvidence: { forms: forms.length, wholes: forms.length },
 
   async run(context) {
+    // Put a segment of format 0 or 1 on disk for each codec and timestamp type (`forms`), and have it
+    // cleaned. The remaining messages keep their format, codec and timestamp type.
     const { expect, evidence } = context;
     await context.eachExample(await plantOldTables(context), async (old) => {
       const { table, pieces } = old;
@@ -50,6 +51,7 @@ export default defineCase({
       const wrong = found.filter(({ crcValid }) => !crcValid).map(lastOffsetOf);
       expect('CMP-025', wrong, `messages of ${table.topic} with a wrong checksum`).equals([]);
       evidence('forms');
+      // No record of the fourth message set is replaced, so its bytes must stay as they are.
       const whole = pieces[3]!;
       const same = found.filter(({ records }) =>
         whole.seen.some(({ offset }) => offset === records[0]?.offset),

@@ -19,6 +19,9 @@ export default defineCase({
   minEvidence: { rounds: 2 },
 
   async run(context) {
+    // Put a segment of format 0 or 1 on disk whose last message has no key, so that the cleaner would remove
+    // it. The broker may clean this log or leave it alone, but must keep the last values and go on cleaning a
+    // second topic.
     const { axis, client, expect, evidence, topicName } = context;
     const table = await CompactedTopic.create(context, topicName());
     const control = await CompactedTopic.create(context, topicName('control'));
@@ -32,7 +35,7 @@ export default defineCase({
     table.sent.push(...seenIn([piece]));
     await plant(context, 'clean', new Map([[table.topic, bytesOf([piece])]]));
     await table.closeSegment();
-    // The table is dirtier than the control topic, so it is cleaned before the control topic's second round.
+    // This log is dirtier than the second topic, so the cleaner takes it before that topic's second round.
     for (let round = 0; round < 2; round++) {
       await control.cleanRound('CMP-030', keyedRows(20, 2, round), 'remaining offsets in the control topic');
       evidence('rounds');

@@ -37,9 +37,10 @@ export const forms: readonly Form[] = [
   { magic: 1, codec: 'gzip', stamped: true },
 ];
 
+/** The bit of the timestamp type in the attributes of a message. */
 const logAppendTime = 8;
 
-/** Sets of messages. Later records replace those with a key `x…`; those with a key `s…` remain. */
+/** Six sets of three messages. Later records replace those with a key `x…`; those with a key `s…` remain. */
 function setsAt(now: bigint): Message[][] {
   const replaced = (key: string): Message => ({ key, value: 'replaced', timestamp: now });
   const stays = (number: number): Message => ({
@@ -57,7 +58,9 @@ function setsAt(now: bigint): Message[][] {
   ];
 }
 
-/** The bytes of one set in the segment. */
+/**
+ * Encodes one message set for the segment. Returns its bytes, and the records that a consumer sees in them.
+ */
 function pieceOf({ magic, codec, stamped }: Form, specs: readonly Message[], base: bigint): Piece {
   if (codec === 'none') return plain(magic, specs, base);
   if (stamped !== true) return packed(magic, codec, specs, base);
@@ -83,11 +86,14 @@ function pieceOf({ magic, codec, stamped }: Form, specs: readonly Message[], bas
 export interface OldTable {
   readonly form: Form;
   readonly table: CompactedTopic;
-  /** In the order of the log, from offset 0. */
+  /** The message sets of the first segment, in the order of the log, from offset 0. */
   readonly pieces: readonly Piece[];
 }
 
-/** Creates a table for each format and restarts the node. Nothing is cleaned before more records are sent. */
+/**
+ * Creates a topic for each format, and writes its first segment while the node is stopped. Nothing is cleaned
+ * before more records are sent.
+ */
 export async function plantOldTables(context: CaseContext): Promise<OldTable[]> {
   const now = await wallClock(context.client);
   const planted: OldTable[] = [];

@@ -7,8 +7,8 @@ import type { Message } from '../../testkit/records/legacy-messages.ts';
 const retentionMs = 2_000;
 
 /**
- * Twelve records with a tombstone in each piece, and one so large that the segment is not joined with the
- * next.
+ * Builds a segment of twelve records in formats 0 and 1, plain and compressed. Five are tombstones. The last
+ * is so large that the segment is not merged with the next.
  */
 function piecesAt(now: bigint): Piece[] {
   const gone = (number: number): Message => ({ key: `gone${number}`, value: null, timestamp: now });
@@ -34,6 +34,8 @@ export default defineCase({
   minEvidence: { tombstones: 5 },
 
   async run(context) {
+    // Put old tombstones on disk, and wait longer than delete.retention.ms. The first cleaning keeps them.
+    // The second removes them, because a clean segment is by then that much newer than theirs.
     const { client, expect, evidence, topicName } = context;
     const configs = { 'delete.retention.ms': String(retentionMs) };
     const table = await CompactedTopic.create(context, topicName(), configs);

@@ -19,9 +19,11 @@ export default defineCase({
   minEvidence: { damaged: 1 },
 
   async run(context) {
+    // Damage a batch of one log while the broker is stopped. The cleaner leaves that log as it is, and keeps
+    // cleaning another.
     const { client, cluster, expect, evidence, topicName } = context;
     const node = cluster.nodes[0]!;
-    // Afterwards the damaged log could keep a control topic from being cleaned too.
+    // Make sure now that the subject compacts at all. Later the damaged log could stop its cleaner.
     await requireWork(context, 'compaction');
     // min.compaction.lag.ms prevents that a log is cleaned before it is damaged.
     const late = { 'min.compaction.lag.ms': '5000' };

@@ -12,24 +12,26 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // An open transaction writes the key of a committed value. The cleaner must keep that value, which is the
+    // last one of its key again after the abort.
     const { client, expect, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName());
-    const writer = await Writer.open(context, table, 'open');
-    await table.send([['a', 'committed'], ...keyedRows(9, 1, 'replaced')]);
+    const log = await CompactedTopic.create(context, topicName());
+    const writer = await Writer.open(context, log, 'open');
+    await log.send([['a', 'committed'], ...keyedRows(9, 1, 'replaced')]);
     // This batch closes the first segment, so the first cleaning already meets the transaction.
-    await writer.send([['a', table.filler(await wallClock(client)).value as string]]);
-    await table.closeSegment();
+    await writer.send([['a', log.filler(await wallClock(client)).value as string]]);
+    await log.closeSegment();
 
     // Another topic that was created later shows that the cleaner has run.
     const control = await CompactedTopic.create(context, topicName('control'));
     for (const round of [1, 2])
       await control.cleanRound('CMP-019', keyedRows(9, 1, round), 'remaining offsets in another topic');
-    const isKept = dataOf(await table.read()).some(({ value }) => value === 'committed');
+    const isKept = dataOf(await log.read()).some(({ value }) => value === 'committed');
     const what = 'whether a committed value stays while an open transaction has its key';
     expect('CMP-003.2', isKept, what, 'lost-records').equals(true).orStop();
 
     await writer.end(false);
-    const withoutAborted = (await table.read()).filter(({ producerId }) => producerId !== writer.id);
-    table.expectWhole(withoutAborted, 'after the abort');
+    const withoutAborted = (await log.read()).filter(({ producerId }) => producerId !== writer.id);
+    log.expectWhole(withoutAborted, 'after the abort');
   },
 });

@@ -31,6 +31,7 @@ export default defineCase({
       await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
       await untilServed(client, table.topic);
     }
+    // The argument is the base sequence. The last batch had the sequences 3 to 5.
     const retry = await produce(3);
     expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').isError('NONE');
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);

@@ -18,7 +18,10 @@ const batches = [
   [18, 20, 15],
 ];
 
-/** First, last and latest records of batches, and a whole batch. */
+/**
+ * The records that each round replaces, by their timestamps above: first, last and latest records of batches,
+ * and a whole batch.
+ */
 const replacedInRounds = [
   [0, 5, 12, 14, 16, 17],
   [1, 2, 8, 15, 19],
@@ -37,32 +40,34 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await CompactedTopic.create(context, context.topicName(), {}, segmentBytes, {
+    // After each of two cleanings, ListOffsets for every timestamp finds the first remaining record at or
+    // after it.
+    const log = await CompactedTopic.create(context, context.topicName(), {}, segmentBytes, {
       optionalConfigs: { 'index.interval.bytes': '1' },
     });
     const first = (await wallClock(context.client)) + aheadMs;
     const timeOf = (step: number): bigint => first + 10n * BigInt(step);
     for (const [at, steps] of batches.entries()) {
       // The batch of a tombstone gets another base timestamp.
-      await table.sendRecords(
+      await log.sendRecords(
         steps.map((step) => ({
           key: `k${step}`,
           value: step === 9 ? null : 'first',
           timestamp: timeOf(step),
         })),
       );
-      if (at === 3) await table.closeSegment(first);
+      if (at === 3) await log.closeSegment(first);
     }
     for (const [round, replaced] of replacedInRounds.entries()) {
       const [last, when] = [21 + round, `after round ${round + 1}`];
       const timestamp = timeOf(last);
-      await table.sendRecords(replaced.map((step) => ({ key: `k${step}`, value: 'second', timestamp })));
-      await table.closeSegment(timestamp);
-      await table.expectCleaned('CMP-019', `remaining offsets ${when}`);
+      await log.sendRecords(replaced.map((step) => ({ key: `k${step}`, value: 'second', timestamp })));
+      await log.closeSegment(timestamp);
+      await log.expectCleaned('CMP-019', `remaining offsets ${when}`);
       await context.eachExample(sequence(0, last + 1), async (step) => {
         await expectFoundByTime(
           context,
-          table,
+          log,
           timeOf(step),
           `${10 * step} ms after the first record, ${when}`,
         );

@@ -10,15 +10,15 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await CompactedTopic.create(context, context.topicName());
+    const log = await CompactedTopic.create(context, context.topicName());
     const first = (await wallClock(context.client)) - 60_000n;
     // The records that close a segment have one key, and fill a segment each: the second replaces the first.
-    await table.sendRecords([{ key: 'a', value: 'before', timestamp: first }]);
-    await table.closeSegment(first);
-    await table.sendRecords([{ key: 'b', value: 'after', timestamp: first + 10n }]);
-    await table.closeSegment(first + 10n);
-    await table.closeSegment(first + 10n);
-    await table.expectCleaned('CMP-019');
-    await expectFoundByTime(context, table, first + 5n, 'a time after the removed segment');
+    await log.sendRecords([{ key: 'a', value: 'before', timestamp: first }]);
+    await log.closeSegment(first);
+    await log.sendRecords([{ key: 'b', value: 'after', timestamp: first + 10n }]);
+    await log.closeSegment(first + 10n);
+    await log.closeSegment(first + 10n);
+    await log.expectCleaned('CMP-019');
+    await expectFoundByTime(context, log, first + 5n, 'a time after the removed segment');
   },
 });

@@ -13,11 +13,8 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
-    const [one, other] = [
-      await Writer.open(context, table, 'one'),
-      await Writer.open(context, table, 'other'),
-    ];
+    const log = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const [one, other] = [await Writer.open(context, log, 'one'), await Writer.open(context, log, 'other')];
     // The transactions of the two producers overlap, and have opposite results.
     for (const [turn, committed] of [false, true, false, false, true].entries()) {
       await one.put(`own${turn}`, 'one');
@@ -28,19 +25,19 @@ export default defineCase({
     }
 
     for (const name of ['after the first cleaning', 'after the second cleaning']) {
-      const cleaned = await table.cleanRound(
+      const cleaned = await log.cleanRound(
         'CMP-006',
         keyedRows(12, 1, name, 'b'),
         `remaining offsets ${name}`,
       );
-      table.expectWhole(cleaned, name);
-      // The loss has been reported. In the remaining log, a marker may follow the records of another
-      // transaction.
-      if (dataOf(cleaned).length < table.survivingOffsets.length) return;
+      log.expectWhole(cleaned, name);
+      // If records are lost, the checks above have reported it. A marker may then follow the records of
+      // another transaction, so the next check would mislead.
+      if (dataOf(cleaned).length < log.survivingOffsets.length) return;
 
-      const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
+      const found = (await committedIn(client, log.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${name}`, 'cleaned-log').equals(
-        table.survivingOffsets,
+        log.survivingOffsets,
       );
     }
   },

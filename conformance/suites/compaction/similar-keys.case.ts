@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { CompactedTopic } from '../../testkit/records/compacted-topic.ts';
 
-/** Around the ends of the blocks of common hash functions. */
+/** Key lengths around the block sizes of common hash functions. */
 const lengths = [1, 2, 3, 4, 5, 55, 56, 63, 64, 65, 128, 135];
 
 /** Keys that differ in one byte at any position, in the order of two bytes, or only in their length. */
@@ -24,10 +24,11 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // Write many keys that are easy to confuse, and replace every third. Each key must keep its last value.
     const timestamp = await wallClock(context.client);
-    const table = await CompactedTopic.create(context, context.topicName(), {}, 65_536);
+    const log = await CompactedTopic.create(context, context.topicName(), {}, 65_536);
     const send = async (some: readonly string[], value: string) =>
-      await table.sendRecords(
+      await log.sendRecords(
         some.map((key) => ({ key: Buffer.from(key, 'latin1'), value, timestamp })),
         { codec: 'gzip' },
       );
@@ -37,7 +38,7 @@ export default defineCase({
       await send(keys, 'first');
       await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');
     }
-    await table.closeSegment();
-    await table.expectCleaned('CMP-019', 'remaining offsets', 'after cleaning');
+    await log.closeSegment();
+    await log.expectCleaned('CMP-019', 'remaining offsets', 'after cleaning');
   },
 });

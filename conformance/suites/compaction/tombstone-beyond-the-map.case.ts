@@ -1,7 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { CompactedTopic, dataOf, keyedRows } from '../../testkit/records/compacted-topic.ts';
 
-/** The offset map holds about 450 of them. */
+/**
+ * The number of keys between a value and its tombstone. The offset map holds about 450, so the cleaner needs
+ * several rounds to reach the tombstone. The deleted value must be gone in the end.
+ */
 const keys = 3_000;
 
 export default defineCase({
@@ -12,23 +15,23 @@ export default defineCase({
   config: { 'log.cleaner.dedupe.buffer.size': '1100000', 'log.cleaner.io.buffer.load.factor': '0.01' },
 
   async run(context) {
-    const table = await CompactedTopic.create(
+    const log = await CompactedTopic.create(
       context,
       context.topicName(),
       { 'delete.retention.ms': '0' },
       524_288,
     );
-    await table.send([['deleted', 'value']]);
-    await table.send(keyedRows(keys, keys, 'first'));
-    await table.send([['deleted', null]]);
+    await log.send([['deleted', 'value']]);
+    await log.send(keyedRows(keys, keys, 'first'));
+    await log.send([['deleted', null]]);
     // Only the last round removes the first of these.
-    await table.send([
+    await log.send([
       ['last', 'replaced'],
       ['last', 'current'],
     ]);
-    await table.closeSegment();
+    await log.closeSegment();
 
-    const batches = await table.readUntil((found) => found.every(({ value }) => value !== 'replaced'));
+    const batches = await log.readUntil((found) => found.every(({ value }) => value !== 'replaced'));
     const values = dataOf(batches)
       .filter(({ key }) => key === 'deleted' || key === 'last')
       .flatMap(({ value }) => value ?? []);

@@ -31,6 +31,8 @@ export default defineCase({
   minEvidence: { tombstones: 6, roundsWithin: 1 },
 
   async run(context) {
+    // The first cleaning keeps six tombstones, and gives them a delete horizon delete.retention.ms ahead.
+    // Cleanings before the horizon change neither. The first cleaning after it removes them.
     const { client, cluster, expect, evidence, topicName } = context;
     // Long enough for a second cleaning while the tombstones have to stay.
     const retentionMs = Math.max(leastRetentionMs, 3 * (cluster.waits.compactionMs ?? 0));

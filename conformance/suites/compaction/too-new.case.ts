@@ -12,6 +12,8 @@ export default defineCase({
   minEvidence: { cleaned: 2 },
 
   async run(context) {
+    // With min.compaction.lag.ms of an hour, old records are cleaned among themselves, but young records
+    // neither go nor replace old ones. The active segment of another topic is not cleaned either.
     const { client, expect, evidence, topicName } = context;
     const aged = await CompactedTopic.create(context, topicName('aged'), {
       'min.compaction.lag.ms': String(hourMs),
@@ -24,7 +26,7 @@ export default defineCase({
     });
     for (let at = 0; at < 8; at++) await aged.sendRecords([old('a', at), old('b', at)]);
     await aged.closeSegment(now - 2n * hourMs);
-    const young = BigInt(aged.sent.length);
+    const firstYoungOffset = BigInt(aged.sent.length);
     // A young record ends the part that may be cleaned; closed segments after it are not cleaned.
     for (let at = 0; at < 4; at++)
       await aged.send([
@@ -49,12 +51,12 @@ export default defineCase({
     expect('CMP-003.1', removed.length, 'old records that were cleaned').atLeast(1);
     expect(
       'CMP-003.1',
-      removed.filter(({ offset }) => offset >= young).map(({ offset }) => offset),
+      removed.filter(({ offset }) => offset >= firstYoungOffset).map(({ offset }) => offset),
       'young records that were removed',
       'lost-records',
     ).equals([]);
     for (const key of ['a', 'b']) {
-      const left = found.filter((one) => one.key === key && one.offset < young);
+      const left = found.filter((one) => one.key === key && one.offset < firstYoungOffset);
       expect(
         'CMP-003.1',
         left.length,

@@ -17,6 +17,9 @@ export default defineCase({
   minEvidence: { undecided: 5, rounds: 5 },
 
   async run(context) {
+    // A committed and an aborted transaction write the same keys. Through three cleanings the commit marker
+    // stays, and a read_committed consumer sees the same values. Then an open transaction stops the cleaner
+    // at its first offset, until it aborts.
     const { client, expect, evidence, topicName } = context;
     const table = await CompactedTopic.create(context, topicName(), { 'delete.retention.ms': '0' });
     const [kept, lost, open] = [

@@ -23,11 +23,13 @@ export default defineCase({
   trigger: 'fault',
 
   async run(context) {
+    // One replica cleans records that the other lacks. An unclean election makes it truncate them, and copy
+    // new records to the same offsets. When it leads again, it must compact these too.
     const { client, cluster, expect, topicName, untestable } = context;
     const [, cleaned, stale] = cluster.nodes as [number, number, number];
     const topic = topicName();
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
-    const table = await CompactedTopic.create(context, topic, configs, segmentBytes, {
+    const log = await CompactedTopic.create(context, topic, configs, segmentBytes, {
       replicas: [cleaned, stale],
     });
     const write = async (...batches: readonly (readonly Row[])[]): Promise<void> => {
@@ -36,14 +38,14 @@ export default defineCase({
         await client.store(topic, 0, batch(each.map(([key, value]) => ({ key, value, timestamp }))));
     };
     const closeSegment = async (): Promise<unknown> =>
-      await client.store(topic, 0, batch([table.filler(await wallClock(client))]));
+      await client.store(topic, 0, batch([log.filler(await wallClock(client))]));
     const countOf = (found: readonly Content[], key: string): number =>
       found.filter((record) => record.key === key).length;
     /** Writes two records with one key, and waits until the leader has removed the first. */
     const untilCleaned = async (key: string): Promise<void> => {
       await write(keyedRows(2, 1, key, key));
       await closeSegment();
-      const found = dataOf(await table.readUntil((records) => countOf(records, `${key}0`) === 1));
+      const found = dataOf(await log.readUntil((records) => countOf(records, `${key}0`) === 1));
       if (countOf(found, `${key}0`) !== 1) untestable('the cleaner did not clean the log');
     };
 
@@ -66,7 +68,7 @@ export default defineCase({
     await untilLeader(context, topic, [cleaned], 'ELE-001');
 
     await untilCleaned('second');
-    const found = dataOf(await table.readUntil((records) => countOf(records, 'reused0') <= 1));
+    const found = dataOf(await log.readUntil((records) => countOf(records, 'reused0') <= 1));
     const what = 'records of a key that was written twice at offsets that were cleaned before the truncation';
     expect('CMP-036', countOf(found, 'reused0'), what).equals(1);
   },

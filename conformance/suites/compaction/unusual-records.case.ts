@@ -30,18 +30,20 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const table = await CompactedTopic.create(context, context.topicName(), {}, roomForAnyRow, {
+    // Store batches with extreme lengths and timestamps, called rows here, and make the cleaner rewrite each.
+    // The records stay unchanged, and a lookup by time still finds them.
+    const log = await CompactedTopic.create(context, context.topicName(), {}, roomForAnyRow, {
       optionalConfigs: anyTime,
     });
-    const rows = await storeUnusual(context, table.topic, toBeRewritten);
-    table.sent.push(...rows.flat());
-    await table.send([['replaced', 'last']]);
-    await table.closeSegment();
+    const rows = await storeUnusual(context, log.topic, toBeRewritten);
+    log.sent.push(...rows.flat());
+    await log.send([['replaced', 'last']]);
+    await log.closeSegment();
 
-    await table.expectCleaned('CMP-019', 'remaining offsets', 'after cleaning');
+    await log.expectCleaned('CMP-019', 'remaining offsets', 'after cleaning');
     await lookUpEachRow(
       context,
-      table.topic,
+      log.topic,
       rows.map((row) => row.slice(1)),
       'after cleaning',
     );

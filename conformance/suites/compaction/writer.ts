@@ -3,7 +3,10 @@ import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { CompactedTopic, Row } from '../../testkit/records/compacted-topic.ts';
 
-/** A transactional producer that writes rows of a table. */
+/**
+ * A transactional producer for a `CompactedTopic`. It tells the topic which records were sent and aborted, so
+ * that the topic can predict the result of a cleaning. A row is a key and a value.
+ */
 export class Writer {
   readonly #context: CaseContext;
   readonly #table: CompactedTopic;

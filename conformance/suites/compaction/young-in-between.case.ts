@@ -11,29 +11,31 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
+    // After two cleanings, append old records, then a segment with one record younger than
+    // min.compaction.lag.ms, then old records again. Only the part before that segment is cleaned.
     const { client, expect, topicName } = context;
-    const table = await CompactedTopic.create(context, topicName(), {
+    const log = await CompactedTopic.create(context, topicName(), {
       'min.compaction.lag.ms': String(hourMs),
     });
     const now = await wallClock(client);
     const old = now - 3n * hourMs;
     const segment = async (timestamps: readonly bigint[]): Promise<bigint> => {
-      const first = table.sent.length;
+      const first = log.sent.length;
       for (const timestamp of timestamps)
-        await table.sendRecords([{ key: 'k', value: `${table.sent.length}`, timestamp }]);
-      await table.closeSegment(old);
-      return table.sent[first]!.offset;
+        await log.sendRecords([{ key: 'k', value: `${log.sent.length}`, timestamp }]);
+      await log.closeSegment(old);
+      return log.sent[first]!.offset;
     };
     for (const round of [1, 2]) {
       await segment([old, old]);
-      await table.expectCleaned('CMP-019', `remaining offsets of old records after round ${round}`);
+      await log.expectCleaned('CMP-019', `remaining offsets of old records after round ${round}`);
     }
     await segment([old, old]);
     // This record has its own key, because a broker may begin another segment after it.
-    const young = await table.sendRecords([{ key: 'once', value: 'old', timestamp: old }]);
+    const firstProtected = await log.sendRecords([{ key: 'once', value: 'old', timestamp: old }]);
     await segment([now, old]);
     await segment([old, old]);
-    table.closedBelow = young;
+    log.closedBelow = firstProtected;
 
     // Another topic shows that the cleaner has run.
     const control = await CompactedTopic.create(context, topicName('control'));
@@ -44,11 +46,11 @@ export default defineCase({
         'remaining offsets in a topic without a lag',
       );
     }
-    const wanted = table.survivingOffsets;
-    const batches = await table.readUntil(({ length }) => length <= wanted.length);
+    const wanted = log.survivingOffsets;
+    const batches = await log.readUntil(({ length }) => length <= wanted.length);
     const found = recordOffsets(batches);
-    const isLate = (offset: bigint): boolean => offset >= young;
-    const isEarly = (offset: bigint): boolean => offset < young;
+    const isLate = (offset: bigint): boolean => offset >= firstProtected;
+    const isEarly = (offset: bigint): boolean => offset < firstProtected;
     expect('CMP-003.1', found.filter(isLate), 'offsets from the young segment on', 'cleaned-log').equals(
       wanted.filter(isLate),
     );

@@ -8,6 +8,8 @@ export default defineCase({
   apis: { CreateTopics: 0 },
 
   async run(context) {
+    // Create a topic with settings, write one batch, and see what became of the settings. The broker may
+    // apply or refuse them, but must not accept and ignore them.
     const { expect, untestable } = context;
     const treatment = await treatmentOfSettings(context);
     if (treatment === 'unknown')

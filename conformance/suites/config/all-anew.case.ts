@@ -17,6 +17,8 @@ export default defineCase({
   axes: { version: { api: 'AlterConfigs' } },
 
   async run({ client, expect, axis, topicName }) {
+    // A topic has retention.ms and one other setting. AlterConfigs with only retention.ms resets the other to
+    // its default, and AlterConfigs without settings resets both.
     const options = { api: 'AlterConfigs', version: Number(axis.version) };
     const topic = topicName();
     const other = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });

@@ -4,7 +4,11 @@ import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './lim
 
 const mebibyte = 1_048_576;
 
-/** The file has 9 I/O threads and 4 of the others. */
+/**
+ * A trial is a change with validate_only. `between` tries both limits and the numbers just outside them;
+ * `trialsOf` takes the valid values, the invalid ones, and other settings of the same request. A thread count
+ * may at most be halved or doubled: server.properties has 9 I/O, 4 cleaner and 4 network threads.
+ */
 const threads: readonly Trial[] = [
   ...between('num.io.threads', 4, 18),
   ...between('log.cleaner.threads', 2, 8),
@@ -25,6 +29,9 @@ const others: readonly Trial[] = [
   ...trialsOf('log.local.retention.bytes', [-1, 1], [-3]),
 ];
 
+/**
+ * Values that depend on other settings: each of the 4 cleaner threads needs more than 1 MiB of the buffer.
+ */
 const combinations: readonly Trial[] = [
   ...trialsOf('log.cleaner.dedupe.buffer.size', [4 * (mebibyte + 1)], [4 * mebibyte + 3]),
   ...trialsOf('log.retention.ms', [-1, 1], [0]),

@@ -19,7 +19,7 @@ export default defineCase({
   why: 'An invalid value must not stop a running broker.',
   checks: ['CFG-024', 'CFG-025'],
   apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
-  // A broker that ktck did not start keeps its settings; no other value is tried on it.
+  // The case changes settings, so it runs only on a broker that ktck has started.
   needs: ['config'],
   destructive: true,
 
@@ -36,6 +36,7 @@ export default defineCase({
     await eachExample(bad, async ([line, error]) => {
       expect('CFG-024', await change(line), line.join(' ')).isError(error);
     });
+    // One change may at most double or halve a number of threads.
     const current = Number((await described(client, BROKER, node, [threads])).get(threads)?.value);
     expect('CFG-025', current, 'number of threads').atLeast(2);
     await eachExample([2 * current + 1, Math.trunc(current / 2) - 1], async (count) => {

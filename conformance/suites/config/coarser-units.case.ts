@@ -30,6 +30,8 @@ export default defineCase({
   config: { ...fileAtLimits, 'num.partitions': '1' },
 
   async run({ client, cluster, expect, topicName }) {
+    // server.properties has times in minutes and hours, and a topic shows them in milliseconds. The synonyms
+    // list each unit with its source: 2 is a dynamic broker setting, 4 the file, and 5 the default.
     const [topic, node] = [topicName(), String(cluster.nodes[0])];
     // The leader describes the topic, and the first broker itself.
     await client.createTopic(topic, { subjectDefaults: true, replicas: [Number(node)] });

@@ -13,8 +13,8 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
-const broker = 'message.max.bytes';
-const name = 'max.message.bytes';
+const brokerLimit = 'message.max.bytes';
+const topicLimit = 'max.message.bytes';
 
 export default defineCase({
   id: 'config/default-of-all',
@@ -26,27 +26,29 @@ export default defineCase({
   minEvidence: { produced: 3 },
 
   async run(context) {
+    // Lower message.max.bytes for all brokers below the size of a batch. An existing topic refuses the batch,
+    // unless it has a limit of its own. It accepts the batch again when the default is deleted.
     const { client, expect, evidence, topicName } = context;
     const [plain, own] = [topicName('plain'), topicName('own')];
     const bytes = batch(records(20, await wallClock(client)));
     await client.createTopic(plain, { subjectDefaults: true });
-    await client.createTopic(own, { configs: { [name]: '100000' } });
+    await client.createTopic(own, { configs: { [topicLimit]: '100000' } });
     const produce = async (topic: string, what: string, error: string): Promise<void> => {
       const { errorCode } = await client.produce(topic, 0, bytes);
       expect('CFG-022.1', errorCode, what).isError(error);
       evidence('produced');
     };
-    const before = (await described(client, TOPIC, plain, [name])).get(name)?.value;
+    const before = (await described(client, TOPIC, plain, [topicLimit])).get(topicLimit)?.value;
     const limit = String(bytes.length - 1);
-    await setBrokerConfigs(client, allBrokers, { [broker]: limit });
-    await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], limit);
+    await setBrokerConfigs(client, allBrokers, { [brokerLimit]: limit });
+    await waitForConfig(client, 'CFG-022', [TOPIC, plain, topicLimit], limit);
     await independently(
       context,
       () => produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE'),
       () => produce(own, 'a topic with a value of its own', 'NONE'),
     );
-    await errorsOf(client, [[BROKER, '', [[broker, DELETE, null]]]]);
-    await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], before);
+    await errorsOf(client, [[BROKER, '', [[brokerLimit, DELETE, null]]]]);
+    await waitForConfig(client, 'CFG-022', [TOPIC, plain, topicLimit], before);
     await produce(plain, 'after the setting was deleted', 'NONE');
     await client.expectAlive();
   },

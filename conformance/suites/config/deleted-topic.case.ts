@@ -12,6 +12,8 @@ export default defineCase({
   sharesFaults: true,
 
   async run(context) {
+    // Create a topic with retention.bytes (`key`), delete it, and create it again without settings. It must
+    // not have the old value (`ofDeleted`), even after a restart.
     const { client, cluster, expect } = context;
     const topic = await recreateTopic(context);
     expect('CFG-038', await valueOfKey(context, topic), `${key} of the new topic`).notEquals(ofDeleted);

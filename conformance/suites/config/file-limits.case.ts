@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 
-/** Each pair of settings is as close as it may be. */
+/** A valid server.properties in which settings that limit each other are as close as they may be. */
 const closest = {
   'replica.fetch.wait.max.ms': 20_000,
   'replica.socket.timeout.ms': 20_000,
@@ -17,6 +17,7 @@ const closest = {
 
 const unlimited = { ...closest, 'queued.max.request.bytes': 0, 'connections.max.idle.ms': -1 };
 
+/** Each of these changes goes just beyond a limit, so the broker must refuse to start. */
 const beyond: readonly (readonly [keyof typeof closest, number])[] = [
   ['replica.socket.timeout.ms', 19_999],
   ['replica.lag.time.max.ms', 19_999],

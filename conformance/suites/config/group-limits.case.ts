@@ -7,7 +7,11 @@ import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './lim
 const GROUP = 32;
 const [interval, timeout] = ['consumer.heartbeat.interval.ms', 'consumer.session.timeout.ms'];
 
-/** The limits of consumer groups are those of the file, the others those of Kafka. */
+/**
+ * Changes with validate_only. `between` tries both limits and the numbers just outside them; `trialsOf` takes
+ * the valid values and then the invalid ones. The limits of consumer groups come from server.properties, and
+ * the others are Kafka's defaults.
+ */
 const trials: readonly Trial[] = [
   ...between(interval, 2_000, 12_000),
   ...between(timeout, 10_000, 30_000),
@@ -47,6 +51,7 @@ export default defineCase({
     expect('CFG-042', codes, 'error codes of the change', 'error').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-042', [GROUP, group, interval], '2000');
     const entries = await described(client, GROUP, group);
+    // The source 8 is a setting of the group, 4 server.properties, and 5 the default.
     for (const [name, value, source] of [
       [interval, '2000', 8],
       [timeout, '20000', 4],

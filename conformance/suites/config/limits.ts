@@ -15,14 +15,17 @@ export interface Trial {
 
 type Values = readonly Settings[string][];
 
-/** One trial for each value of the setting; `beside` is set in the same request. */
+/**
+ * Makes one trial, which is a change and whether it is valid, for each value. `beside` is set in the same
+ * request.
+ */
 export const trialsOf = (name: string, valid: Values, invalid: Values, beside: Settings = {}): Trial[] =>
   [...valid, ...invalid].map((value, at) => ({
     settings: { ...beside, [name]: value },
     isValid: at < valid.length,
   }));
 
-/** Both limits, and the numbers beside them. */
+/** Makes valid trials for both limits, and invalid ones for the numbers just outside them. */
 export const between = (name: string, min: number, max: number, beside: Settings = {}): Trial[] =>
   trialsOf(name, [min, max], [min - 1, max + 1], beside);
 
@@ -42,7 +45,7 @@ export async function expectLimits(
   });
 }
 
-/** A file with settings at their limits and in their coarser units. */
+/** Lines for server.properties, with settings at their limits and times in minutes or hours. */
 export const fileAtLimits = {
   'background.threads': '10',
   'connections.max.idle.ms': '-1',

@@ -9,11 +9,12 @@ export default defineCase({
   why: 'A password that is accepted for all brokers is stored where none of them uses it.',
   checks: ['CFG-045'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
-  // A broker that ktck did not start keeps its settings.
+  // The case changes settings, so it runs only on a broker that ktck has started.
   needs: ['config'],
   destructive: true,
 
   async run({ client, expect }) {
+    // Set the password of a listener as a default of all brokers. It is refused, and not stored.
     const resource = '';
     const [errorCode] = await errorsOf(client, [[BROKER, resource, [[password, SET, 'open sesame']]]]);
     expect('CFG-045', errorCode, `error code for ${password}`).isError('INVALID_REQUEST');

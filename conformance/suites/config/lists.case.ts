@@ -45,7 +45,8 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const fresh = (await described(client, TOPIC, topic, ['cleanup.policy'])).get('cleanup.policy');
-    // With another default of the broker, deleting the value gives another list than the steps below expect.
+    // The steps expect Kafka's default, `delete`. So neither server.properties (source 4) nor the topic
+    // (source 1) may set the policy otherwise.
     const chosen = fresh?.configSource === 4 && fresh.value !== 'delete';
     if (chosen || fresh?.configSource === 1)
       untestable('a new topic on this broker lacks the default policy of Kafka');

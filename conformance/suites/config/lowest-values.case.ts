@@ -32,7 +32,10 @@ const lowestOf = (names: RegExp): Record<string, string> =>
 
 const frequentRetention = { 'log.retention.check.interval.ms': '500', 'log.initial.task.delay.ms': '0' };
 
-/** The runner calls a stop hung only if another one ends in time. */
+/**
+ * Stops the node, and returns whether it ended in time. The runner itself reports a hung stop only if another
+ * stop ends in time.
+ */
 async function stopsInTime(cluster: Cluster, node: number): Promise<boolean> {
   try {
     await cluster.stop(node, 'clean');
@@ -54,10 +57,12 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Restart with one kind of settings at their lowest valid values. Offsets, transactions and retention
+    // must work, the next clean stop must end, and the data must survive it.
     const { client, cluster, expect, axis, topicName } = context;
     const [node] = cluster.nodes as [number];
     const file = { ...frequentRetention, ...lowestOf(kinds[axis.settings as keyof typeof kinds]) };
-    const start = async (): Promise<void> => {
+    const restart = async (): Promise<void> => {
       expect('CFG-048', await stopsInTime(cluster, node), 'whether a clean stop ends', {
         consequence: 'stall',
         key: 'stop',
@@ -68,7 +73,7 @@ export default defineCase({
         .equals(false)
         .orStop();
     };
-    await start();
+    await restart();
     const [topic, group] = [topicName(), topicName('group')];
     await client.createTopic(topic);
     await storeOffsets(client, group, [{ topic, offset: 1n }]);
@@ -91,7 +96,7 @@ export default defineCase({
     );
     expect('CFG-048', logStart, 'log start offset after retention', { consequence: 'kept' }).atLeast(1n);
 
-    await start();
+    await restart();
     expect('CFG-048', await committedValues(client, topic, 1), 'committed records', 'records').equals([
       'kept0',
     ]);

@@ -38,6 +38,8 @@ export default defineCase({
   minEvidence: { records: 4 },
 
   async run({ client, cluster, expect, evidence, topicName }) {
+    // Change the settings of a topic, and read the metadata log. Only a change of a value has a ConfigRecord:
+    // setting the same value again, or deleting one that is not set, has none.
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'retention.ms': '5000' }, subjectDefaults: true });
     const changes = [

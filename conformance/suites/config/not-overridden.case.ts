@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { described, TOPIC } from '../../testkit/admin/configs.ts';
 
+/** The source DYNAMIC_TOPIC_CONFIG. */
 const ofTheTopic = 1;
 
 export default defineCase({

@@ -9,12 +9,13 @@ export default defineCase({
   why: 'A password in a znode is readable by every ZooKeeper client.',
   checks: ['CFG-046'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
-  // A broker that ktck did not start keeps its settings.
+  // The case changes settings, so it runs only on a broker that ktck has started.
   needs: ['config', 'zookeeper'],
   destructive: true,
   until: '4.0',
 
   async run({ client, cluster, expect }) {
+    // Without password.encoder.secret the broker cannot encrypt a password, so it must refuse to store one.
     const resource = String(cluster.nodes[0]);
     const [errorCode] = await errorsOf(client, [[BROKER, resource, [[password, SET, 'open sesame']]]]);
     expect('CFG-046', errorCode, `error code for ${password}`).isError('INVALID_CONFIG');

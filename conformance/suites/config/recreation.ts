@@ -4,7 +4,7 @@ import { valuesOf } from '../../testkit/admin/configs.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
 
 export const key = 'retention.bytes';
-/** No broker has this default. */
+/** The value of `key` in the deleted topic. No broker has it as its default. */
 export const ofDeleted = '2000000001';
 
 /** Returns the topic's value of `key`. The case is untestable if DescribeConfigs leaves the setting out. */

@@ -9,7 +9,7 @@ export default defineCase({
   why: 'Permission to read the configuration must not include access to its passwords.',
   checks: ['CFG-021'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
-  // A broker that ktck did not start keeps its settings.
+  // The case changes settings, so it runs only on a broker that ktck has started.
   needs: ['config'],
   destructive: true,
 
@@ -29,16 +29,17 @@ export default defineCase({
       'string',
       false,
     ]);
-    const strange = 'plugin.token';
-    const set = await errorsOf(client, [[BROKER, node, [[strange, SET, 'open sesame']]]]);
+    // The broker cannot know whether an unknown setting is a secret, so it hides that value too.
+    const unknownSetting = 'plugin.token';
+    const set = await errorsOf(client, [[BROKER, node, [[unknownSetting, SET, 'open sesame']]]]);
     expect('CFG-021', set, 'error codes', 'error').equals([NONE]).orStop();
-    const row = await until(client, [BROKER, node, strange], (entry) => entry !== undefined);
+    const row = await until(client, [BROKER, node, unknownSetting], (entry) => entry !== undefined);
     const synonyms = (row?.synonyms ?? []) as readonly { value?: unknown }[];
     expect(
       'CFG-021',
       [row?.value, row?.isSensitive, synonyms.map((each) => each.value)],
-      `value of ${strange}, whether it is sensitive, and its synonyms`,
+      `value of ${unknownSetting}, whether it is sensitive, and its synonyms`,
     ).equals([null, true, [null]]);
-    await errorsOf(client, [[BROKER, node, [[strange, DELETE, null]]]]);
+    await errorsOf(client, [[BROKER, node, [[unknownSetting, DELETE, null]]]]);
   },
 });

@@ -20,9 +20,11 @@ export default defineCase({
   axes: { version: { api: 'IncrementalAlterConfigs' } },
 
   async run({ client, expect, axis, topicName }) {
+    // SET and then DELETE retention.ms of a topic. It returns to its default, and its source is no longer the
+    // topic (1). Another setting, which the topic was created with as 7000, stays.
     const version = Number(axis.version);
     const topic = topicName();
-    const other = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
+    const otherSetting = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
     const { 'cleanup.policy': policy } = await valuesOf(client, topic, ['cleanup.policy']);
     const set = [[TOPIC, topic, [['retention.ms', SET, '6000'] as const]] as const];
     expect
@@ -60,9 +62,9 @@ export default defineCase({
       'DELETE of a configuration that is not set',
       'error',
     ).equals([NONE]);
-    const others = await valuesOf(client, topic, [other, 'cleanup.policy']);
+    const others = await valuesOf(client, topic, [otherSetting, 'cleanup.policy']);
     expect('CFG-007.3', others, 'configurations that were not requested').equals({
-      [other]: '7000',
+      [otherSetting]: '7000',
       'cleanup.policy': policy,
     });
   },

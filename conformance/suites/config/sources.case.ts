@@ -40,6 +40,9 @@ export default defineCase({
   minEvidence: { layers: 7 },
 
   async run({ client, config, expect, evidence, topicName, untestable }) {
+    // Set the limit of a message for all brokers, for one broker and for the topic, and delete these values
+    // in reverse order. DescribeConfigs always shows the most specific one with its source: 1 is the topic, 2
+    // the broker, 3 all brokers, 4 server.properties, and 5 the default.
     await requireSettings({ client, topicName }, { 'max.message.bytes': '600000' });
     const [topic, other] = [topicName('topic'), topicName('other')];
     await client.createTopic(topic, { subjectDefaults: true });

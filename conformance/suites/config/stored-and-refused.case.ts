@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {
+    // Store a dynamic size for the buffer of the cleaner. Then restart with four cleaner threads, for which
+    // it is too small. The broker must start, and use the size from server.properties.
     const [node] = cluster.nodes;
     for (const resource of ['', String(node)]) {
       const codes = await errorsOf(client, [[BROKER, resource, [[name, SET, stored]]]]);

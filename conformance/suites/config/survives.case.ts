@@ -27,6 +27,7 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, axis, topicName, untestable }) {
+    // Change a setting of a topic, of a broker (source 2) and of all brokers (source 3), and restart.
     const topic = topicName();
     const node = cluster.nodes[0]!;
     const setting = await createWithSomeSetting(client, topic, { subjectDefaults: true });

@@ -22,6 +22,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Raise the numbers of network, I/O and fetcher threads from 2 to 4, and lower them again. Each time,
+    // every broker serves new connections, and every partition replicates a write.
     const { client, expect, topicName } = context;
     const brokers = new Brokers(context);
     const name = topicName();
@@ -66,7 +68,7 @@ async function untilApplied(brokers: Brokers, node: number, count: string): Prom
   );
 }
 
-/** Network threads take new connections in turn. */
+/** Counts the new connections that get an answer. Network threads take them in turn, so each gets one. */
 async function servedConnections(client: Client, node: number, count: number): Promise<number> {
   for (let served = 0; served < count; served++) {
     const connection = await client.connect(node);

@@ -14,6 +14,10 @@ const throttled = (role: string): Trial[] =>
     ['*,0:1', '0:1,*', '*,*', '0', '0:a', '0:1,2', '-1:1'],
   );
 
+/**
+ * Changes with validate_only. `between` tries both limits and the numbers just outside them, and `long` does
+ * so up to the largest int64. `trialsOf` takes the valid values, and then the invalid ones.
+ */
 const trials: readonly Trial[] = [
   ...between('max.message.bytes', 0, largestInt),
   ...between('index.interval.bytes', 0, largestInt),

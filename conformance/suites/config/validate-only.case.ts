@@ -17,8 +17,10 @@ export default defineCase({
   minEvidence: { dryRuns: 3 },
 
   async run({ client, expect, evidence, axis, topicName }) {
+    // Validate a valid change, an invalid one, and one of an unknown topic. Nothing changes, and the error
+    // codes are those of the real request.
     const [sound, bad, none] = [topicName('sound'), topicName('bad'), topicName('none')];
-    const other = await createWithSomeSetting(client, sound, { configs: { 'retention.ms': '5000' } });
+    const otherSetting = await createWithSomeSetting(client, sound, { configs: { 'retention.ms': '5000' } });
     await client.createTopic(bad);
     const changes = [
       [TOPIC, sound, [['retention.ms', SET, '6000'] as const]],
@@ -33,9 +35,9 @@ export default defineCase({
     const dryRun = await codes(true);
     expect('CFG-010', dryRun[sound], 'a valid change').isError('NONE');
     await client.sleep(200);
-    expect('CFG-010', await valuesOf(client, sound, ['retention.ms', other]), 'settings').equals({
+    expect('CFG-010', await valuesOf(client, sound, ['retention.ms', otherSetting]), 'settings').equals({
       'retention.ms': '5000',
-      [other]: '7000',
+      [otherSetting]: '7000',
     });
     expect('CFG-010', dryRun, 'error codes with validate_only', { compares: 'error', api }).equals(
       await codes(false),

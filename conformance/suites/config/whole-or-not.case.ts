@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { resources: 3 },
 
   async run({ client, expect, evidence, axis, topicName, untestable }) {
+    // One request changes three topics: one with a valid and an invalid value, one that does not exist, and
+    // one with a valid value. Only the last topic changes.
     const [bad, good, none] = [topicName('bad'), topicName('good'), topicName('none')];
     await client.createTopic(bad, { configs: { 'retention.ms': '5000' } });
     await client.createTopic(good);
@@ -23,6 +25,7 @@ export default defineCase({
       ],
       { api: String(axis.api) },
     );
+    // Each row has the resource type, the name and the error code.
     const verdicts = results.map((row) => [row.resourceType, row.resourceName, row.errorCode]);
     const byName = new Map(verdicts.map((row) => [row[1], row]));
     expect('CFG-013', results.length, 'number of results').equals(3);

@@ -18,9 +18,14 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { type Log, markerBytes, writeScript } from '../../testkit/records/log-scripts.ts';
 
 const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
+/**
+ * Logs, with one word for each batch: a producer and its number of records. `p` has no producer id, `i` is
+ * idempotent, and `a` to `d` are transactional; `+` commits, `-` aborts, and `!` aborts with the next epoch.
+ */
 const transactions = 'a2 i2 b1 b- i3 a1 c1 b2 a- p1 c+ a1 d! b- i1 c2 p3 p1 p2 p1';
 const plain = new Array<string>(16).fill('p3').join(' ');
 
+/** A partition that moves between log directories, with the log that it must have in the end. */
 interface Moving {
   readonly topic: string;
   readonly from: string;
@@ -29,7 +34,7 @@ interface Moving {
   logStartOffset: bigint;
 }
 
-async function written(
+async function createLog(
   context: CaseContext,
   name: string,
   script: string,
@@ -46,33 +51,38 @@ async function written(
 }
 
 /** Asks for the move, and returns the directories of the partition. */
-async function ask(context: CaseContext, { topic, to }: Moving): Promise<string[]> {
+async function requestMove(context: CaseContext, { topic, to }: Moving): Promise<string[]> {
   const codes = await move(context.client, to, topic, [0]);
   context.expect('DIR-024', codes.get(0), `error code of the move of ${topic}`).isError('NONE').orStop();
   return await placesOf(context, topic);
 }
 
-/** Changes moves that are under way, and returns them. */
+/**
+ * Begins five moves, and disturbs each: by the same request and new records, a move back, another target,
+ * DeleteRecords, or the deletion of the topic. Returns the four that remain.
+ */
 async function interfere(context: CaseContext): Promise<Moving[]> {
   const { client, expect, untestable } = context;
   const begun = async (name: string, script: string): Promise<[Moving, string[]]> => {
-    const moving = await written(context, name, script);
-    const places = await ask(context, moving);
+    const moving = await createLog(context, name, script);
+    const places = await requestMove(context, moving);
     if (!places.some((place) => place.endsWith('-future'))) untestable('the move finished immediately');
     return [moving, places];
   };
   const [repeated, before] = await begun('repeated', transactions);
-  expect('DIR-024', await ask(context, repeated), 'directories after the same request').equals(before);
+  expect('DIR-024', await requestMove(context, repeated), 'directories after the same request').equals(
+    before,
+  );
   repeated.log = await writeScript(context, repeated.topic, 'a- b1 i1', repeated.log);
 
   const [cancelled] = await begun('cancelled', plain);
   cancelled.to = cancelled.from;
-  await ask(context, cancelled);
+  await requestMove(context, cancelled);
   await expectMoved(context, 'DIR-024', cancelled.from, cancelled.topic);
 
   const [redirected] = await begun('redirected', plain);
   redirected.to = await anotherThan(context, redirected.from, [directoryNumber(redirected.to)]);
-  await ask(context, redirected);
+  await requestMove(context, redirected);
 
   const [overtaken] = await begun('overtaken', plain);
   overtaken.logStartOffset = 40n;
@@ -121,24 +131,26 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Move four logs at full speed. Then throttle the broker, disturb further moves, and restart it. Each
+    // replica ends up in the last directory that was asked for, with its whole state and valid files.
     const { client, cluster } = context;
     const node = cluster.nodes[0]!;
     const planned = [
-      await written(context, 'transactions', transactions),
-      await written(context, 'inside', plain, 25n),
-      await written(context, 'emptied', 'p3 p3', 6n),
-      await written(context, 'empty', ''),
+      await createLog(context, 'transactions', transactions),
+      await createLog(context, 'inside', plain, 25n),
+      await createLog(context, 'emptied', 'p3 p3', 6n),
+      await createLog(context, 'empty', ''),
     ];
-    const whole: Moving[] = [];
+    const finished: Moving[] = [];
     await context.eachExample(planned, async (moving) => {
-      await ask(context, moving);
-      whole.push(moving);
+      await requestMove(context, moving);
+      finished.push(moving);
     });
-    await expectStates(context, whole, 'after the move');
+    await expectStates(context, finished, 'after the move');
 
     await setBrokerConfigs(client, node, { [rate]: '1' });
     await waitForConfig(client, 'CFG-017', [BROKER, `${node}`, rate], '1');
-    const all = [...whole, ...(await interfere(context))];
+    const all = [...finished, ...(await interfere(context))];
     await cluster.restart(node, 'clean');
     await errorsOf(client, [[BROKER, `${node}`, [[rate, DELETE, null]]]]);
     await expectStates(context, all, 'after a restart');

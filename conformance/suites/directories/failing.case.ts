@@ -8,6 +8,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { served } from '../../testkit/records/log-contents.ts';
 
+/** `lost` is the index in log.dirs of the directory that fails. */
 const [lost, lastPartition] = [1, 5];
 
 /** Returns the partitions of the topic by their directory. */
@@ -41,17 +42,20 @@ async function untilOffline(context: CaseContext, topic: string, partition: numb
   return sent - 1;
 }
 
-/** Nothing moves into the directory or out of it. */
+/**
+ * Expects that no replica moves into the failed directory or out of it. A Fetch before version 6, which lacks
+ * KAFKA_STORAGE_ERROR, gets NOT_LEADER_OR_FOLLOWER.
+ */
 async function expectNoMoves(
   { client, expect, eachExample }: CaseContext,
   topic: string,
-  gone: number,
+  offlinePartition: number,
   other: number,
 ): Promise<void> {
   const paths = (await describe(client, [])).map(({ path }) => path);
   await eachExample(
     [
-      [gone, 0, 'out of'],
+      [offlinePartition, 0, 'out of'],
       [other, lost, 'into'],
     ] as const,
     async ([partition, to, what]) => {
@@ -69,7 +73,7 @@ async function expectNoMoves(
       [6, 'KAFKA_STORAGE_ERROR'],
     ] as const,
     async ([version, error]) => {
-      const { errorCode } = await client.fetch(topic, gone, 0n, { version });
+      const { errorCode } = await client.fetch(topic, offlinePartition, 0n, { version });
       expect('DIR-026', errorCode, `error code of Fetch v${version}`).isError(error);
     },
   );
@@ -106,6 +110,8 @@ export default defineCase({
   minEvidence: { refused: 1, served: 4 },
 
   async run(context) {
+    // Spread six partitions over three directories, and fail one directory. Only its partitions get
+    // KAFKA_STORAGE_ERROR. After the repair and a restart, they have their flushed records again.
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes;
     const topic = topicName();
@@ -114,18 +120,19 @@ export default defineCase({
     for (let partition = 0; partition <= lastPartition; partition++)
       await client.store(topic, partition, bytes);
     const places = await partitionsByDirectory(context, topic);
-    const [gone] = places.get(lost) ?? [];
-    if (gone === undefined) return context.untestable('no partition of the topic is in the second directory');
+    const [offlinePartition] = places.get(lost) ?? [];
+    if (offlinePartition === undefined)
+      return context.untestable('no partition of the topic is in the second directory');
 
     const recreated = topicName('recreated');
     await client.createTopic(recreated, { partitions: places.size });
     const [offline] = (await partitionsByDirectory(context, recreated)).get(lost) ?? [];
 
     await cluster.failDirectory(node!, lost);
-    await untilOffline(context, topic, gone);
+    await untilOffline(context, topic, offlinePartition);
     evidence('refused');
     await independently(context, async () => {
-      const fetched = await client.fetch(topic, gone, 0n);
+      const fetched = await client.fetch(topic, offlinePartition, 0n);
       expect('RCV-011', fetched.errorCode, 'error code of Fetch').isError('KAFKA_STORAGE_ERROR');
     });
     for (const [directory, partitions] of places) {
@@ -144,7 +151,7 @@ export default defineCase({
       expect('DIR-013', replicas.length > 0, `whether ${path} lists replicas`).equals(!isLost);
     }
 
-    await expectNoMoves(context, topic, gone, places.get(0)?.[0] ?? gone);
+    await expectNoMoves(context, topic, offlinePartition, places.get(0)?.[0] ?? offlinePartition);
     if (
       offline !== undefined &&
       context.enforces('DIR-032') &&
@@ -154,8 +161,8 @@ export default defineCase({
     await cluster.stop(node!, 'clean');
     await cluster.mendDirectory(node!, lost);
     await cluster.start(node!);
-    await untilServed(client, topic, gone);
-    const back = await served(context, topic, gone);
+    await untilServed(client, topic, offlinePartition);
+    const back = await served(context, topic, offlinePartition);
     expect('RCV-011', back.slice(0, 2).length, 'records that were flushed before', 'log').equals(2);
     for (const { path, errorCode } of await describe(client, null))
       expect('DIR-013', errorCode, `error code of ${path} when it is back`).isError('NONE');

@@ -31,6 +31,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Fail one of two directories of a broker. It leaves the ISR of the replicated partitions there, and a
+    // partition without another replica has no leader, even after a restart. The partition in its other
+    // directory is not affected. After the repair the broker is in sync again.
     const { client, cluster, expect } = context;
     const [other, broker] = cluster.nodes as [number, number];
     const lost = { broker, directory: failing };

@@ -16,10 +16,10 @@ import { expectUnchanged, served, servedDuringMove } from '../../testkit/records
 /** The name of a copy that the node began before a restart. */
 const copyName = (topic: string): string => `${topic}-0.${'0123456789abcdef'.repeat(2)}-future`;
 
-/** Release 2.8 in ZooKeeper mode has no topic id there. */
+/** The files that are copied if they exist. Release 2.8 in ZooKeeper mode has no partition.metadata. */
 const besideLogs = ['partition.metadata', 'leader-epoch-checkpoint'];
 
-/** An incomplete copy: the first segment of the replica and its topic id. */
+/** Writes an incomplete copy, as an interrupted move leaves it: the first segment and the topic id. */
 async function plant(from: NodeDisk, to: NodeDisk, topic: string): Promise<void> {
   const names = await namesIn(from, `${topic}-0`);
   const firstLog = names.find((name) => name.endsWith('.log'))!;

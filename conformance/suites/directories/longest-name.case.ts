@@ -1,7 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 
-/** The copy of partition 0 has 42 characters more, and a file name at most 255. */
+/**
+ * The longest topic name whose replica can move. The directory of the copy, `<topic>-0.<id>-future`, has 42
+ * characters more, and a file name at most 255.
+ */
 const longest = 213;
 
 export default defineCase({

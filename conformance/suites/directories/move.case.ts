@@ -16,6 +16,8 @@ export default defineCase({
   config: threeDirectories,
 
   async run(context) {
+    // Move a replica to another directory twice. Its records, leader epochs and log end stay the same, and
+    // the broker still recognises a retry of an idempotent producer.
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 2_048);

@@ -6,6 +6,7 @@ import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
+/** The index in log.dirs of the directory that has failed when the broker starts. */
 const lost = 2;
 
 export default defineCase({
@@ -23,20 +24,20 @@ export default defineCase({
     const [node] = cluster.nodes;
     const bytes = batch(records(3, await wallClock(client), 'v-'));
     const { topic, places } = await spreadTopic(context, bytes);
-    const gone = places.indexOf(lost);
-    if (gone < 0) return context.untestable('no partition of the topic is in the last directory');
-    const before = await served(context, topic, gone);
+    const offlinePartition = places.indexOf(lost);
+    if (offlinePartition < 0) return context.untestable('no partition of the topic is in the last directory');
+    const before = await served(context, topic, offlinePartition);
 
     await cluster.stop(node!, 'clean');
     await cluster.failDirectory(node!, lost);
     await cluster.start(node!);
 
     const fetchLost = async (): Promise<void> => {
-      const answer = await client.fetch(topic, gone, 0n);
+      const answer = await client.fetch(topic, offlinePartition, 0n);
       expect('DIR-017', answer.errorCode === NONE, `Fetch returns ${answer.errorCode}`).equals(false);
     };
     const describeLost = async (): Promise<void> => {
-      const listed = (await describe(client, [{ topic, partitions: [gone] }])).flatMap(
+      const listed = (await describe(client, [{ topic, partitions: [offlinePartition] }])).flatMap(
         ({ replicas }) => replicas,
       );
       expect('DIR-017', listed.length, 'directories that list the lost partition').equals(0);
@@ -53,6 +54,6 @@ export default defineCase({
     await cluster.stop(node!, 'clean');
     await cluster.mendDirectory(node!, lost);
     await cluster.start(node!);
-    await expectUnchanged(context, 'DIR-017', topic, before, gone);
+    await expectUnchanged(context, 'DIR-017', topic, before, offlinePartition);
   },
 });

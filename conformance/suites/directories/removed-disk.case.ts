@@ -19,6 +19,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The follower stops, and then the disk of the leader fails. The leader restarts without that directory,
+    // so its replica is empty. When the follower returns, all acknowledged records must still be there.
     const { client, cluster, expect } = context;
     const [other, broker] = cluster.nodes as [number, number];
     const lost = { broker, directory: failing };

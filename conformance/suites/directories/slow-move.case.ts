@@ -26,6 +26,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Throttle a move, so that DescribeLogDirs shows the future replica with its lag. Then kill the broker
+    // and lift the throttle. The move must end by itself, with all records.
     const { client, cluster, expect, axis, topicName } = context;
     const [first, second] = cluster.nodes as [number, number, number];
     const topic = topicName();

@@ -12,15 +12,13 @@ import {
 import { namesIn, textOf } from '../../testkit/files/partition-directory.ts';
 import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
 
-/** Removes meta.properties from a directory with logs. */
-async function unname(disk: NodeDisk): Promise<Undo> {
+async function removeMetaProperties(disk: NodeDisk): Promise<Undo> {
   const own = await disk.read('meta.properties');
   await disk.remove('meta.properties');
   return () => disk.write('meta.properties', own);
 }
 
-/** Copies the replica to another directory. */
-async function double(context: CaseContext, topic: string, place: number): Promise<Undo> {
+async function copyReplicaToNextDirectory(context: CaseContext, topic: string, place: number): Promise<Undo> {
   const { cluster } = context;
   const [from, to] = [place, (place + 1) % 3].map((at) => cluster.disk(cluster.nodes[0]!, at));
   const path = `${topic}-0`;
@@ -44,9 +42,11 @@ export default defineCase({
   apis: { DescribeLogDirs: 0 },
   config: threeDirectories,
   destructive: true,
-  minEvidence: { refused: 2 }, // In ZooKeeper mode directories have no ids, and may lack their name.
+  minEvidence: { refused: 2 }, // In ZooKeeper mode directories have no ids, and may lack meta.properties.
 
   async run(context) {
+    // Damage the directories of a stopped broker in four ways: the same directory.id twice, another cluster
+    // id, logs without meta.properties, and one replica in two directories. Each start is refused.
     const { cluster, expect, evidence } = context;
     const [node] = cluster.nodes;
     const { topic, before } = await writtenTopic(context);
@@ -63,8 +63,8 @@ export default defineCase({
         rewriteIdentity(second, (text) =>
           text.replace(/^cluster\.id=.*$/m, 'cluster.id=AAAAAAAAAAAAAAAAAAAAAA'),
         ),
-      'no name': () => unname(cluster.disk(node!, place)),
-      'one replica': () => double(context, topic, place),
+      'no name': () => removeMetaProperties(cluster.disk(node!, place)),
+      'one replica': () => copyReplicaToNextDirectory(context, topic, place),
     };
     for (const [name, damage] of Object.entries(damages)) {
       const undo = await damage();

@@ -19,24 +19,29 @@ export default defineCase({
   minEvidence: { absent: 1 },
 
   async run(context) {
+    // Give meta.properties of the third directory an unknown version. The broker starts and serves only the
+    // other directories. With the file restored, the records of the third are back.
     const { client, cluster, expect, evidence } = context;
     const [node] = cluster.nodes;
     const bytes = batch(records(3, await wallClock(client), 'v-'));
     const { topic, places } = await spreadTopic(context, bytes);
-    const [gone, other] = [places.indexOf(unreadable), places.findIndex((place) => place !== unreadable)];
-    if (gone < 0 || other < 0) return context.untestable('the partitions are in one directory');
-    const before = await served(context, topic, gone);
+    const [offlinePartition, other] = [
+      places.indexOf(unreadable),
+      places.findIndex((place) => place !== unreadable),
+    ];
+    if (offlinePartition < 0 || other < 0) return context.untestable('the partitions are in one directory');
+    const before = await served(context, topic, offlinePartition);
 
     await cluster.stop(node!, 'clean');
-    const strange = (text: string): string => text.replace(/^version=.*$/m, 'version=7');
-    const undo = await rewriteIdentity(cluster.disk(node!, unreadable), strange);
+    const withUnknownVersion = (text: string): string => text.replace(/^version=.*$/m, 'version=7');
+    const undo = await rewriteIdentity(cluster.disk(node!, unreadable), withUnknownVersion);
     await cluster.start(node!);
     await untilServed(client, topic, other);
     await expectAppended(context, 'RCV-025', topic, bytes, {
       what: 'a batch to a partition in another directory',
       partition: other,
     });
-    const answer = await client.fetch(topic, gone, 0n);
+    const answer = await client.fetch(topic, offlinePartition, 0n);
     const isServed = answer.errorCode === NONE;
     expect('RCV-025', isServed, `Fetch returns ${answer.errorCode}`).equals(false);
     evidence('absent');
@@ -44,6 +49,6 @@ export default defineCase({
     await cluster.stop(node!, 'clean');
     await undo();
     await cluster.start(node!);
-    await expectUnchanged(context, 'RCV-025', topic, before, gone);
+    await expectUnchanged(context, 'RCV-025', topic, before, offlinePartition);
   },
 });

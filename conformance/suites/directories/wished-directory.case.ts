@@ -19,6 +19,8 @@ export default defineCase({
   config: threeDirectories,
 
   async run(context) {
+    // Ask to move four partitions of a topic that does not exist yet. Each gets UNKNOWN_TOPIC_OR_PARTITION
+    // (3), but is later created in that directory.
     const { client, expect, axis, topicName } = context;
     const version = Number(axis.version);
     const { topic } = await writtenTopic(context);
