@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Kill a leader in ZooKeeper mode. Within a session timeout after ZooKeeper has the new leader, Metadata
+    // of both other brokers shows the same leader, epoch and ISR.
     const { client, cluster, expect, topicName } = context;
     const [killed, ...others] = cluster.nodes as [number, number, number];
     const zookeeper = await ZooKeeper.open(context);

@@ -24,6 +24,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, stopping);
     const { zookeeper } = fake;
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
+    // It leads partition 0, follows 1, is the only replica of 2, and shares 3 with an absent broker.
     const replicas = [[stopping, node], [node, stopping], [stopping], [stopping, 999]];
     await createAssigned({ client, zookeeper }, topic, replicas);
     for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);

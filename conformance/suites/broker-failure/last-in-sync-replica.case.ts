@@ -14,6 +14,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // The only in-sync replica of two topics is lost. The topic that allows unclean elections gets the other
+    // replica as its leader; the other topic has none. This happens once under the active controller, and
+    // once while there is no controller, so that the next one has to find it.
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const clients = { client, zookeeper };

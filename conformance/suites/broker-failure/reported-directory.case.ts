@@ -25,6 +25,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Fail the log directory of a leader in ZooKeeper mode. The broker reports it in a znode, and the next
+    // controller elects the follower, a fake broker. When its other directory fails too, the broker exits.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();

@@ -26,6 +26,7 @@ export default defineCase({
     expect('SHD-001', state?.leader, 'leader after the broker has stopped', 'cluster-state').equals(
       controller,
     );
+    // ZooKeeper's transaction ids give the order of the new leader and the end of the registration.
     const moved = (await zookeeper.get(statePath(topic)))!.mzxid;
     const left = (await zookeeper.get('/brokers/ids'))!.pzxid;
     expect('SHD-001', moved < left, 'the leader changed before the broker left', 'cluster-state').equals(

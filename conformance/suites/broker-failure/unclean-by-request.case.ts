@@ -17,20 +17,22 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Ask for an unclean election three times: while the leader lives, when no replica lives, and when a
+    // replica outside the ISR has registered. Only the last succeeds. Both replicas are fake brokers.
     const { client, expect, topicName } = context;
     const topic = topicName();
     const leader = await FakeZkBroker.register(context, lost);
     await leader.untilReceived('UpdateMetadata', 'MEM-008');
     const other = await FakeZkBroker.open(context, behind);
-    const both = { client, zookeeper: other.zookeeper };
-    await createAssigned(both, topic, [[lost, behind]]);
+    const clients = { client, zookeeper: other.zookeeper };
+    await createAssigned(clients, topic, [[lost, behind]]);
     const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');
     await independently(context, async () => {
       expect('FAI-009', await elect(), 'error code while the leader is live').isError('ELECTION_NOT_NEEDED');
     });
 
     await leader.leave();
-    const before = await eventualStored(both, topic, 0, (state) => state.leader === -1);
+    const before = await eventualStored(clients, topic, 0, (state) => state.leader === -1);
     await independently(context, async () => {
       expect('FAI-009', await elect(), 'error code without a live replica').isError(
         'ELIGIBLE_LEADERS_NOT_AVAILABLE',
@@ -41,22 +43,26 @@ export default defineCase({
     expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')
       .isError('NONE')
       .orStop();
-    const after = await eventualStored(both, topic, 0, (state) => state.leader !== -1);
+    const after = await eventualStored(clients, topic, 0, (state) => state.leader !== -1);
     expect(
       'FAI-009',
       [after?.leader, after?.isr, after?.leaderEpoch],
       'leader, ISR and leader epoch',
       'cluster-state',
     ).equals([behind, [behind], Number(before?.leaderEpoch) + 1]);
-    const orders = (): readonly Tree[] =>
+    const leaderAndIsrRows = (): readonly Tree[] =>
       other.requests
         .filter(({ api }) => api === 'LeaderAndIsr')
         .flatMap(partitionsOf)
         .filter((row) => row.leader === behind);
     await other.waitFor(
       promised('FAI-009', 'LeaderAndIsr at the elected replica'),
-      () => orders().length > 0,
+      () => leaderAndIsrRows().length > 0,
     );
-    expect('FAI-009', orders()[0]?.leaderRecoveryState, 'leader_recovery_state in LeaderAndIsr').equals(1);
+    expect(
+      'FAI-009',
+      leaderAndIsrRows()[0]?.leaderRecoveryState,
+      'leader_recovery_state in LeaderAndIsr',
+    ).equals(1);
   },
 });

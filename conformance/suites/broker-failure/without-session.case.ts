@@ -23,7 +23,10 @@ const produceTimeoutMs = 5_000;
 /** Before version 11 only a leader answers Fetch. */
 const leadersOnly = 10;
 
-/** Until the new leader knows of its election it follows the former one, whose records are then not lost. */
+/**
+ * Waits until the elected broker acts as the leader. Before that it still follows the former leader, which
+ * could then rightly acknowledge records.
+ */
 async function untilLeading(client: Client, topic: string, node: number): Promise<void> {
   const connection = await client.connect(node);
   await client.waitFor(
@@ -43,6 +46,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Cut a leader off from ZooKeeper until another broker is elected. The former leader must not acknowledge
+    // records of the replicated partition. After its return no acknowledged record is missing.
     const { client, cluster, expect, topicName } = context;
     const zookeeper = await ZooKeeper.open(context);
     const controller = (await storedController(zookeeper))!.brokerId;

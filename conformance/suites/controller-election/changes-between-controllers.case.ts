@@ -8,6 +8,7 @@ import { createAssigned, eventualStored, storedPartition } from '../../testkit/c
 import { goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
 import { isDeleted, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
+/** The ids of three fake brokers, which the case plays. */
 const [live, other, lost] = [901, 902, 903];
 const elections = '/admin/preferred_replica_election';
 const notifications = ['/isr_change_notification', '/log_dir_event_notification'] as const;
@@ -21,6 +22,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // While the cluster has no controller, a broker is lost, and znodes ask for a preferred election, a
+    // reassignment and a deletion. The next controller must find and handle all of it.
     const { client, cluster, expect, topicName } = context;
     const [fake, leaving] = [await joined(context, live), await joined(context, lost)];
     await joined(context, other);
@@ -32,6 +35,7 @@ export default defineCase({
       topicName('moved'),
       topicName('deleted'),
     ];
+    // The broker that will be lost leads partition 0, follows 1, is the only replica of 2, and lacks 3.
     await createAssigned(clients, led, [[lost, live], [live, lost], [lost], [live, other]]);
     await createAssigned(clients, preferred, [[live, other]]);
     await createAssigned(clients, moved, [[live]]);
@@ -118,7 +122,8 @@ export default defineCase({
       features?.version,
     );
 
-    // A broker gets the requests of the controller in their order.
+    // The deletion must wait for the lost broker. The controller sends its requests in order, so the one for
+    // a later topic shows that it has had time for the deletion.
     const later = topicName('later');
     await createAssigned(clients, later, [[live]]);
     await fake.waitFor(promised('CTL-002', 'a request for a new topic'), (requests) =>
@@ -137,6 +142,7 @@ export default defineCase({
       lost,
     );
 
+    // Leave one request unanswered, so that the next is queued. A controller that resigns must drop it.
     fake.answerTo = () => silence;
     await createAssigned(clients, topicName('unanswered'), [[live]]);
     await fake.waitFor(promised('CTL-002', 'a request for a new topic'), () => fake.waiting !== undefined);
@@ -151,6 +157,7 @@ export default defineCase({
     const isSent = fake.requests.flatMap(partitionsOf).some(({ topic }) => topic === queued);
     expect('CEL-010', isSent, 'a request that was waiting is sent after the resignation').equals(false);
 
+    // A new controller writes /feature only if it is disabled (status 0).
     await zookeeper.change({ set: '/feature', data: JSON.stringify({ ...jsonOf(features), status: 0 }) });
     await zookeeper.change({ delete: '/controller' });
     const enabled = await client.eventually(

@@ -21,6 +21,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Write garbage to /controller, and later to /controller_epoch. The broker keeps serving its partition.
+    // No controller is elected while the epoch is malformed, and the election continues from a corrected one.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const zookeeper = await ZooKeeper.open(context);

@@ -11,6 +11,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Raise /controller_epoch, as a successor would, and create a topic. The controller must not write its
+    // state with the old epoch. After the next election the partition gets its leader.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const zookeeper = await ZooKeeper.open(context);

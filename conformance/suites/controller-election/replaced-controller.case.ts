@@ -20,6 +20,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Write the id of an absent broker to /controller. The controller resigns, and leaves the znode alone.
+    // When the znode is deleted, it is elected again.
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const zookeeper = await ZooKeeper.open(context);

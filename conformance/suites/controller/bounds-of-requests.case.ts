@@ -8,13 +8,18 @@ import { partitionState } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { validate, validation } from './validation.ts';
 
+/**
+ * The most metadata records that one request may write. A topic, a partition and a configuration are one
+ * each. Above that, each topic gets POLICY_VIOLATION (44).
+ */
 const mostRecords = 10_000;
-/** Enough to decide the total, and few enough for a quick response. */
+/** The partitions of a manual assignment: enough to exceed the limit, and few enough for a quick response. */
 const assignedPartitions = 10;
 
 /** Validates requests with as many metadata records as the controller allows, and with more. */
 async function expectMostRecords(context: CaseContext, name: string): Promise<void> {
   const { client, expect, topicName } = context;
+  // Besides these partitions, the two topics and the one partition of the small topic are three records.
   const topicsOf = (numPartitions: number): Tree[] => [
     aTopic(topicName('large'), { numPartitions }),
     aTopic(topicName('small')),

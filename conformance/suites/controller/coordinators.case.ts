@@ -16,6 +16,8 @@ export default defineCase({
   minEvidence: { answers: 1 },
 
   async run({ client, expect, evidence, axis, topicName }) {
+    // Send FindCoordinator for groups (key type 0), transactions (1) and two undefined key types. A success
+    // names a broker of Metadata, an error names none, and an undefined type gets INVALID_REQUEST.
     const version = Number(axis.version);
     const keyType = Number(axis.keyType);
     const keys = version >= 4 ? [topicName('g1'), topicName('g2')] : [topicName('g1')];
@@ -44,8 +46,8 @@ export default defineCase({
       const isNamed = errorCode !== NONE && (nodeId !== -1 || host !== '' || port !== -1);
       expect('WIRE-021', isNamed ? place : null, `coordinator returned with error ${errorCode}`).equals(null);
       if (isValid) {
-        const honest = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
-        expect('TOP-026.2', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');
+        const permitted = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
+        expect('TOP-026.2', errorCode, 'error code').isOneOfErrors(permitted, 'AMB-TOP-2');
         expect('TOP-027', errorCode, 'error code of a valid key type', 'error').notEquals(INVALID_REQUEST);
       } else expect('TOP-027', errorCode, `error code of key type ${keyType}`).isError('INVALID_REQUEST');
       evidence('answers');

@@ -5,7 +5,10 @@ import { independently } from '../../testkit/cluster/independent-steps.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
-/** A topic that has left Metadata was deleted, whatever its partitions still answer. */
+/**
+ * Marks the checks of the partition as secondary: a topic that has left Metadata was deleted, whatever its
+ * partitions still answer.
+ */
 const ofPartition = { compares: 'error', isSideIssue: true } as const;
 
 export default defineCase({

@@ -11,6 +11,8 @@ export default defineCase({
   minEvidence: { results: 6 },
 
   async run({ client, expect, evidence, axis, topicName, untestable }) {
+    // One request creates two valid topics and one without partitions, and another deletes all three. Only
+    // the invalid topic fails, with INVALID_PARTITIONS (37) and then UNKNOWN_TOPIC_OR_PARTITION (3).
     const good = [topicName('a'), topicName('b')];
     const bad = topicName('c');
     const asked = [aTopic(good[0]!), aTopic(bad, { numPartitions: 0 }), aTopic(good[1]!)];

@@ -10,11 +10,11 @@ interface Mistake {
   readonly fields: Tree;
   readonly error: string;
   readonly rule?: 'TOP-060' | 'CFG-047';
-  /** AMB-TOP-5 */
+  /** Another correct error, because releases of Apache Kafka differ (AMB-TOP-5). */
   readonly alsoPermitted?: string;
 }
 
-const faults: Readonly<Record<string, Mistake>> = {
+const mistakes: Readonly<Record<string, Mistake>> = {
   'no partition': { fields: { numPartitions: 0 }, error: 'INVALID_PARTITIONS' },
   'minus two partitions': { fields: { numPartitions: -2 }, error: 'INVALID_PARTITIONS' },
   'no replica': { fields: { replicationFactor: 0 }, error: 'INVALID_REPLICATION_FACTOR', rule: 'TOP-060' },
@@ -54,7 +54,7 @@ export default defineCase({
     other errors.`,
   checks: ['TOP-006', 'TOP-060', 'CFG-047'],
   axes: { version: { api: 'CreateTopics' } },
-  minEvidence: { faults: Object.keys(faults).length + 1 },
+  minEvidence: { faults: Object.keys(mistakes).length + 1 },
 
   async run(context) {
     const { client, expect, evidence, axis, topicName } = context;
@@ -68,7 +68,7 @@ export default defineCase({
       evidence('faults');
     };
     const createInvalid = async (): Promise<void> => {
-      const rows = Object.entries(faults).map(([what, fault], i) => ({
+      const rows = Object.entries(mistakes).map(([what, fault], i) => ({
         what,
         ...fault,
         name: topicName(`f${i}`),
@@ -82,7 +82,8 @@ export default defineCase({
           rows.map(({ name, fields }) => aTopic(name, fields)),
         ),
       );
-      // TOP-006 is about the settings that the broker has.
+      // A broker that ignores all topic settings accepts the invalid ones too. That is reported once, as
+      // CFG-054, and not for each setting.
       const isAccepted = ({ name }: { name: string }): boolean => results.get(name)?.errorCode === NONE;
       const hasNoSettings =
         rows.filter(({ fields }) => fields.configs).every(isAccepted) &&

@@ -6,7 +6,9 @@ import { Partition, partitionApis } from '../../testkit/cluster/partition-reques
 import { recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
 
 const partitionCount = 3;
-/** More than the new topic gets before its leader is killed. */
+/**
+ * The records in each partition of the deleted topic: more than the new one gets before its leader is killed.
+ */
 const oldRecords = 6;
 const oldValue = 'deleted';
 
@@ -20,6 +22,8 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    // Fill a replicated topic, delete it, and create it again. No old record may appear: neither at once, nor
+    // after new writes, nor when a follower takes over from a killed leader.
     const { client, expect, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();

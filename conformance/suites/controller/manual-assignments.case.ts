@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { assigned, createResults } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 
+/** A manual assignment: each partition with its brokers. */
 type Plan = readonly (readonly [number, readonly number[]])[];
 
 const plans: Readonly<Record<string, { error: string; plan: (broker: number) => Plan; fields?: Tree }>> = {

@@ -11,6 +11,8 @@ export default defineCase({
   apis: { DeleteTopics: 6 },
 
   async run({ client, expect, topicName }) {
+    // One DeleteTopics names topics by name and by id. Three are deleted. An unknown name gets error 3, an
+    // unknown id 100, and a name or id that comes twice INVALID_REQUEST (42), so that its topic stays.
     const created = async (suffix: string): Promise<{ name: string; id: string }> => {
       const name = topicName(suffix);
       await client.createTopic(name);

@@ -5,7 +5,7 @@ import type { Tree } from '../../wire/tree.ts';
 const bad = { configs: [{ name: 'no.such.config', value: '1' }] };
 const holed = [[1, [1]]] as const;
 
-/** Each topic has this error and all that follow it in the order. */
+/** Topics with several mistakes, and the error that takes precedence. `name` is that of an existing topic. */
 const pairs: Readonly<Record<string, { error: string; topic: (name: string) => Tree }>> = {
   'name before configuration': {
     error: 'INVALID_TOPIC_EXCEPTION',

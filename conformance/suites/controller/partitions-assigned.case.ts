@@ -38,6 +38,7 @@ export default defineCase({
       );
       expect('TOP-031', codes.get(topic), what).isError('INVALID_REPLICA_ASSIGNMENT');
       evidence('refused');
+      // If the broker has wrongly added partitions, the next example needs a new topic.
       if (codes.get(topic) !== 0) return;
       topic = topicName(what.replaceAll(' ', '-'));
       await client.createTopic(topic, { partitions: 2 });

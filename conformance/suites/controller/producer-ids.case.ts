@@ -25,7 +25,8 @@ export default defineCase({
           async () => {
             const request = ['InitProducerId', version, { ...body, ...earlier }] as const;
             const response = await connection.call(...request);
-            // GUA-098 is about such a broker, and the client asks the others.
+            // A broker that answers NOT_COORDINATOR violates another requirement, GUA-098. Ask the others
+            // then.
             return response.errorCode === NOT_COORDINATOR ? await client.call(...request) : response;
           },
           ({ errorCode }) => errorCode !== COORDINATOR_LOAD_IN_PROGRESS,

@@ -16,6 +16,8 @@ export default defineCase({
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {
+    // With brokers in racks a, a and b, each partition with two replicas has one in each rack. While rack b
+    // is down, all new partitions get a leader in rack a.
     for (const [index, node] of cluster.nodes.entries()) {
       await cluster.stop(node, 'clean');
       await cluster.start(node, { 'broker.rack': racks[index] ?? 'a' });

@@ -13,6 +13,8 @@ export default defineCase({
   apis: { CreateTopics: 0, CreatePartitions: 0 },
 
   async run(context) {
+    // Create three partitions with two assigned replicas each. CreatePartitions refuses an assignment with
+    // one or three replicas, follows one with two, and without an assignment also places two.
     const { client, cluster, expect, untestable } = context;
     const [a, b, c] = cluster.nodes as [number, number, number];
     const replicasOf = async (name: string, count: number): Promise<(readonly number[])[]> => {

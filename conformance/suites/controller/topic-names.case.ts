@@ -17,7 +17,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
-    const taken: string[] = [];
+    const toDelete: string[] = [];
 
     const createInvalid = async (): Promise<void> => {
       const results = await invalidRequest(
@@ -32,14 +32,15 @@ export default defineCase({
       for (const name of refused) {
         const errorCode = results.get(name)?.errorCode;
         const about = `error code of ${JSON.stringify(name).slice(0, 20)}`;
-        // The tests of all versions send the same names, so their order decides which of them gets NONE.
+        // The tests of all versions send the same names. If a broker accepts one, only the first test gets
+        // NONE, and the others TOPIC_ALREADY_EXISTS. Both are reported as the same failure.
         const exists = errorCode === TOPIC_ALREADY_EXISTS;
         const message = `${about} is TOPIC_ALREADY_EXISTS, so the broker takes this name for that of a topic`;
         expect('TOP-001', exists ? NONE : errorCode, about, exists ? { message } : {}).isError(
           'INVALID_TOPIC_EXCEPTION',
         );
         evidence('names');
-        if (errorCode === NONE) taken.push(name);
+        if (errorCode === NONE) toDelete.push(name);
       }
     };
     const createValid = async (): Promise<void> => {
@@ -47,7 +48,7 @@ export default defineCase({
       const odd = topicName('..A-z0_9');
       // The topics are really created if they can be deleted. Version 0 has no validate_only.
       const validateOnly = version >= 1 && !client.versions('DeleteTopics');
-      if (!validateOnly) taken.push(long, odd);
+      if (!validateOnly) toDelete.push(long, odd);
       const made = await create(
         client,
         version,
@@ -65,8 +66,8 @@ export default defineCase({
     };
     await independently(context, createInvalid, createValid);
 
-    if (taken.length > 0 && client.versions('DeleteTopics'))
-      await deleteByName(client, client.version('DeleteTopics'), taken);
+    if (toDelete.length > 0 && client.versions('DeleteTopics'))
+      await deleteByName(client, client.version('DeleteTopics'), toDelete);
     await client.expectAlive();
   },
 });

@@ -14,6 +14,8 @@ export default defineCase({
   minEvidence: { partitions: 2 },
 
   async run({ client, expect, evidence, axis, topicName, eachExample }) {
+    // Create a topic with two partitions and one setting. The response and Metadata agree on it. Each
+    // partition has a leader in epoch 0, and its earliest (−2) and latest (−1) offsets are 0.
     await requireSettings({ client, topicName }, { 'retention.ms': '123456789' });
     const version = Number(axis.version);
     const name = topicName();

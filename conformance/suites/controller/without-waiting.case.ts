@@ -14,6 +14,8 @@ export default defineCase({
   axes: { timeoutMs: [0, -1] },
 
   async run({ client, expect, axis, topicName }) {
+    // In ZooKeeper mode, create, grow and delete a topic with a timeout of 0 or less. Each request gets
+    // REQUEST_TIMED_OUT, and is carried out all the same.
     const name = topicName();
     const version = client.version('Metadata', 12);
     const partitions = async (): Promise<number> => {
