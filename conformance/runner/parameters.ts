@@ -106,7 +106,7 @@ export function shortFormOf(definition: CaseDefinition): CaseDefinition {
 }
 
 /**
- * Returns the form of a generated case that runs its sequence to the end, however long that takes. Other
+ * Returns the form of a case with random faults that runs all its rounds, however long that takes. Other
  * cases stay as they are.
  */
 export function wholeFormOf(definition: CaseDefinition): CaseDefinition {

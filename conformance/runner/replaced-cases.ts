@@ -1,6 +1,7 @@
 /**
  * Stored reports and baselines may have the ids of cases that no longer exist. This table says which case has
- * replaced each of them. That may be one *cell* of a situation: one check of a partition in one state.
+ * replaced each of them. That may be a part of a *situation*, which injects one fault into partitions in many
+ * states. A *cell* is one of its checks (`question`) of the partition in one state.
  */
 interface Replacement {
   readonly caseId: string;

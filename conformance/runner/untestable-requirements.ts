@@ -1,6 +1,6 @@
 /**
- * Tells a user before the first run which requirements of the profile `isr` the broker cannot be shown to
- * meet, grouped by what it lacks for their cases.
+ * Tells a user before the first run which requirements of the profile `isr` (Kafka's replication with in-sync
+ * replicas) the broker cannot be shown to meet, grouped by what it lacks for their cases.
  *
  * Only certain cases can meet such a requirement (`decidingCases`). A case may still find at run time that
  * the broker lacks something, so a run can leave more requirements untested.
@@ -23,6 +23,8 @@ function lackFor(
   missingApi: MissingApi,
 ): string | undefined {
   const form = outlineFor(definition, subject);
+  // A case may have a fallback, a less demanding form for subjects that lack something. If that cannot meet
+  // the requirement, the needs of the full case count.
   const isWeaker =
     form !== definition && (!form.checks.includes(id) || definition.fallback?.cannotMeet?.includes(id));
   const needed = isWeaker ? definition : form;
@@ -45,7 +47,8 @@ export function untestableLines(
     const named = (decidingCases[id] ?? []).flat();
     const cases = [...named.map(zooKeeperFormOf), ...named].flatMap((caseId) => byId.get(caseId) ?? []);
     const lacks = cases.map((definition) => lackFor(id, definition, subject, missingApi));
-    // The last case of a mutant is the least demanding one.
+    // The cases are listed by the mutant that they fail, and the last case of a mutant is the least
+    // demanding.
     return lacks.length === 0 || lacks.includes(undefined) ? [] : [{ id, lack: lacks.at(-1)! }];
   });
   if (untestable.length === 0) return [];

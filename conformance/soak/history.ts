@@ -103,8 +103,8 @@ export class History {
   }
 
   /**
-   * Ends the history, and fails the requirement of the first anomaly of each kind. One that `isComplete` has
-   * a read of every partition to its end, and without an anomaly it shows that consumers get every record.
+   * Ends the history, and fails the requirement of the first anomaly of each kind. With `isComplete` every
+   * partition was read to its end, so a history without an anomaly shows that consumers get every record.
    */
   check(isComplete: boolean): void {
     const { anomalies } = this.#checker.end();
@@ -114,7 +114,7 @@ export class History {
     for (const { kind, message } of anomalies) {
       const [requirement, meaning] = violations[kind] ?? [];
       if (requirement === undefined) continue;
-      // The latest exchange has nothing to do with it.
+      // `after` is empty, because the latest request has nothing to do with the anomaly.
       this.fail(requirement, kind, (expect) =>
         expect
           .undeclared(requirement, message, `${kind} in the history`, { ...meaning, after: [] })

@@ -1,6 +1,6 @@
 /**
- * Gives one client of the load its partition. Like a client library, it remembers the leader, and looks for
- * another one after an error.
+ * A `Target` is the partition on which one client of a soak test's load works. Like a client library, it
+ * remembers the leader, and looks for another one after an error.
  */
 
 import { NONE } from '../../spec/protocol/generated/error-codes.ts';
@@ -69,7 +69,10 @@ export class Target implements LoadParts {
     return result;
   }
 
-  /** Asks the next broker. One that was paused names an earlier leader until it has the newest metadata. */
+  /**
+   * Asks the brokers in turn for the leader. A broker that was paused names an earlier leader until it has
+   * the newest metadata, so an older leader epoch is ignored.
+   */
   async #findLeader(): Promise<number | undefined> {
     const { nodes } = this.context.cluster;
     const view = await this.log.partition.led(nodes[this.#lookups++ % nodes.length]);

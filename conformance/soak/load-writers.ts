@@ -32,8 +32,8 @@ export const isTransient = (errorCode: number): boolean =>
   errorCode !== CORRUPT_MESSAGE && protocolRetriableErrors.has(errorCode);
 
 /**
- * Appends single records with acks=all, and full batches without a pause while some are `missing`. After a
- * refused batch it has no idempotence.
+ * Appends single records with acks=all. While the partition lacks records (`missing`), it sends full batches
+ * without a pause. After a refused batch it goes on without idempotence.
  */
 export async function produce(
   target: Target,
@@ -66,6 +66,7 @@ export async function produce(
     }
 
     history.acknowledged[index]! += size;
+    // The partition has no other producer, so a gap before the batch means that records were appended twice.
     if (batch.producer && batch.offset! > end)
       history.fail('GUA-020', 'gap', (expect) =>
         expect

@@ -13,7 +13,7 @@ import { placeOfLog } from './history.ts';
 import { retryMs, type Target, until } from './load-target.ts';
 import { isTransient } from './load-writers.ts';
 
-/** A new leader shows the last records only when its followers have fetched them. */
+/** The most polls for missing last records, which a new leader shows only once its followers have them. */
 const mostLooksAtEnd = 150;
 
 type Reading = Pick<Poll, 'process' | 'topic' | 'partition' | 'isolation'>;
@@ -52,7 +52,7 @@ export class PartitionReader {
       const response = await brokers.ask(leader, ...request);
       return response && readFetch(response);
     });
-    // The checker reports the records that are skipped.
+    // If the log now starts after the position, go on there. The history checker reports the skipped records.
     const start = result?.errorCode === OFFSET_OUT_OF_RANGE && result.partition.logStartOffset;
     if (typeof start === 'bigint' && start > this.#next) this.#next = start;
     if (result?.errorCode !== NONE) return { ...(result && { errorCode: result.errorCode }) };

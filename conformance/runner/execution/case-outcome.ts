@@ -117,8 +117,8 @@ async function silenceEnding({ watched }: CaseRun, before?: string): Promise<End
 }
 
 /**
- * Returns the ending `gone` if a node that the runner has not stopped has ended or no longer listens. After a
- * check that saw a closed connection, a silent node counts too.
+ * Returns the ending `gone` (the broker has crashed or hangs) if a node that the runner has not stopped has
+ * ended or no longer listens. After a check that saw a closed connection, a silent node counts too.
  */
 export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
   // A process that is ending closes its connections, and may still accept new ones.
@@ -143,8 +143,8 @@ async function outcomeOfError(error: unknown, run: CaseRun): Promise<Outcome> {
       return { ending: { kind: 'inconclusive', cause: 'not-reached', reason } };
     }
     // A failure counts against a requirement only if the subject still answers.
-    const doubtful = ending.kind === 'unexpected' || ending.kind === 'inconclusive';
-    return { ending: (doubtful ? await silenceEnding(run, error.message) : undefined) ?? ending };
+    const mayBeCrash = ending.kind === 'unexpected' || ending.kind === 'inconclusive';
+    return { ending: (mayBeCrash ? await silenceEnding(run, error.message) : undefined) ?? ending };
   }
 
   if (error instanceof OperationFailed) return await outcomeOfFailedOperation(error, run);

@@ -1,6 +1,9 @@
 /**
  * Builds the context that the code of a case gets, with its client, its control of the cluster and `expect`,
  * and collects all that the case observes through it.
+ *
+ * An *observation* is one check by `expect`, and the *transcript* has the requests and responses. An *ending*
+ * says why a case has stopped early. A *generated* case (`isDrawn`) draws its steps from a model.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
@@ -213,7 +216,7 @@ export class CaseRun {
         return false;
       },
       topicName: this.names.next,
-      // A sequence is the same whether or not it runs to its end.
+      // A sequence of faults is the same whether or not it runs to its end (`length=whole`).
       random: chanceOf(
         seed,
         `${definition.id}${JSON.stringify(axis.length === 'whole' ? { ...axis, length: undefined } : axis)}`,

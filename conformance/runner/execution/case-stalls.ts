@@ -27,7 +27,7 @@ export function stallRuleOf({ execution, watched, caseSubject, context }: RunOfC
   const { subject } = watched;
   if (definition.isOpenEnded) return undefined;
 
-  // Other cases may wait for work that a broker does once a minute, such as writing a checkpoint.
+  // Without a failover a case may wait for work that a broker does once a minute, such as a checkpoint.
   const isAboutFailover = (definition.nodes ?? 1) > 1 && workOf(definition).length === 0;
   return {
     grantedMs: grantedMsOf(subject.waits),

@@ -66,7 +66,7 @@ export class ClusterHost {
   onStarted: (() => void) | undefined;
   readonly #options: HostOptions;
   #session: Session | undefined;
-  /** What was asked of its present or last cluster. */
+  /** The settings and the number of nodes that were requested for the present or last cluster. */
   #spec: ClusterSpec = { config: {}, nodes: 1 };
   /** The number of brokers that the subject has started last, which may be more than were asked for. */
   #size = 0;
@@ -169,10 +169,10 @@ export class ClusterHost {
     const recognisedAs = this.#recognition.release;
     const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines, recognisedAs };
     // A further request would change what happens in a simulation with the same seed.
-    const isWatched = subject.clock === 'real' && !secured;
-    if (isWatched) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);
+    const asksForMetadata = subject.clock === 'real' && !secured;
+    if (asksForMetadata) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);
     this.#session = await withControllerFirst(
-      isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
+      asksForMetadata && this.#hasServed ? { ...session, hasServed: true } : session,
     );
 
     this.#size = nodes.length;
@@ -210,7 +210,7 @@ export class ClusterHost {
     this.exits.noteReported();
   }
 
-  /** Whether its present or last cluster is such a cluster. */
+  /** Whether the present or last cluster has these settings, nodes and security. */
   fits({ config, nodes, controllers, secured }: ClusterSpec): boolean {
     return (
       Boolean(secured) === Boolean(this.#spec.secured) &&

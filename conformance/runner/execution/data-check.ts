@@ -49,7 +49,7 @@ import type { EarlierStep } from './step-sequence.ts';
 /** A failure waits so long for the final read, which tells whether records are lost or have only moved. */
 const slowReadMs = 1_000;
 
-/** The checker makes no check without its data, so its gaps need not name requirements. */
+/** Describes an omitted part of the data check. It names no requirement, because no check was made. */
 const gapOfChecker = (text: string): Gap => ({ cause: 'not-occurred', text, requirements: [] });
 
 type Attempted = Test & { readonly keepsData?: boolean };
@@ -63,14 +63,14 @@ interface Surroundings {
   readonly awaitOthers: (() => Promise<void>) | undefined;
   readonly cutOff: CutOff;
   readonly waitWatcher: WaitWatcher;
-  /** In a step, the journal that it continues and the topics that it judges besides its own. */
+  /** The topics and the journal of the test before, if this one reuses them (step-sequence.ts). */
   readonly earlier?: EarlierStep | undefined;
 }
 
 export class DataCheck {
   readonly observed: JudgedRun['observed'] & { readonly session: Session };
   readonly data: CaseData;
-  /** Its topics stay for the restart of the cluster. */
+  /** The topics of the attempt stay, to be read after the restart that follows all tests on the cluster. */
   isKept = false;
   /** An election or a stall that the case had not caused. The runner looks for one only after a failure. */
   disturbance: string | undefined;
@@ -94,7 +94,8 @@ export class DataCheck {
     const { prefix, subject, earlier } = surroundings;
     const journal = earlier?.journal ?? new Journal(watch, session);
     earlier?.journal.beginStep();
-    // Bursts must not displace the old records, which the rounds of faults ask for.
+    // An open-ended case runs rounds of faults, and asks for old records. So bursts of writes must not
+    // displace these from the journal.
     if (definition.isOpenEnded) journal.scopes().topics.mostOffsets = Number.POSITIVE_INFINITY;
     if (definition.isOpenEnded) journal.archive = new FrameArchive();
 

@@ -3,7 +3,8 @@
  * file runs them so that one that fails or is unsupported does not hide the others.
  *
  * Only the first example that times out waits in full. Later ones have short deadlines, and are left out if
- * they miss them. The case ends as its worst example would have ended it. A lost broker ends it at once.
+ * they miss them. An *ending* says why an example or a case has stopped early. The case gets the worst ending
+ * of its examples, but a lost broker ends it at once.
  */
 import type { CaseContext, CaseFacts } from '../../case.ts';
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -185,7 +186,7 @@ export class Examples {
     if (unanswered.length === 0 && !hasWaited && ending !== cutShort) return;
     this.#timeouts++;
     missing.limitMs = thresholds.afterTimeoutMs;
-    // With these two, a long wait ends after `afterFailureMs`.
+    // From now on a long wait ends after `afterFailureMs`, with the ending `cutShort`.
     client.waits.hasFailed = true;
     client.waits.unchecked = cutShort;
   }

@@ -57,6 +57,8 @@ export async function execute(execution: Execution): Promise<Executed> {
     leftovers.push(...executed.leftovers);
     if (!preconditions.again) return { ...executed, leftovers };
 
+    // With `roles` the nodes are ordered as the subject has placed the replicas. Otherwise the topics are
+    // new.
     const { roles } = preconditions.again;
     const nodes = roles?.nodes.map((id) => session.nodes.find((node) => node.id === id)!) ?? session.nodes;
     next = {
@@ -122,7 +124,7 @@ async function runAndTrace(run: CaseRun): Promise<Trace> {
   if (outcome.ending?.kind === 'unexpected' && outcome.ending.requirement)
     waits.noteCheck(outcome.ending.requirement, false);
 
-  // The end of a broker explains the missing responses of examples.
+  // If a broker has ended, the missing responses in the examples of the case are no violations.
   const violations = outcome.ending?.kind === 'gone' ? [] : run.examples.violations;
   const earlierEndings = [...violations, ...run.failedRequests.values()].filter(
     (ending) => ending !== outcome.ending,

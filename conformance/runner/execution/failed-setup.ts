@@ -16,7 +16,8 @@ const errorsOfLimits =
 
 /**
  * Returns the failure that replaces an inconclusive ending, if the last request has got an error that neither
- * a delay nor a limit explains. While a fault lasts, only a requirement can promise a service.
+ * a delay nor a limit explains. While a fault lasts (`hasFault`), a correct broker may refuse requests, so
+ * the ending stays.
  */
 export function withFailedSetup(ending: Ending, [last]: RecentExchanges, hasFault: boolean): Ending {
   if (ending.kind !== 'inconclusive' || hasFault || last === undefined) return ending;

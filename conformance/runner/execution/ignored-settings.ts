@@ -1,7 +1,8 @@
 /**
  * An unfinished broker may accept topic settings and ignore all of them. Every case that needs one would then
- * fail its own requirement. This file recognises such a broker with a fresh *control topic*, so that those
- * cases violate CFG-054 instead, and the report has one entry for them.
+ * fail its own requirement. This file recognises such a broker with a *control topic*, which is created only
+ * to see whether its settings take effect. Those cases then violate CFG-054, the rule that accepted settings
+ * apply, and the report has one entry for them.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { asList } from '../../driver/client/destinations.ts';

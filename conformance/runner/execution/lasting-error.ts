@@ -9,7 +9,7 @@ import { thresholds } from '../../driver/thresholds.ts';
 import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
 import type { CaseRun } from './case-run.ts';
 
-const afterDeadlines: readonly Cause[] = ['time-limit', 'not-reached', 'refused', 'declined'];
+const causesOfMissedDeadline: readonly Cause[] = ['time-limit', 'not-reached', 'refused', 'declined'];
 /** These errors say that a write has failed, and not that its records or its topic are unsupported. */
 const failuresOfWrites = [
   'REQUEST_TIMED_OUT',
@@ -29,7 +29,7 @@ const isUnavailableCoordinator = (error = ''): boolean =>
 
 /**
  * Returns the failure that replaces a missed deadline if a request has kept returning an error. While a fault
- * lasts, only a requirement can promise a service.
+ * lasts, a correct broker may keep refusing requests, unless a requirement says otherwise.
  */
 export function lastingError(run: CaseRun, ending: Ending | undefined): Ending | undefined {
   const { transcript, caseSubject } = run;
@@ -42,7 +42,7 @@ export function lastingError(run: CaseRun, ending: Ending | undefined): Ending |
   const failure =
     transcript.responses.isSteady && (unservedTopic(run, ending.cause) ?? failedWrite(run, ending.cause));
   if (failure) return failure;
-  if (run.client.waits.hasFailed || !afterDeadlines.includes(ending.cause)) return undefined;
+  if (run.client.waits.hasFailed || !causesOfMissedDeadline.includes(ending.cause)) return undefined;
   if (caseSubject.hasStoppedNode() || caseSubject.mayBeCutOff()) return undefined;
 
   const isDefect = ending.cause === 'declined' ? isUnavailableCoordinator : isRetriableName;

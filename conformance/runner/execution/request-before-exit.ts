@@ -9,9 +9,10 @@ import { exchangeOf } from '../../judging/diagnosis/exchanges.ts';
 import type { MarkedEvent } from '../../judging/timeline/account.ts';
 
 /**
- * Returns the event of the request that most likely concerns the exit, if there is one. Among the requests
- * without a result since the last completed change, that is the first change, or else the first request. If
- * there is none, it is the last completed change, unless `exitMs` is infinite because that time is unknown.
+ * Returns the event of the request that most likely concerns the exit, if there is one. A *change* is a
+ * request that alters the cluster, such as Produce. Among the requests without a result since the last
+ * completed change, it takes the first change, or else the first request. If there is none, it is the last
+ * completed change, unless `exitMs` is infinite because that time is unknown.
  */
 export function requestBeforeExit(frames: readonly TranscriptFrame[], exitMs: number): MarkedEvent[] {
   const responses = new Map(

@@ -84,8 +84,9 @@ export interface RunOptions {
   /** Empty topics, each for one case whose topic the subject does not create. */
   readonly existingTopics?: readonly string[];
   /**
-   * `quick` runs only the quick tests, and `whole` all others after them. Both run the situations as steps.
-   * By default the cases are a selection, and each runs in full at the place of its first quick test.
+   * `quick` runs only the quick tests, and `whole` all others after them. In both, the situations pass their
+   * filled topics on to each other (step-sequence.ts). By default the cases are a selection, and each runs in
+   * full at the place of its first quick test.
    */
   readonly scope?: 'quick' | 'whole' | undefined;
   /** Divides the cases that can run into passes, in a run that may end before its last case. */
@@ -110,7 +111,7 @@ export interface RunOptions {
   readonly repetitionsOf?: (result: CaseResult) => number;
   /** Whether the baseline lists all failures of this attempt, so that no retry has to confirm them. */
   readonly isListed?: (attempt: CaseResult) => boolean;
-  /** By the id of an open-ended case, the rounds of faults that it must run to repeat a failure. */
+  /** By case id, the number of rounds of faults that the case must run to repeat a failure. */
   readonly leastRounds?: Readonly<Record<string, number>> | undefined;
   /** When `--budget` ends the run, by `performance.now()`. */
   readonly endMs?: number | undefined;

@@ -1,7 +1,7 @@
 /**
- * A situation needs topics in many states, and filling them takes time. So a run tests several situations on
- * one cluster as *steps* (`faults/step-table.ts`), and each step passes its filled topics and its journal to
- * the next one.
+ * A *situation* is a case that injects one fault into partitions in many states. Filling these takes time. So
+ * a run tests several situations on one cluster as *steps* (`faults/step-table.ts`), and each step passes its
+ * filled topics and its journal of acknowledged data to the next one.
  *
  * A step that gets none fills its own. That is so on a new cluster, and after a step that has failed.
  */
@@ -25,8 +25,9 @@ export interface StepAttempt {
   readonly earlier: EarlierStep | undefined;
   readonly context: StepContext;
   /**
-   * Keeps what the case has handed over if `isSound`, and takes those topics out of `names`, which are
-   * deleted. It adds the topics of earlier steps that are no longer needed.
+   * Ends the step. If `isSound` (it has found nothing wrong), the topics that the case has handed over stay
+   * for the next step. `names` has the topics to delete: those that stay are removed from it, and those of
+   * earlier steps that are no longer needed are added.
    */
   end(journal: Journal, isSound: boolean, names: Set<string>): void;
 }

@@ -59,8 +59,8 @@ export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStor
 export const isOfTimeline = ({ kind, of }: Evidence): boolean => kind === 'plot' || of !== undefined;
 
 /**
- * Returns the worst failure of each requirement and symptom, the worst first, then other harms in other
- * partitions, and then the early end of the case.
+ * Returns the failures that get a timeline: the worst failed check of each requirement or symptom, the worst
+ * first; then checks with another consequence in another partition; and last the early end of the case.
  */
 function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun): Suspicion[] {
   const counts = ({ passed, requirement }: Observation): boolean =>
@@ -73,7 +73,7 @@ function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun)
   const firstOfEach = (keyOf: (each: Observation) => string): Observation[] =>
     [...Map.groupBy(failed, keyOf).values()].map(([first]) => first!);
   const worst = firstOfEach((each) => symptomOf(each) ?? each.requirement);
-  // An entry may show a milder failure, which then needs the timeline of its own partition.
+  // An entry of the report may show a milder failure, which then needs the timeline of its own partition.
   const milder = firstOfEach((each) => harmKeyOf(each.requirement, consequenceOfObservation(each))).filter(
     ({ requirement, partition }) =>
       !worst.some((each) => each.requirement === requirement && each.partition === partition),

@@ -44,7 +44,7 @@ export async function unmetPreconditionsOf(run: CaseRun, seen: Trace): Promise<U
   const settings = (): UnmetPrecondition[] => run.client.preconditions.unmetSettings.map(unmetSetting);
   if (first) return [first, ...settings()];
 
-  // It comes last, so that its violation is the ending of the case.
+  // The ignored settings come last, so that their violation is the ending of the case.
   const ignored = wentWrong(seen) ? await ignoredSettings(run) : undefined;
   if (ignored) return [...settings(), ignored];
 
@@ -160,8 +160,8 @@ function mayLackWork({ observations, ending }: Trace): boolean {
   return failed.length > 0 && (ending === undefined || ending.kind === 'stopped');
 }
 
-/** By auxiliary setting, the requirements that hold with any value of it. */
-const independent: Readonly<Record<string, readonly RequirementId[]>> = {
+/** For each setting that a case can do without, the requirements that hold with any value of it. */
+const independentRequirements: Readonly<Record<string, readonly RequirementId[]>> = {
   'min.insync.replicas': [
     'ISR-001',
     'ISR-003',
@@ -186,7 +186,7 @@ export function unmetSetting({ name, isRefused }: UnmetSetting): UnmetPreconditi
     ending: { kind: 'untestable', cause: 'setting', reason: `the case needs the topic setting ${lack}` },
     isConditionOf: (id: RequirementId) => isAboutSetting(id, name),
     spares: (id: RequirementId) =>
-      isAboutSetting(id, name) ? !isRefused : (independent[name]?.includes(id) ?? false),
+      isAboutSetting(id, name) ? !isRefused : (independentRequirements[name]?.includes(id) ?? false),
   } as const;
   if (auxiliarySettings.includes(name)) return { ...common, label: 'auxiliary-setting', leftOut: lack };
   const label = retentionSettings.includes(name) ? 'retention-setting' : 'setting';

@@ -35,7 +35,10 @@ export const needsProbe = (address: string): boolean =>
   !/^(apache-kafka@|reference-process|builtin:(?!limited))/.test(address);
 
 export class VersionProbe {
-  /** Sessions refer to this object, so they also see what is found after their start. */
+  /**
+   * By API, the advertised versions without a usable response. Sessions refer to this object, so they also
+   * see what is found after their start.
+   */
   readonly unserved: Record<string, readonly number[]> = {};
   readonly failed: (Test & { readonly trace: Trace })[] = [];
   readonly leftovers: string[] = [];
@@ -105,7 +108,10 @@ export class VersionProbe {
   }
 }
 
-/** Returns a `Learnt` that calls `added` with the APIs whose unserved versions the case has just set. */
+/**
+ * Returns the object in which the case stores what it learns about the subject. It calls `added` with the
+ * APIs whose unserved versions the case has just set.
+ */
 function watched(first: UnservedVersions, added: (versions: UnservedVersions) => void): Learnt {
   let known = first;
   return {

@@ -204,6 +204,7 @@ class MetadataRecords {
    * expires.
    */
   #fencesAgain(message: string, { brokerId, fenced }: Tree): boolean {
+    // In this record `fenced` is 1 to fence the broker, -1 to unfence it, and 0 for no change.
     if (message === 'BrokerRegistrationChangeRecord' && fenced === 1 && this.#fenced.has(brokerId))
       return true;
     if (message === 'RegisterBrokerRecord' || fenced === 1) this.#fenced.add(brokerId);

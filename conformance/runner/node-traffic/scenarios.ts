@@ -168,10 +168,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   reassignment: {
     title: 'A replica moves to another broker',
     run: async ({ client, cluster, topic, step }) => {
-      const [first, second, third] = controllerSecond(cluster);
+      const [kept, removed, added] = controllerSecond(cluster);
       for (const replicas of [
-        [first, second],
-        [first, third],
+        [kept, removed],
+        [kept, added],
       ]) {
         await step(`the partition is assigned to brokers ${replicas.join(' and ')}`);
         await errorOfReassignment(client, topic, replicas);
@@ -183,14 +183,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     title: 'A reassignment is cancelled',
     config: longLag,
     run: async ({ client, cluster, topic, step }) => {
-      const [first, second, third] = cluster.nodes as [number, number, number];
-      const both = [first, second];
+      const [kept, replaced, added] = cluster.nodes as [number, number, number];
+      const both = [kept, replaced];
       await step(`the partition is assigned to brokers ${both.join(' and ')}`);
       await errorOfReassignment(client, topic, both);
       await untilPartition(client, topic, ({ replicas }) => replicas.join() === both.join());
-      await step(`broker ${third} is isolated, and a reassignment replaces broker ${second} with it`);
-      for (const source of both) await cluster.cut(source, third);
-      await errorOfReassignment(client, topic, [first, third]);
+      await step(`broker ${added} is isolated, and a reassignment replaces broker ${replaced} with it`);
+      for (const source of both) await cluster.cut(source, added);
+      await errorOfReassignment(client, topic, [kept, added]);
       await untilPartition(client, topic, ({ replicas }) => replicas.length === 3);
       await step('the reassignment is cancelled');
       await errorOfReassignment(client, topic, null);

@@ -1,7 +1,7 @@
 /**
- * Runs a case for clients once, with its own client processes, proxy, topic and group. It keeps only the
- * checks that say something about the client: if a broker ends, the test is inconclusive, and a broken
- * adapter gives the verdict `harness-fault`.
+ * Runs a case for a client library once. Its *test bed* has the client processes, and the proxy between them
+ * and the brokers that changes responses. It keeps only the checks that say something about the client: if a
+ * broker ends, the test is inconclusive, and a broken adapter gives the verdict `harness-fault`.
  */
 import type { CaseContext } from '../../case.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
@@ -90,8 +90,8 @@ export const disturbed = (trace: Trace, reason: string): Trace => ({
 
 /**
  * Removes the observations that do not count for the client. Nothing counts before the client has received
- * the situations of the case, and no pass counts in a case that has ended early. A failed broker makes the
- * trace inconclusive, and only checks that found wrong data stay.
+ * the responses that the case is about, and no pass counts in a case that has ended early. A failed broker
+ * makes the trace inconclusive, and only checks that found wrong data stay.
  */
 function withCountedObservations(trace: Trace, { unreached }: RunningClient): Trace {
   const { ending, error, observations } = trace;

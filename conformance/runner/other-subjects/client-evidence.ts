@@ -1,7 +1,8 @@
 /**
  * Chooses what a report shows of a client that did not pass. A client sends hundreds of requests, so the
- * report gets the few that show the failure, with their bytes, and a short timeline for each symptom. The
- * *focus* of a failed check is the client and the requests that the check has named.
+ * report gets the few that show the failure, with their bytes, and a short timeline for each symptom. A
+ * *symptom* groups the failures that look alike, and the *focus* of a failed check is the client and the
+ * requests that the check has named.
  */
 import type { Consequence } from '../../driver/checks/meaning.ts';
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
@@ -62,7 +63,7 @@ export function aboutTheClient(check: CheckResult, testBed: TestBed): CheckResul
   return { ...own, symptom, ...(heading && { heading }), ...(exchange && { exchange }) };
 }
 
-/** An application that has to replace its client has one problem, whichever error has ended the client. */
+/** The symptom of a client that has ended. For the application that is one problem, whatever the error. */
 const ended = 'ended';
 /** The titles of these requirements say nothing about a failure. */
 const broadRequirements = /^CLT-(00[12]|09[1-69]|100)$/;

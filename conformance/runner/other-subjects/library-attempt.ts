@@ -56,7 +56,7 @@ interface Execution extends Pick<ModelContext, 'random' | 'enforces' | 'keepScen
   readonly directory: string;
 }
 
-/** What one run of a case has asked and observed. */
+/** The calls that one run of a case has made to the library, and its checks. */
 class LibraryCaseRun {
   readonly gaps: Gaps;
   readonly observations: Observation[] = [];
@@ -65,7 +65,7 @@ class LibraryCaseRun {
   /** The endings of the examples that have ended early. */
   readonly endings: Ending[] = [];
   last: CheckedExchange | undefined;
-  /** What has happened to the log in `#directory`, without its reads. */
+  /** The operations on the log in `#directory` so far, except reads. */
   #history: CheckedExchange['history'] = [];
   #directory: unknown;
   readonly #subject: LibrarySubject;
@@ -237,7 +237,7 @@ function okOf<Name extends LibraryOperationName>(
 function endingOf(error: unknown): Pick<Trace, 'ending' | 'error'> {
   if (error instanceof CaseEnded) return { ending: error.ending };
   if (error instanceof AdapterError) return { error: { of: 'harness', message: error.message } };
-  // Bytes of the library that cannot be decoded; without an offset it is the case that cannot encode.
+  // With an offset, the library's bytes cannot be decoded. Without one, the case has failed to encode.
   if (error instanceof WireError && error.offset >= 0) {
     const message = `bytes from the library cannot be decoded: ${error.message}`;
     return { ending: { kind: 'unexpected', diagnosis: 'undecodable', message } };

@@ -231,8 +231,8 @@ function withoutSilence(attempt: Attempt): Attempt {
 }
 
 /**
- * Whether the client's process has ended after it had received a fault. The adapter is to blame only if that
- * happens without a fault too.
+ * Whether the client's process has ended after it had received a fault from the proxy. The adapter is to
+ * blame only if that happens without a fault too.
  */
 const hasCrashedAtFault = ({ trace, testBed }: ClientExecuted): boolean =>
   trace.error?.of === 'harness' &&
@@ -277,7 +277,7 @@ function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): 
 const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
   delay.longestMs > thresholds.blockedMs || clients.some(({ deadline }) => deadline === 'cut short');
 
-/** A stall is a missed deadline of the runner, and an error may be one of the client. */
+/** A stall is a missed deadline of the runner, and an error may be a missed deadline of the client. */
 const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', isAbove: true } as const;
 
 /**

@@ -34,7 +34,7 @@ interface Postponed {
   readonly soFar: CaseResult;
 }
 
-/** What became of a test. It is `undefined` if the run has ended before it. */
+/** The result of a test, or its postponed retry. It is `undefined` if the run has ended before the test. */
 export type Outcome = CaseResult | Postponed | undefined;
 
 /** The parts of the loop that differ between libraries and clients. */

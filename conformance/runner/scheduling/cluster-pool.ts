@@ -1,6 +1,7 @@
 /**
- * Decides how many clusters run at the same time, and which host runs the next group of tests. More clusters
- * finish a run sooner, but on an overloaded machine brokers miss their deadlines.
+ * Decides how many clusters run at the same time, and which *host* runs the next group of tests. A host runs
+ * one cluster at a time. More clusters finish a run sooner, but on an overloaded machine brokers miss their
+ * deadlines.
  *
  * Tasks begin in their order. The clusters together have as many nodes as the run has jobs, besides one
  * cluster that only waits, and they start one after the other. A test with a fault waits for most of its
@@ -12,9 +13,9 @@ import type { Subject } from '../../driver/subject/subject.ts';
 import { ClusterHost, type HostOptions } from '../execution/cluster-host.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 
-/** This limit holds however much room there is, because nodes that all wait may all resume. */
+/** This limit holds however idle the machine is, because nodes that all wait may all resume at once. */
 const mostNodesPerJob = 6;
-/** Nodes that start in this time need little of the machine, and get what they need. */
+/** A cluster that starts within this time needs little of the machine, and the machine is not overloaded. */
 const quickStartMs = 2_000;
 /** The load of a new node takes this time to show. */
 const settleMs = 200;
@@ -117,8 +118,9 @@ export class ClusterPool {
     if (this.#idle.length === 0 && !this.hasSeveralClusters) return false;
 
     const waiting = [...this.#hosts].find(([each, host]) => each.onlyWaits?.(host))?.[0];
-    const hasJobs = this.#nodes + nodes - (waiting?.nodes ?? 0) <= Math.max(this.#jobs, waiting ? nodes : 0);
-    if (hasJobs) return this.#starting === 0 || this.#idle.length > 0;
+    const fitsInJobs =
+      this.#nodes + nodes - (waiting?.nodes ?? 0) <= Math.max(this.#jobs, waiting ? nodes : 0);
+    if (fitsInJobs) return this.#starting === 0 || this.#idle.length > 0;
 
     const isLight = this.#lastStartMs < quickStartMs && this.#options.hasMemory?.() === true;
     return isLight && this.#running.size < this.#jobs && this.#starting === 0;

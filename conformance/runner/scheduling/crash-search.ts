@@ -123,6 +123,7 @@ export class CrashSearch {
     { isRepetition, isExplained }: Record<'isRepetition' | 'isExplained', boolean>,
   ): Promise<string | undefined> {
     const { results, stop } = this.#run;
+    // Likely causes run first, and tests with long waits later. After another crash the newest runs first.
     const rank = (each: FinishedAttempt): number =>
       isRepetition ? -each.result.startedAt : 3 * Number(each.hasWaited) - 2 * suspicionOf(each);
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));

@@ -18,14 +18,15 @@ const repairs: Partial<Record<OperationName, OperationName>> = {
   'node.pause': 'node.resume',
   'disk.fail': 'disk.mend',
 };
-const lasting: readonly OperationName[] = [
+/** Further operations that every test would notice. No operation counts as their repair. */
+const lastingFaults: readonly OperationName[] = [
   'node.wipe',
   'node.isolate',
   'link.set',
   'remote.set',
   'fault.begin',
 ];
-const barriers: readonly string[] = [...Object.entries(repairs).flat(), ...lasting];
+const barriers: readonly string[] = [...Object.entries(repairs).flat(), ...lastingFaults];
 
 /** An operation for which a test waits at the barrier. */
 interface PendingFault {
@@ -134,7 +135,8 @@ export class FaultBarrier {
   #trackRepairs(operation: OperationName, args: object): void {
     const { node } = args as { readonly node?: number };
     this.#due.delete(`${operation} ${node}`);
-    if (operation in repairs || lasting.includes(operation)) this.#due.add(`${repairs[operation]} ${node}`);
+    if (operation in repairs || lastingFaults.includes(operation))
+      this.#due.add(`${repairs[operation]} ${node}`);
   }
 
   /**

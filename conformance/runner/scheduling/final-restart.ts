@@ -197,7 +197,7 @@ const asFailedStart = (part: CaseResult, why: string): CaseResult =>
     reason: withoutSecrets(`a node did not start again with the data of the tests: ${why}`),
   });
 
-/** Returns what the restart has shown about the data of an attempt, without what that has reported itself. */
+/** Returns the restart's findings about an attempt's data, except those that the attempt has reported. */
 function newFactsOf({ kept, result }: FinishedAttempt): DataFacts {
   const facts = kept!.facts(restartDefinition);
   const reported = new Set(result.checks.filter(isViolation).map(kindOfHarm));

@@ -1,5 +1,6 @@
 /**
- * Runs the tests of one group on its cluster, several at a time, and repairs what they do to each other.
+ * Runs a *group*, which is the tests that need the same kind of cluster, several at a time. One test can
+ * disturb the others there:
  *
  * - After a crash, crash-search.ts finds its cause, and the other tests go on with a new cluster.
  * - A destructive test that has failed may have left stopped nodes and cut links, so a new cluster follows.
@@ -155,7 +156,7 @@ export class GroupRunner {
     }
     await restart.finish();
 
-    // After a cut-off the topics of the steps are left over.
+    // A run that is cut off has no time to delete the topics that its situations share (step-sequence.ts).
     const steps = stepSequences.get(host);
     stepSequences.delete(host);
     if (!stop.isCutOff) await steps?.finish();

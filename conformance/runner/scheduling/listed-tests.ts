@@ -1,7 +1,7 @@
 /**
  * The list of a run names cases, because their tests are not known yet: a parameter may stand for the
  * versions of an API that the broker offers. This file finds the tests of each case once a cluster runs, and
- * keeps track of them.
+ * keeps track of them. A *part* is those tests of a case that stand at one place in the list.
  */
 import type { CaseDefinition } from '../../case.ts';
 import type { Session } from '../../driver/subject/session.ts';
@@ -25,7 +25,8 @@ export class ListedTests {
   }
 
   /**
-   * Whether the part may have a test to run: its case has such values, or has neither values nor a result.
+   * Whether the part may have a test to run. Until the tests of its case are known it may, unless the whole
+   * case has been skipped.
    */
   isOpen({ definition: { id }, pick }: CasePart): boolean {
     const selected = this.#selected.get(id);
@@ -48,7 +49,8 @@ export class ListedTests {
     results.testsOfCase.set(id, count);
     options.listener.expanded?.(id, count);
 
-    // The restart needs the data of a case only once, unless its last values differ from its best ones.
+    // The restart after the tests needs the data of a case only once. So a later part keeps no data, unless
+    // it has the last test of the case, which uses the newest versions.
     const picked = pick(selected);
     const isKeptBefore = this.#parts.get(id)![0]!.pick !== pick && !picked.includes(selected.at(-1)!);
     return picked.map((axis) => ({

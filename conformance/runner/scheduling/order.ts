@@ -1,7 +1,8 @@
 /**
  * Ranks cases and their tests by the bugs that they find, so that a run which ends early has run the most
- * productive ones. `finds.json` has, for each case or test, the number of listed bugs and of mutants that it
- * finds. `npm run update` writes it.
+ * productive ones. `finds.json` has, for each case or test, the number of listed bugs
+ * (`conformance/mutants/source`) and of mutants (the reference broker with one deliberate bug) that it finds.
+ * `npm run update` writes it.
  */
 import { featureOfCase } from '../../../spec/features/index.ts';
 import type { CaseFacts, CaseOutline } from '../../case.ts';

@@ -22,8 +22,9 @@
  * of nodes in the simulator. It fails if a new quick test exceeds the ceiling, and names the most expensive
  * tests.
  *
- * Tests are named by patterns as for `--select`. One without parameters stands for the best values of its
- * case.
+ * A *listed bug* is one of `conformance/mutants/source`, and a *step* is a situation that reuses the topics
+ * of the one before it. Tests are named by patterns as for `--select`. One without parameters stands for the
+ * best values (order.ts) of its case.
  */
 import { featureOfCase } from '../../../spec/features/index.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';

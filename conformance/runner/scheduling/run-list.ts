@@ -82,11 +82,13 @@ export function listOf(cases: readonly CaseDefinition[], facts: ListFacts): Test
   const sequences = sequencesOf(withFallbacks(patterns.steps, cases), facts);
   const [steps = [], ...laterSteps] = sequences.map((some) => list.stepsOf(some));
 
-  // A selection is not divided, because it would need a second cluster for its other tests.
-  const isShared = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
-  const beside = scope ? patterns.aimed.filter((pattern) => isShared.has(idOf(pattern))) : isShared;
-  const short = list.take([...beside, ...patterns.short]);
-  // On the only cluster of a subject, the faults would have to wait with these.
+  // The aimed tests that can share the ordinary cluster run with the short ones. Under `--select` all such
+  // cases do, because the rest of them would need a second cluster.
+  const sharedIds = new Set(cases.filter(sharesOrdinaryCluster).map(({ id }) => id));
+  const besideShort = scope ? patterns.aimed.filter((pattern) => sharedIds.has(idOf(pattern))) : sharedIds;
+  const short = list.take([...besideShort, ...patterns.short]);
+  // These tests wait for background work, such as retention. On a subject with only one cluster they would
+  // hold up the faults, so they run later.
   const hasOneCluster = subject.capabilities.has('restart') && !subject.openAnother;
   const waiting = short.filter(({ definition }) => scope && hasOneCluster && definition.waitsFor);
 
@@ -134,8 +136,9 @@ const runsWithIsr = (pattern: string): boolean =>
   pattern === idOf(pattern) || sequencesWithIsr.some((each) => pattern.endsWith(`[sequence=${each}]`));
 
 /**
- * Replaces the steps of each case that runs as its fallback, which has a situation of its own. So a subject
- * without failover also gets each fault that it offers.
+ * A case runs as its *fallback*, a less demanding form, if the subject lacks what it needs. That has a
+ * situation of its own, so this replaces the steps of such a case by its id. So a subject without failover
+ * also gets each fault that it offers.
  */
 function withFallbacks(steps: readonly string[], cases: readonly CaseDefinition[]): string[] {
   const ids = cases.filter((each) => originalOf(each) !== each).map(({ id }) => id);
@@ -172,8 +175,8 @@ const inOrderOfSuite = (cases: readonly CaseDefinition[], { subject }: ListFacts
   }));
 
 /**
- * Divides a group so that each case gets only its own settings, without the others of its kind. It returns
- * no groups if that changes nothing.
+ * Divides a group so that each case gets only its own broker settings, and not those of similar cases. It
+ * returns no groups if that changes nothing.
  */
 export function withOwnSettings(group: TestGroup, { subject }: Pick<RunOptions, 'subject'>): TestGroup[] {
   if (!hasSettingsOfKind(group, subject)) return [];

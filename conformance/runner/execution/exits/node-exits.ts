@@ -44,7 +44,10 @@ export class NodeExits {
     return exit && endingOfExit(exit);
   }
 
-  /** Returns the ending for a case whose last step is done. It has judged the starts that it saw fail. */
+  /**
+   * Returns the ending for a case whose last step is done. A start that a node has refused until now is left
+   * out, because the case has judged it.
+   */
   afterSteps(): Ending | undefined {
     this.#noteRefusals();
     return this.afterFinalRead();

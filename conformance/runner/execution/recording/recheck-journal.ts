@@ -22,21 +22,27 @@ export function recheckJournal(
   definition: CaseDefinition,
   claims: Claims,
 ): CaseResult | string {
-  const found = checksIn(bytes, definition, claims)?.filter(isViolation);
-  if (found === undefined) return 'the record cannot be read';
+  const violationsNow = checksIn(bytes, definition, claims)?.filter(isViolation);
+  if (violationsNow === undefined) return 'the record cannot be read';
 
+  // A stored check of the data stays only if today's rules come to the same outcome.
   const stays = (check: CheckResult): boolean => {
     if (!isOfChecker(check) || check.key === unreadableKey) return true;
-    const own = found.filter(({ req }) => req === check.req);
-    return isViolation(check) ? own.some(({ key }) => key === check.key) : own.length === 0;
+    const ofRequirement = violationsNow.filter(({ req }) => req === check.req);
+    return isViolation(check)
+      ? ofRequirement.some(({ key }) => key === check.key)
+      : ofRequirement.length === 0;
   };
   const checks = recorded.checks.filter(stays);
-  const added = found.filter(({ req }) => !checks.some((each) => isOfChecker(each) && each.req === req));
+  const added = violationsNow.filter(
+    ({ req }) => !checks.some((each) => isOfChecker(each) && each.req === req),
+  );
 
   const result = recorded.knownFault ? recorded : withVerdict(recorded, recorded.verdict, {});
   const has = (verdict: string): boolean => checks.some((check) => check.verdict === verdict);
   if (result.verdict !== 'fail' || has('fail')) return withDataChecks({ ...result, checks }, added, {});
 
+  // The stored failure is gone, so the verdict follows from the remaining checks.
   const otherwise = result.endedEarly || result.whyUnread ? 'inconclusive' : has('warn') ? 'warn' : 'pass';
   return withDataChecks(withVerdict(result, otherwise, { checks }), added, {});
 }

@@ -55,7 +55,7 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
   const attempts = [withBlameOf(recorded.result, shown)];
   for (const attempt of recorded.result.otherAttempts ?? []) {
     const result = { ...facts, ...attempt };
-    // Only the run knew why it ended a case.
+    // An attempt that the run itself has ended stays as it is, because the recording does not say why.
     const again = isVoid(result) ? result : await recheckAttempt({ ...recorded, result }, ...rest);
     attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
   }
@@ -113,10 +113,10 @@ async function recheckAttempt(
 
   try {
     // Only one case of a cluster asks for the defaults of its topics; the recording does not say which.
-    const known = await replayed({ result, header }, definition, recording, true);
+    const withDefaults = await replayed({ result, header }, definition, recording, true);
     const { replay, executed } =
-      known.replay.missing === undefined
-        ? known
+      withDefaults.replay.missing === undefined
+        ? withDefaults
         : await replayed({ result, header }, definition, recording, false);
     if (replay.missing !== undefined) return 'the case now sends something else';
 
@@ -140,7 +140,7 @@ async function recheckAttempt(
     ]);
 
     const cause = result.ending?.cause;
-    // Nor does it show what the runner has seen after the case.
+    // The recording does not show what the runner has seen after the case either.
     if (cause === 'not-repeated' || (cause === 'not-read' && !hasFailed(own))) return result;
     const held = Object.entries(result.held ?? {}).filter(([name]) =>
       dataChecks.some(({ req }) => req === requirementIn(name)),

@@ -17,8 +17,8 @@ import { foundDefaults } from '../../../driver/topics/defaults.ts';
 const mostCharacters = 8 * 1024 * 1024;
 
 /** The fields of a session that a replay makes anew. The others are data. */
-const made = ['subject', 'advertised', 'common', 'deadlines', 'isStopped', 'release'] as const;
-type SessionData = Omit<Session, (typeof made)[number]>;
+const rebuiltFields = ['subject', 'advertised', 'common', 'deadlines', 'isStopped', 'release'] as const;
+type SessionData = Omit<Session, (typeof rebuiltFields)[number]>;
 
 /** The facts of the session that a case sees. */
 export interface RecordedSession {
@@ -129,6 +129,7 @@ function hasCredential({ operation, args, answer }: RecordedCall): boolean {
   const data = Uint8Array.fromBase64(
     bytes ?? ('frame' in ok ? String(ok.frame) : 'bytes' in ok ? String(ok.bytes) : ''),
   );
+  // The two bytes after the length of a request are its API key.
   const api = operation === 'wire.send' && data[4] === 0 ? apiNameOf(data[5] ?? 0) : undefined;
   return apisWithCredentials.has(api ?? '') || bytesWithoutSecrets(data) !== data;
 }
@@ -136,7 +137,7 @@ function hasCredential({ operation, args, answer }: RecordedCall): boolean {
 /** Returns the fields of a session that a recording stores. */
 const dataOf = (session: Session): SessionData =>
   Object.fromEntries(
-    Object.entries(session).filter(([name]) => !(made as readonly string[]).includes(name)),
+    Object.entries(session).filter(([name]) => !(rebuiltFields as readonly string[]).includes(name)),
   ) as unknown as SessionData;
 
 /** Estimates the size of a value: the lengths of its strings, and 8 for any other leaf. */

@@ -19,8 +19,8 @@ export class BadRecording extends Error {
   override readonly name = 'BadRecording';
 }
 
-/** Turns of the event loop without progress after which the next answer is never asked for. */
-const patience = 20;
+/** After so many turns of the event loop without progress, an answer no longer waits for those before it. */
+const mostIdleTurns = 20;
 
 /**
  * After a failed case the runner asks whether the subject is there. The recording of a case that passed has
@@ -107,7 +107,7 @@ export class Replay {
 
   /** Waits until the answers before this place have been given, or the replay makes no progress. */
   async #awaitTurn(place: number): Promise<void> {
-    for (let idle = 0, seen = this.#next; this.#next < place && idle < patience; idle++) {
+    for (let idle = 0, seen = this.#next; this.#next < place && idle < mostIdleTurns; idle++) {
       await new Promise((resolve) => setImmediate(resolve));
       if (seen !== this.#next) [idle, seen] = [0, this.#next];
     }

@@ -165,8 +165,8 @@ export class RunResults {
   }
 
   /**
-   * Whether the attempt's test must not have its result yet. If the restart has gone wrong with its data,
-   * `--continue` must run it again after a run that was killed before the restart had its result.
+   * Whether the attempt's test must wait for the result of the restart. It also waits if the restart has
+   * failed on its data: should the run be killed now, `--continue` then runs the test again.
    */
   #waitsForRestart({ own }: AttemptFacts): boolean {
     const part = this.#restarts.get(own);
@@ -178,7 +178,7 @@ export class RunResults {
     return this.#factsOf(name).length;
   }
 
-  /** Notes in the attempt of each suspect that the subject has ended while these tests were running. */
+  /** Notes in the attempt of each of these tests that the subject has ended while they were running. */
   addSharedEnd(suspects: readonly Suspected[], repetition: SharedEnd['repetition']): void {
     for (const { result } of suspects) this.add(result, { sharedEnd: sharedEndOf(suspects, repetition) });
   }

@@ -17,7 +17,10 @@ const [setOperation, deleteOperation] = [0, 1];
 const [upgrade, safeDowngrade] = [1, 2];
 const pollMs = 50;
 
-/** Returns the `config_source` of the values that the resource itself has. */
+/**
+ * Returns the `config_source` by which DescribeConfigs marks the values that the resource itself has, such as
+ * 3 (DYNAMIC_DEFAULT_BROKER_CONFIG) for the defaults of all brokers.
+ */
 function ownSourceOf({ type, name }: Resource): number | undefined {
   if (type === resourceTypes.broker) return name === '' ? 3 : 2;
   const { topic, loggers, clientMetrics, group } = resourceTypes;

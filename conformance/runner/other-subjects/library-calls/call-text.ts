@@ -12,7 +12,7 @@ import { eventLines } from './leader-lines.ts';
 import { around, fieldsText, type Line, markedAt, messageLines } from './lines.ts';
 import { batchLines, cleaningLines, indexLines, segmentLines, sizeText } from './storage-lines.ts';
 
-/** The evidence of the result has the whole request. */
+/** A longer text is cut off, because the evidence of the result has the whole request. */
 const mostCharacters = 600;
 
 /** Formats a value as JSON with unquoted keys, cut off after `mostCharacters`. */

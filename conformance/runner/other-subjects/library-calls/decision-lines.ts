@@ -1,6 +1,6 @@
 /**
  * Formats a decision of a controller library for the report: the state before it, each request, and what has
- * changed.
+ * changed. `field` is a JSON Pointer to the wrong part of the answer, such as `/state/partition/isr`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
@@ -77,8 +77,8 @@ function heartbeatLine(request: Heartbeats['input'][number], response: Responses
 }
 
 /**
- * Shows a decision up to the part that `field` points into, which is marked. A model names no field, so its
- * request is marked.
+ * Shows a decision up to the part that `field` points into, which is marked. A case with random steps names
+ * no field, so the request is marked then.
  */
 export function decisionLines(operation: string, args: Decision, ok: Decision, field = ''): Line[] {
   const [, part, ...path] = field.split('/');

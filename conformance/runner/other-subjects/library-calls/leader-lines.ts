@@ -68,7 +68,8 @@ function startLines({ config, state }: Args): Line[] {
 
 /**
  * Lists the initial state and the events with their outcomes, up to the one that `field` points into, which
- * is marked. A model checks the last event, and names no field.
+ * is marked. `field` is a JSON Pointer into the answer, such as `/response/3`. A case with random steps
+ * checks the last event, and names no field.
  */
 export function eventLines(args: Args, { response, state }: Ok, field = ''): Line[] {
   const [, part, index] = field.split('/');
