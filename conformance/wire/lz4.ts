@@ -1,6 +1,6 @@
 /**
  * Reads LZ4 frames as Kafka does: independent blocks, checksums of header and blocks, and neither size nor
- * checksum of the content (KAFKA-20528). Only the first frame counts. This is not a library, so that the
+ * checksum of the content (KAFKA-20528). Only the first frame counts. It uses no library, so that the
  * output is bounded block by block and so that the wrong header checksum of v0 messages can be read.
  *
  * Errors  `CompressionError`: a bad magic number, dependent blocks, a wrong checksum, a block that does not

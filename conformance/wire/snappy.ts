@@ -1,5 +1,5 @@
 /**
- * Reads one raw snappy block. This is not a library, so that a declared length is allocated only if the input
+ * Reads one raw snappy block. It uses no library, so that it can allocate a declared length only if the input
  * can fill it.
  *
  * Errors  `CompressionError`: a length the input cannot reach, a copy from before the block, a block that
@@ -18,14 +18,14 @@ function fail(reason: string): never {
 /** The block's content, at most `limitBytes`. */
 export function unpackSnappyBlock(block: Uint8Array, limitBytes: number): Uint8Array {
   let at = 0;
-  const little = (width: number): number => {
+  const readLittleEndian = (width: number): number => {
     let value = 0;
     for (let index = 0; index < width; index += 1)
       value += (block[at + index] ?? fail('the block ends early')) * 256 ** index;
     at += width;
     return value;
   };
-  const announced = lengthOf(() => little(1));
+  const announced = lengthOf(() => readLittleEndian(1));
   if (announced > block.length * maxRatio) fail(`${block.length} bytes cannot decompress to ${announced}`);
   if (announced > limitBytes) throw new OutputTooLarge('snappy', limitBytes);
   const out = new Uint8Array(announced);
@@ -34,11 +34,12 @@ export function unpackSnappyBlock(block: Uint8Array, limitBytes: number): Uint8A
     if (length + more > announced) fail('the output is longer than announced');
   };
   while (at < block.length) {
-    const tag = little(1);
+    const tag = readLittleEndian(1);
+    // 0 is a literal. 1 to 3 are copies of earlier output, whose distance takes 1, 2 or 4 further bytes.
     const kind = tag & 3;
     if (kind === 0) {
       const short = tag >> 2;
-      const run = (short < 60 ? short : little(short - 59)) + 1;
+      const run = (short < 60 ? short : readLittleEndian(short - 59)) + 1;
       room(run);
       if (at + run > block.length) fail('the block ends in a literal');
       out.set(block.subarray(at, at + run), length);
@@ -46,7 +47,8 @@ export function unpackSnappyBlock(block: Uint8Array, limitBytes: number): Uint8A
       length += run;
     } else {
       const run = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
-      const distance = kind === 1 ? (tag >> 5) * 256 + little(1) : little(kind === 2 ? 2 : 4);
+      const distance =
+        kind === 1 ? (tag >> 5) * 256 + readLittleEndian(1) : readLittleEndian(kind === 2 ? 2 : 4);
       room(run);
       if (distance === 0 || distance > length) fail('a match begins before the block');
       for (let index = 0; index < run; index += 1)

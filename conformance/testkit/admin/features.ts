@@ -1,4 +1,4 @@
-/** Features of the cluster that a case needs. */
+/** Reads and changes the finalized features of a cluster, such as `transaction.version`. */
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 

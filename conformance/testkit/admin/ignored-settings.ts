@@ -1,4 +1,7 @@
-/** Finds out with a control topic whether the subject accepts topic settings and ignores all of them. */
+/**
+ * Finds out whether the subject accepts topic settings and ignores all of them. It creates a *control topic*
+ * for that alone, with settings whose effect shows in the first write.
+ */
 import {
   CORRUPT_MESSAGE,
   INVALID_CONFIG,
@@ -17,7 +20,7 @@ import { aTopic } from './topics.ts';
 const suffix = 'control-settings';
 const maxMessageBytes = 1_000;
 
-/** Each shows in the first write, and no two depend on the same code. */
+/** No two of these settings depend on the same code of a broker. */
 const controlSettings: Readonly<Record<string, string>> = {
   'max.message.bytes': String(maxMessageBytes),
   'message.timestamp.type': 'LogAppendTime',

@@ -13,7 +13,7 @@ import { namesIn } from '../files/partition-directory.ts';
 /** Three log directories; the first one holds the metadata log. */
 export const threeDirectories = { 'log.dirs': 'data,data-2,data-3' } as const;
 
-/** A client, or the same for the requests to one broker. */
+/** Sends requests: either the whole client, or a connection to one broker. */
 type AtBroker = Pick<Client, 'call' | 'version'>;
 
 /** Connects to the broker that leads partition 0, for requests about its directories. */
@@ -75,7 +75,7 @@ export async function describe(
 export const directoryNumber = (path: string): number =>
   threeDirectories['log.dirs'].split(',').indexOf(path.slice(path.lastIndexOf('/') + 1));
 
-/** The path of the directory with the current replica of the partition; ends the case if there is none. */
+/** Describes the directory with the current replica of the partition. Ends the case if there is none. */
 export async function placeOf(context: CaseContext, topic: string, partition = 0): Promise<Described> {
   const described = await describe(context.client, [{ topic, partitions: [partition] }]);
   const place = described.find(({ replicas }) => replicas.some(({ isFuture }) => !isFuture));
@@ -169,7 +169,7 @@ export async function spreadTopic(context: CaseContext, bytes: Uint8Array): Prom
   return { topic, places };
 }
 
-/** Changes to files, so that they can be undone. */
+/** Restores a file that the case has changed. */
 export type Undo = () => Promise<void>;
 
 /** Changes meta.properties of a log directory. */

@@ -24,7 +24,7 @@ export async function restartWith(
   await cluster.start(node, config);
 }
 
-/** Who controls the cluster, and how far a migration has come. */
+/** The controller of the cluster, and the progress of a migration. */
 export interface Migration {
   readonly controller: StoredController | undefined;
   /** −1 or less while the controller is a broker. */

@@ -51,7 +51,7 @@ export class Brokers extends FailoverClient {
   /** @internal The nodes that this object has taken away. */
   readonly away = new AwayNodes();
   readonly #cluster: Cluster;
-  /** The broker that had each role when all brokers ran. */
+  /** The *holder* of each role, such as the leader of a partition or a coordinator, when all brokers ran. */
   readonly #holders = new Map<string, number | undefined>();
   #lastReturn: 'start' | 'resume' | undefined;
 
@@ -197,8 +197,9 @@ export class Brokers extends FailoverClient {
   }
 
   /**
-   * Describes the wait for a failover of this role. The requirement promises it if the holder is the only
-   * lost broker, and its replicas were in sync. Otherwise the wait is a preparation.
+   * Describes the wait for a failover of this role. A timeout of a *promised* wait violates a requirement,
+   * while that of a *preparation* makes the case inconclusive. The requirement promises it if the holder is
+   * the only lost broker, and its replicas were in sync. Otherwise the wait is a preparation.
    */
   failoverOf(role: string, requirement: RequirementId, what: string): Awaited {
     const holder = this.#holders.get(role);
@@ -209,8 +210,8 @@ export class Brokers extends FailoverClient {
   }
 
   /**
-   * Whether the holder of a role must keep serving: it was in sync with all brokers, and exactly one other is
-   * lost.
+   * Whether the holder of a role must keep serving: its replicas were in sync, and exactly one other broker
+   * is lost.
    */
   survives(role: string): boolean {
     const holder = this.#holders.get(role);

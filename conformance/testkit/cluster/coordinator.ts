@@ -83,7 +83,7 @@ export class Coordinator {
     return this.brokers.failoverOf(this.#role, this.hasOpenTransaction ? 'GUA-035' : 'GUA-060', what);
   }
 
-  /** Waits until there is one. */
+  /** Waits until FindCoordinator names a running broker, and returns it. */
   async node(): Promise<number> {
     return await this.brokers.waitFor(
       this.awaited(`a coordinator of ${this.key}`),
@@ -109,7 +109,7 @@ export class Coordinator {
     return await this.brokers.waitFor(awaited, async () => await this.tryAsk(request));
   }
 
-  /** Where the state is in a topic of Kafka's name, waits until its replicas are in sync. */
+  /** Waits until the replicas of the coordinator's internal topic are in sync, if that topic exists. */
   async untilReplicated(): Promise<void> {
     const { brokers } = this;
     const { topic } = kinds[this.#kind];
@@ -153,8 +153,8 @@ export class Coordinator {
   }
 
   /**
-   * Describes a topic of the state with too few replicas. Ends the case if the cluster has therefore promised
-   * no failover.
+   * Returns a text if the coordinator's internal topic has fewer than three replicas. It ends the case as
+   * untestable if no failover is promised then: for transactions, or if the operator has chosen that number.
    */
   async #lackOfReplicas(): Promise<string | undefined> {
     const { topic, setting } = kinds[this.#kind];

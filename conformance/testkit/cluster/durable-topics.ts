@@ -111,7 +111,10 @@ export const viewInSync = (brokers: Brokers, topic: string): Awaited => ({
   shown: ({ partitions }: View) => partitions.find((one) => !hasWholeIsr(one)),
 });
 
-/** Waits until every broker says so: only then may the loss of one of them be expected to do no harm. */
+/**
+ * Waits until every broker lists all replicas of the topic as in sync. Only then may the loss of one broker
+ * be expected to do no harm.
+ */
 export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
   const views: View[] = [];
   const listsAll = (view: View): boolean => brokers.running.every((id) => isListed(view, id));
@@ -291,7 +294,7 @@ export async function settingOf(
   return answer?.results[0]?.configs.find(({ name }) => name === key)?.value;
 }
 
-/** Uses the highest common version up to `atMost`. */
+/** Sends a request to the controller that Metadata names, in the highest common version up to `atMost`. */
 export async function askController<Name extends Api>(
   brokers: FailoverClient,
   api: Name,

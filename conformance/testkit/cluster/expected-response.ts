@@ -1,4 +1,4 @@
-/** Guards the responses from which a case takes its expected values. */
+/** A case may take its expected values from a response. One with a retriable error has no such values. */
 import { hasError } from '../../driver/client/destinations.ts';
 import { controllerErrors, coordinatorErrors, electionErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';

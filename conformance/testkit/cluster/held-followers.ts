@@ -17,9 +17,10 @@ import { controllerOf } from './controllers.ts';
 import { listedBrokers, partitionState, untilInSync } from './replicas.ts';
 
 /**
- * Bytes for a paused process wait in its socket. A follower that pulls has one request waiting, and after
- * this time the leader has answered it without records. A leader that pushes can fill the socket, so such a
- * cluster is tested by killing the others.
+ * How long to wait after pausing a follower, before a write. Its last Fetch still waits at the leader, and
+ * records in that response would lie in the follower's socket. After this time the leader has answered it
+ * without records. A leader that pushes records can fill the socket anyway, so such a cluster is tested by
+ * killing the others.
  */
 export const followerFetchMs = 700;
 /** A write that a cut does not hold back is replicated within this time. */
@@ -175,7 +176,10 @@ export async function requireEffectiveCuts(context: CaseContext): Promise<void> 
   await context.cluster.mend(leader, follower);
 }
 
-/** Ends the case as untestable if the cuts have no effect. */
+/**
+ * Cuts the links from the leader to the followers, and checks on a new topic that a write with acks=all no
+ * longer succeeds. If it does, the cuts have no effect, and the case is untestable.
+ */
 export async function cutAndProve(
   { client, cluster, topicName }: CaseContext,
   leader: number,

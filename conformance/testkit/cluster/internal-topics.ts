@@ -7,7 +7,7 @@
 import type { Client } from '../../driver/client/client.ts';
 import type { MetadataPartition } from './metadata.ts';
 
-/** The partition of a group or transactional id: its hash as of java.lang.String. */
+/** Returns the partition of a group or transactional id, which follows from Java's `String.hashCode`. */
 export function partitionOfKey(key: string, partitions: number): number {
   let hash = 0n;
   for (const character of key) hash = BigInt.asIntN(32, hash * 31n + BigInt(character.codePointAt(0)!));

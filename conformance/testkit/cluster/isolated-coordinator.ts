@@ -1,5 +1,6 @@
 /**
- * Keeps the records of a coordinator from every other broker, also where brokers are their own controllers.
+ * Cuts a coordinator off from the other brokers, so that it cannot replicate its changes. That also works
+ * where brokers are their own controllers.
  */
 import type { CaseContext } from '../../case.ts';
 import { lagTimeOf } from './held-followers.ts';
@@ -7,8 +8,8 @@ import { topicNamed } from './metadata.ts';
 
 export interface Isolation {
   /**
-   * Returns whether a change has taken effect. If it has, the case is untestable unless the coordinator had
-   * to wait for a follower.
+   * Returns `hasEffect`: whether a change took effect during the isolation. That is a bug only if the
+   * coordinator had an in-sync follower to wait for. Otherwise it makes the case untestable.
    */
   judged(hasEffect: boolean): Promise<boolean>;
   end(): Promise<void>;

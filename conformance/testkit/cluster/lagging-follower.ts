@@ -20,8 +20,8 @@ import { partitionState, untilInSync } from './replicas.ts';
 import { storeAtLeader } from './replicated-topic.ts';
 
 /**
- * The needs of such a case. `partition` would ask for links that carry no metadata, and every subject with
- * links has `isolate`.
+ * The fields of such a case. It needs the capability `isolate`, which every subject with links has, because
+ * `partition` would also demand that the links carry no metadata.
  */
 export const withCutOffFollower = {
   nodes: 3,

@@ -1,6 +1,7 @@
 /**
- * Injects the faults of the rounds. One fault replaces the one before without a repair in between, so this
- * class remembers the stopped and paused nodes and the cut links, and changes only the difference.
+ * Injects the faults of the *rounds*, in each of which one quick fault happens while clients work. One fault
+ * replaces the one before without a repair in between, so this class remembers the stopped and paused nodes
+ * and the cut links, and changes only the difference.
  *
  * A node that has ended by itself, or does not start again, ends the case as a crash.
  */
@@ -147,7 +148,7 @@ export class LastingFaults {
     this.#starts.push(this.#client.spawn(startAll));
   }
 
-  /** Begins faults at the boundaries of nodes, and remembers them. */
+  /** Begins faults of a node's connections, disk or services, and remembers them. */
   async beginAtBoundaries(faults: readonly BoundaryFault[]): Promise<void> {
     for (const fault of faults) {
       await this.#cluster.beginFault(fault);

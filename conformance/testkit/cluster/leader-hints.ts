@@ -27,7 +27,7 @@ export async function brokerThatKnows(
 export interface LeaderHint {
   readonly response: Tree;
   readonly partition: Tree;
-  /** Who gave the response, for messages. */
+  /** The broker that gave the response, as messages name it. */
   readonly from: string;
 }
 

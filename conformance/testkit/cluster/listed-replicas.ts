@@ -14,8 +14,8 @@ type Context = Pick<CaseContext, 'client' | 'cluster' | 'enforces' | 'topicName'
 const known = new WeakMap<Client, boolean>();
 
 /**
- * Whether a new topic violates TOP-062 in this way. A subject that claims `isr` has to list the assigned
- * replicas.
+ * Whether Metadata lists more replicas for a new topic than it has, which violates TOP-062. It is false for a
+ * subject that claims the profile `isr`, because that has to list the assigned replicas.
  */
 export async function listsEveryNode(context: Context, brokers = new Brokers(context)): Promise<boolean> {
   const { client, cluster, enforces, topicName } = context;

@@ -1,4 +1,7 @@
-/** Partitions for one request, also on a cluster that places the partitions itself. */
+/**
+ * A request about several partitions needs one leader for all of them. These functions create such
+ * partitions, also on a cluster that places the partitions itself.
+ */
 import type { CaseContext } from '../../case.ts';
 import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -9,7 +12,7 @@ const mostMisses = 24;
 
 export interface LedTogether {
   readonly topicId: string;
-  /** The partitions besides 0 that its leader leads too. */
+  /** The other partitions that the leader of partition 0 leads. */
   readonly others: readonly number[];
 }
 

@@ -1,6 +1,6 @@
 /** How long a case waits for retention or compaction, in milliseconds of the subject's clock. */
 
-/** Where broker settings have made the work frequent. */
+/** The wait if the subject states no interval. Broker settings have then made the work frequent. */
 const unstatedMs = 60_000;
 /** A busy machine adds to the time that the subject states. */
 const marginMs = 10_000;

@@ -71,7 +71,7 @@ export function isRefusal(reply: RawReply): boolean {
   if (reply.kind !== 'frame') return reply.kind === 'closed';
   const view = new DataView(reply.frame.buffer, reply.frame.byteOffset, reply.frame.byteLength);
   // The error code follows the correlation id, an optional number of tagged fields and an optional throttle
-  // time.
+  // time. 35 is UNSUPPORTED_VERSION, and 42 is INVALID_REQUEST.
   return [4, 5, 8, 9].some((at) => at + 2 <= view.byteLength && [35, 42].includes(view.getInt16(at)));
 }
 

@@ -50,7 +50,8 @@ export async function expectKeptWithoutStaleReplica(
 ): Promise<void> {
   const state = async () => await partitionState(client, topic, { partition });
   await cluster.stop(last, 'clean');
-  // FAULT-33 keeps the replica eligible. A controller that elects any other replica has another bug.
+  // A known bug of Apache Kafka (FAULT-33) keeps the replica eligible. A controller that elects it although
+  // it is not eligible has another bug.
   const key = (await isEligible(client, { topic, partition }, stale)) ? 'stale-leader' : 'ineligible-leader';
   await cluster.start(stale);
   await untilListed(client, stale);

@@ -74,8 +74,8 @@ export class TopicChanges {
   }
 
   /**
-   * Creates a topic, and returns its name if it may be deleted. Otherwise an attempt without an answer could
-   * create it again.
+   * Creates a topic, and returns its name if it may be deleted. It may not after a CreateTopics without a
+   * response, which could still create the topic again.
    */
   async #create(): Promise<string | undefined> {
     const brokers = this.#brokers;
@@ -145,6 +145,7 @@ export class TopicChanges {
     const names = Object.keys(wanted).filter((name) => wanted[name] !== undefined && !this.#wrong.has(name));
     const isRight = (found: Fields): boolean => names.every((name) => found[name] === wanted[name]);
     const found = await this.#brokers.eventually(async () => await this.#described(node, topic), isRight);
+    // GUA-010 is about settings, so its checks show nothing on a subject that does not describe the setting.
     const isVacuous = requirement === 'GUA-010' && !this.#hasSetting;
     for (const name of names) {
       const outcome = this.#context

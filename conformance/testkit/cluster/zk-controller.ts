@@ -1,4 +1,4 @@
-/** The znodes of the controller election. */
+/** Reads and changes the znodes of the controller election: `/controller` and `/controller_epoch`. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { jsonOf, type Znode, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';

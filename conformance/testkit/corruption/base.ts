@@ -1,6 +1,6 @@
 /**
- * The log that every crash image damages: twelve batches of one idempotent producer in several small
- * segments.
+ * The log whose files the recovery cases damage (image.ts): twelve batches of one idempotent producer in
+ * several small segments.
  *
  * Shape   `BaseLog.write` creates the topic and its batches. `batch(sequence)` continues the producer's
  *         sequence or leaves a gap; `batchWithoutProducer()` has no producer id.

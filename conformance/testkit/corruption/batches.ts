@@ -1,10 +1,12 @@
 /**
- * Flipped bits in each field of a batch in the middle of the log.
+ * Flips a bit in each field of a batch in the middle of the log. Each `Image` is one damage to the files of a
+ * stopped broker, with the state that is required after its next start.
  *
  * Source  spec/text/04-records.md for the fields.
  */
 import type { Image } from './image.ts';
 
+/** The number of the damaged batch, of twelve. */
 const damaged = 6;
 
 /** By image id: title, position in the batch (if negative, from its end), mask. */
@@ -33,7 +35,10 @@ const flipIn =
     await files.flip(log, batch.position + (at < 0 ? batch.bytes.length + at : at), mask);
   };
 
-/** RCV-003. The magic byte is not covered by the checksum; see AMB-RCV-1. */
+/**
+ * After a kill, recovery keeps only the batches before the damaged one. The checksum does not cover the magic
+ * byte, so after its flip any part of the log may remain (AMB-RCV-1).
+ */
 export const flips: readonly Image[] = [
   {
     id: 'flip-magic',
@@ -65,7 +70,7 @@ const trusted = (id: string, title: string, number: number): Image => ({
   expected: { corrupt: [number] },
 });
 
-/** RCV-020. */
+/** After a clean stop the broker does not verify its log, so it serves the batch with the wrong checksum. */
 export const trustedFlips: readonly Image[] = [
   trusted('flip-closed-marked', 'A bit of a record in a closed segment, with the marker', 3),
   trusted('flip-active-marked', 'A bit of a record in the active segment, with the marker', 11),

@@ -1,4 +1,7 @@
-/** Every crash image, in the order of the tables. */
+/**
+ * Lists every *crash image*: one damage to the files of a stopped broker, with the state that is required
+ * after its next start (image.ts). Each group of images becomes one case.
+ */
 import { flips, trustedFlips } from './batches.ts';
 import {
   foreignDirectories,
@@ -35,7 +38,6 @@ export interface ImageGroup {
   readonly images: readonly Image[];
 }
 
-/** Defines a group of corruptions, which becomes one case. */
 const group = (slug: string, why: string, images: readonly Image[]): ImageGroup => ({ slug, why, images });
 
 export const imageGroups = {
@@ -197,5 +199,4 @@ export const imageGroups = {
   ),
 } as const satisfies Record<string, ImageGroup>;
 
-/** All images. */
 export const catalogue: readonly Image[] = Object.values(imageGroups).flatMap(({ images }) => images);

@@ -1,5 +1,7 @@
 /**
- * Checkpoints that are missing, stale, ahead or damaged, and directories that belong to no partition.
+ * Checkpoints that are missing, stale, ahead or damaged, and directories that belong to no partition. Each
+ * `Image` is one such damage to the files of a stopped broker, with the state that is required after its next
+ * start. With `expected: {}` the broker must serve all records.
  *
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#loadLogs,
  *         storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/CheckpointFileWithFailureHandler.java
@@ -33,7 +35,6 @@ async function setOffset(files: PartitionFiles, file: string, offset: bigint): P
 const lost = (id: string, title: string, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'CKP-003', damage, expected: {} });
 
-/** CKP-003. */
 export const lostCheckpoints: readonly Image[] = [
   ...lost('recovery-points-missing', 'The recovery points are gone', (files) =>
     files.remove(`../${recoveryPoints}`),
@@ -50,7 +51,6 @@ export const lostCheckpoints: readonly Image[] = [
   ),
 ];
 
-/** CKP-003. */
 export const lyingCheckpoints: readonly Image[] = [
   ...lost('epochs-ahead', 'The last leader epoch begins above the end of the log', (files) =>
     files.writeText(leaderEpochs, '0\n2\n0 0\n1 1000\n'),
@@ -81,7 +81,6 @@ export const lyingRecoveryPoint: Image = {
 const clamped = (id: string, title: string, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'CKP-005', damage, expected: {} });
 
-/** CKP-005. */
 export const highWatermarkRows: readonly Image[] = [
   ...clamped('watermark-ahead', 'The high watermark lies above the end of the log', (files) =>
     setOffset(files, highWatermarks, baseEnd + 1_000n),
@@ -107,7 +106,7 @@ const started = (
     expected,
   });
 
-/** RCV-021, RCV-023. */
+/** A log that ends below its log start offset becomes empty. An offset within the log is the earliest one. */
 export const logStartRows: readonly Image[] = [
   ...started('RCV-021', 'log-start-ahead', 'The log start lies above the end of the log', () => 1_000n, {
     keeps: 0,
@@ -132,7 +131,6 @@ const unreadable = (id: string, title: string, file: string, text: string): Imag
   expected: { start: 'refused', times: 'unknown' },
 });
 
-/** CKP-020. */
 export const unreadableCheckpoints: readonly Image[] = [
   unreadable(
     'recovery-points-version',
@@ -162,7 +160,7 @@ export const unreadableCheckpoints: readonly Image[] = [
   unreadable('epochs-count', 'The leader epochs are fewer than announced', leaderEpochs, '0\n5\n0 0\n'),
 ];
 
-/** Defines a damaged checkpoint of the cleaner (CMP-020). */
+/** Defines a wrong offset in the checkpoint of the cleaner, which must lose no record (CMP-020). */
 const cleaned = (id: string, title: string, damage: Work): Image => ({
   id,
   title,
@@ -172,7 +170,6 @@ const cleaned = (id: string, title: string, damage: Work): Image => ({
   expected: {},
 });
 
-/** CMP-020. */
 export const lyingCleanerOffsets: readonly Image[] = [
   cleaned('cleaner-offset-ahead', 'The offset of the cleaner lies above the end of the log', (files) =>
     setOffset(files, cleanerOffsets, baseEnd + 1_000n),
@@ -182,7 +179,7 @@ export const lyingCleanerOffsets: readonly Image[] = [
   ),
 ];
 
-/** RCV-007. */
+/** The marker is the file `.kafka_cleanshutdown`. No record is lost if it is unreadable or missing. */
 export const markers: readonly Image[] = [
   {
     id: 'marker-unreadable',
@@ -210,7 +207,7 @@ const foreignNames: Readonly<Record<string, string>> = {
   'directory-without-number': 'orders-x',
 };
 
-/** RCV-008. */
+/** A broker must not start with a directory whose name is not that of a partition. */
 export const foreignDirectories: readonly Image[] = Object.entries(foreignNames).map(
   ([id, name]): Image => ({
     id,

@@ -1,5 +1,7 @@
 /**
- * Unexpected files, renamed segments, empty logs, damaged producer snapshots and lost topic ids.
+ * Unexpected files, renamed segments, empty logs, damaged producer snapshots and lost topic ids. Each `Image`
+ * is one such damage to the files of a stopped broker, with the state that is required after its next start.
+ * With `expected: {}` the broker must serve all records.
  *
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#load,
  *         storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#loadFromSnapshot
@@ -14,7 +16,6 @@ type Work = (files: PartitionFiles) => Promise<void>;
 const stray = (id: string, title: string, damage: Work, expected: ExpectedState = {}): Image[] =>
   afterBoth({ id, title, requirement: 'RCV-005', damage, expected });
 
-/** RCV-005. */
 export const strays: readonly Image[] = [
   ...stray(
     'stray-indexes',
@@ -56,7 +57,7 @@ const renamed = (id: string, title: string, from: number, to: (files: PartitionF
   expected: { start: 'either', anyPart: true },
 });
 
-/** RCV-009. */
+/** The broker may refuse to start. If it starts, it serves records only at their original offsets. */
 export const renamedSegments: readonly Image[] = [
   renamed(
     'renamed-higher',
@@ -78,10 +79,10 @@ export const renamedSegments: readonly Image[] = [
   ),
 ];
 
-/** The log is empty. */
+/** No batch remains, and the producer state may be lost. */
 const emptyLog: ExpectedState = { keeps: 0, producers: 'forgotten' };
 
-/** RCV-013. */
+/** A partition directory without data is an empty log. */
 export const emptied: readonly Image[] = [
   ...afterBoth({
     id: 'empty-directory',
@@ -134,7 +135,7 @@ const snapshots = (
   expected: {},
 });
 
-/** RCV-014. */
+/** The broker rebuilds the producer state from the log. */
 export const damagedSnapshots: readonly Image[] = [
   snapshots('snapshots-missing', 'Every producer snapshot is gone', (files, name) => files.remove(name)),
   snapshots('snapshots-flipped', 'A bit of every producer snapshot is flipped', (files, name) =>
@@ -152,7 +153,7 @@ export const damagedSnapshots: readonly Image[] = [
   snapshots('snapshots-empty', 'Every producer snapshot is empty', (files, name) => files.cut(name, 0)),
 ];
 
-/** RCV-031. */
+/** A broker must not start with a segment file whose name is no offset, because it may be a lost segment. */
 export const namelessSegments: readonly Image[] = [
   ['nameless-log', '._00000000000000000000.log', 'as archives from macOS contain it'],
   ['nameless-copy', '00000000000000000000 (1).log', 'a copy as file managers name it'],
@@ -178,7 +179,6 @@ const withoutTopicId = (id: string, title: string, text: string): Image => ({
   expected: { start: 'refused' },
 });
 
-/** RCV-032. */
 export const lostTopicIds: readonly Image[] = [
   withoutTopicId('topic-id-empty', 'has no bytes', ''),
   withoutTopicId('topic-id-cut', 'ends after its first line', 'version: 0\n'),
@@ -187,7 +187,7 @@ export const lostTopicIds: readonly Image[] = [
 
 const strayReplica: ExpectedState = { keeps: 0, producers: 'forgotten', beside: /-stray$/ };
 
-/** RCV-022. */
+/** A directory that does not belong to a known partition is not served, and gets the suffix `-stray`. */
 export const strayReplicas: readonly Image[] = [
   ...afterBoth({
     id: 'topic-id-missing',

@@ -1,5 +1,7 @@
 /**
  * `meta.properties` that is missing, damaged or from another node, and files with the names of partitions.
+ * Each `Image` is one such damage to the files of a stopped broker, with the state that is required after its
+ * next start. With `{}` the broker must serve all records.
  *
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java#verify,
  *         MetaProperties.java; kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#loadLogs
@@ -59,7 +61,7 @@ function normalised(text: string): string {
 /** Rewrites `meta.properties` in the format of releases before KRaft. */
 const asVersion0: Edit = (text) => text.replace('version=1', 'version=0').replace('node.id', 'broker.id');
 
-/** RCV-010, RCV-025 and RCV-026: the broker does not start, and changes no file. */
+/** The broker does not start, and changes no file. */
 const rejected: readonly Image[] = [
   row(
     'RCV-010',
@@ -146,7 +148,7 @@ const rejected: readonly Image[] = [
   ),
 ];
 
-/** RCV-026 and RCV-027: the broker starts and serves all records. */
+/** The broker starts and serves all records. */
 const accepted: readonly Image[] = [
   row(
     'RCV-026',
@@ -181,7 +183,7 @@ const accepted: readonly Image[] = [
 
 export const identities: readonly Image[] = [...rejected, ...accepted];
 
-/** RCV-030. */
+/** A file with the name of a partition directory is ignored, unless the partition needs that name. */
 export const filesForDirectories: readonly Image[] = [
   {
     id: 'file-like-partition',

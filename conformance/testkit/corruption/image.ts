@@ -63,7 +63,7 @@ export interface Image {
   readonly id: string;
   readonly title: string;
   readonly requirement: RequirementId;
-  /** How the broker ended: only `stop` leaves the marker of a clean stop. */
+  /** How the broker ended: only `stop` leaves the *marker* of a clean stop, `.kafka_cleanshutdown`. */
   readonly after: 'kill' | 'stop';
   /** The image damages files that all partitions share, so it needs its own start. */
   readonly alone?: true;

@@ -1,5 +1,6 @@
 /**
- * Indexes that are missing, truncated or wrong, after a kill and after a clean stop.
+ * Indexes that are missing, truncated or wrong. Each `Image` is one such damage to the files of a stopped
+ * broker, which must then start and serve all records. Segment 0 is the oldest, and −1 the active one.
  *
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#loadSegmentFiles;
  *         KAFKA-7283
@@ -30,7 +31,6 @@ const lost = (id: string, title: string, damage: Work): Image[] =>
 const withoutTimes = (image: Image): Image =>
   image.after === 'stop' ? { ...image, expected: { times: 'unknown' } } : image;
 
-/** IDX-004. */
 export const lostIndexes: readonly Image[] = [
   ...lost('index-missing', 'The offset index of a closed segment is gone', async (files) => {
     await files.remove(files.name(0, 'index'));
@@ -57,7 +57,7 @@ const untrusted = (id: string, title: string, damage: Work): Image => ({
   expected: {},
 });
 
-/** IDX-005: an index above the recovery point that contradicts the log. */
+/** Indexes above the recovery point that contradict the log. */
 export const lyingIndexes: readonly Image[] = [
   untrusted('index-truncated', 'The offset index is cut inside an entry', async (files) => {
     const name = files.name(1, 'index');
@@ -66,6 +66,7 @@ export const lyingIndexes: readonly Image[] = [
   untrusted('index-lying', 'An entry of the offset index points into a batch', async (files) => {
     const name = files.name(1, 'index');
     const bytes = (await files.read(name)).slice(0, 8);
+    // Relative offset 1 at position 17, which is within the first batch.
     bytes.set([0, 0, 0, 1, 0, 0, 0, 17]);
     await files.write(name, bytes);
   }),

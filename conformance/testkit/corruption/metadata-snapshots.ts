@@ -1,5 +1,7 @@
 /**
- * Snapshots in the place of the metadata log, whole and damaged, and features that no release has.
+ * Snapshots in the place of the metadata log, whole and damaged, and features that no release has. Each
+ * `Image` is one such change to the files of a stopped node, with the state that is required after its next
+ * start. By default the node must serve all records.
  *
  * Shape   the snapshot is made of the log's own records, which end in the state that it has to hold.
  * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#recoverSnapshots,
@@ -14,8 +16,9 @@ import { noise } from './tails.ts';
 
 const METADATA = '../__cluster_metadata-0';
 const refused: ExpectedState = { start: 'refused' };
-/** Records of a transaction are in a snapshot without what marks its ends. */
+/** A snapshot has the records of a metadata transaction, but not those that begin and end it. */
 const marks = /^(Begin|End|Abort)TransactionRecord$/;
+/** The types of the control records that begin and end a snapshot. */
 const [HEADER, FOOTER] = [3, 4];
 
 interface Forged {
@@ -84,7 +87,7 @@ const inPlaceOfLog =
     await files.write(`${METADATA}/${name}`, joinBytes([...spoil(parts)]));
   };
 
-/** Within a batch: where its newest timestamp ends. */
+/** The position of the last byte of `maxTimestamp` in a batch. */
 const LAST_BYTE_OF_TIME = 42;
 /** Flips one bit in the records of a snapshot, which only the checksum reveals. */
 const flipped = ([header, records, footer]: readonly Uint8Array[]): readonly Uint8Array[] => {

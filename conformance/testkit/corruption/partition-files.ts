@@ -5,7 +5,7 @@
  * Shape   names are relative to the partition's directory; names that begin with `../` are in the log
  *         directory.
  * Units   `Damage` is a range of byte positions; `to` is exclusive.
- * Errors  those of the disk operations. If the log has fewer segments or batches than an image needs, the
+ * Errors  those of the disk operations. If the log lacks a segment or batch that is asked for, the
  *         case ends as untestable.
  */
 

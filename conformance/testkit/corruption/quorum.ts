@@ -1,5 +1,7 @@
 /**
- * Damage of KRaft's files: `quorum-state`, `bootstrap.checkpoint` and the metadata log.
+ * Damage of KRaft's files: `quorum-state`, `bootstrap.checkpoint` and the metadata log. Each `Image` is one
+ * such damage to the files of a stopped node, with the state that is required after its next start. With
+ * `expected: {}` the node must serve all records.
  *
  * Units   positions are bytes.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java#readStateFromFile,
@@ -44,7 +46,10 @@ const edited =
 const withoutVersion = ({ data_version: _, ...rest }: Record<string, unknown>): Record<string, unknown> =>
   rest;
 
-/** CKP-011 and CKP-012. */
+/**
+ * A node must not start with an unreadable `quorum-state`. With a missing or wrong one it starts, and the
+ * epochs in its metadata log keep rising.
+ */
 export const quorumStates: readonly Image[] = [
   row('CKP-011', 'quorum-state-empty', 'quorum-state has no bytes', (files) => files.cut(STATE, 0), refused),
   row(
@@ -99,7 +104,6 @@ export const quorumStates: readonly Image[] = [
   ),
 ];
 
-/** CKP-013. */
 export const bootstraps: readonly Image[] = [
   row(
     'CKP-013',
@@ -153,7 +157,7 @@ const appended = (id: string, title: string, spoil: (batch: Uint8Array) => Uint8
 
 const lastByteOfRecordsCount = 60;
 
-/** RCV-028. */
+/** Recovery removes an invalid tail of the metadata log, and rebuilds its indexes. */
 export const metadataTails: readonly Image[] = [
   ...appended('metadata-torn', 'The metadata log ends in an incomplete batch', (batch) =>
     batch.subarray(0, batch.length - 7),
@@ -189,7 +193,6 @@ const forgotten = (id: string, title: string, damage: Work): Image => ({
   expected: { topic: 'forgotten', beside: /-stray$/ },
 });
 
-/** RCV-029. */
 export const metadataFlips: readonly Image[] = [
   forgotten('metadata-flipped', 'A bit of the metadata batch that created the topic', async (files) => {
     const { file, batches } = await metadataLog(files);
@@ -200,7 +203,6 @@ export const metadataFlips: readonly Image[] = [
   }),
 ];
 
-/** RCV-029. */
 export const metadataLosses: readonly Image[] = [
   forgotten('metadata-missing', 'The metadata log is gone', async (files) => {
     for (const name of await files.names(METADATA)) await files.remove(`${METADATA}/${name}`);

@@ -1,6 +1,7 @@
 /**
  * A crash at each step of a segment replacement, as the log cleaner does it: one new segment without batch 1
- * replaces the first two.
+ * replaces the first two. Each `Image` builds the files of one such moment, and says whether the next start
+ * must undo the replacement (`untouched`) or complete it (`replaced`).
  *
  * Shape   the new segment has the base offset of the first one. Images that need a second replacement also
  *         rewrite the third segment.
@@ -70,7 +71,6 @@ async function removeOld(files: PartitionFiles, at: number): Promise<void> {
 const step = (id: string, title: string, expected: ExpectedState, damage: Work): Image[] =>
   afterBoth({ id, title, requirement: 'RCV-004', damage, expected });
 
-/** RCV-004, one row for each crash point. */
 export const replacements: readonly Image[] = [
   ...step('replace-writing', 'Crash while the new segment was written', untouched, async (files) => {
     await files.write(`${files.name(0, 'log')}.cleaned`, merged(files).subarray(0, 300));

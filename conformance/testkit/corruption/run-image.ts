@@ -1,6 +1,7 @@
 /**
- * Builds cases from crash images: writes the log, stops the broker, damages the files, starts it again, and
- * checks responses and files.
+ * Builds cases from *crash images*, each of which is a damage to the files of a broker with the state that is
+ * required after it. A case writes the log, stops the broker, damages the files, starts it again, and checks
+ * responses and files.
  *
  * Shape   each image has its own topic. All topics are damaged before the same start, because starts take
  *         long. Messages contain the id of the image in brackets.
@@ -337,7 +338,7 @@ async function expectSoundFiles(
   await expectBeside({ cluster, expect }, image, topic);
   const { gone } = image.expected;
   if (gone === undefined) return;
-  // What the completed replacement has made superfluous goes a moment after the start.
+  // The files of a replaced segment are deleted a moment after the start.
   const left = await client.eventually(
     async () => (await filesOf(disk, topic)).filter((name) => gone.test(name)),
     ({ length }) => length === 0,

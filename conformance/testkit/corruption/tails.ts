@@ -1,5 +1,7 @@
 /**
  * Damage at the end of the last segment, as a crash leaves it: an incomplete batch, zeros or random bytes.
+ * Each `Image` is one such damage to the files of a killed broker. After its next start it must serve the
+ * first `keeps` batches, by default all.
  *
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#recover
  */
@@ -20,7 +22,6 @@ const cuts: Readonly<Record<string, readonly [string, (sizeBytes: number) => num
   'torn-in-offset': ['The last batch is three bytes of its offset', () => 3],
 };
 
-/** RCV-002. */
 export const tornTails: readonly Image[] = [
   ...Object.entries(cuts).map(
     ([id, [title, left]]): Image => ({
@@ -50,7 +51,6 @@ export const tornTails: readonly Image[] = [
   },
 ];
 
-/** RCV-006. */
 export const zeroTails: readonly Image[] = [3, 61, 4_096].map(
   (count): Image => ({
     id: `zeros-${count}`,
@@ -76,7 +76,6 @@ const garbageTail = (id: string, title: string, bytes: (files: PartitionFiles) =
   expected: {},
 });
 
-/** RCV-001. */
 export const garbageTails: readonly Image[] = [
   garbageTail('garbage-16', 'Sixteen bytes of ones follow the last batch', () =>
     new Uint8Array(16).fill(0xff),

@@ -1,7 +1,6 @@
 /**
- * The application of an admin client.
- *
- * Errors  `Broken`; see emulator.ts.
+ * The requests of a typical admin application, sent as an emulated client library would. `Broken` is thrown
+ * where the real library would fail.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -59,7 +58,7 @@ async function describeSettings(emulator: Emulator, resourceName: string): Promi
   requireKnownSources(emulator, 'DescribeConfigs', result);
 }
 
-/** The topic exists, and a group of the same name has an offset in it. */
+/** Runs the application. The topic `name` must exist, and a group of that name must have an offset in it. */
 export async function administer(emulator: Emulator, name: string): Promise<void> {
   const { sends } = emulator;
   await findController(emulator);

@@ -2,7 +2,7 @@
  * How an emulated client begins a connection: ApiVersions in its newest version, and after
  * UNSUPPORTED_VERSION in an older one.
  *
- * Errors  `Broken`; see emulator.ts.
+ * It throws `Broken` where the real library would fail or wait for ever.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -41,8 +41,8 @@ function requestOf(version: number, clusterId: string | null = null, nodeId = -1
 }
 
 /**
- * The connection to a broker that Metadata has named. It begins with version 5 even if the first one was
- * refused.
+ * Connects to a broker that Metadata has named, if the client knows ApiVersions v5. It begins with that
+ * version even if the first connection has refused it.
  */
 export async function connectAgain(emulator: Emulator): Promise<void> {
   if (!versionsOf(versionsOfClient(emulator.facts, api)).includes(newestKnown + 1)) return;

@@ -44,7 +44,8 @@ export function clientFeatureCase(feature: ClientFeature): CaseDefinition {
 }
 
 /**
- * Checks that the work ends without `Broken`. That violates `own`, unless it names another MUST that counts.
+ * Checks that the work ends without `Broken`, which says that the emulated client cannot go on. That violates
+ * the requirement `own`, unless it names another enforced MUST.
  */
 export async function reporting(
   { expect, enforces, evidence }: CaseContext,

@@ -1,7 +1,8 @@
 /**
  * An emulated client as the consumer of partition 0 of a topic.
  *
- * Errors  `Broken`; see emulator.ts.
+ * It throws `Broken` where the real library would fail. `failsOn` says whether this library is known to fail
+ * on such a response.
  */
 import { readFetch, readListOffset } from '../../driver/client/data-requests.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -41,7 +42,7 @@ export class Consumer {
     this.#isolationLevel = readsCommitted ? 1 : 0;
   }
 
-  /** The offset for the timestamp −2 or −1. */
+  /** Returns the earliest offset for the timestamp −2, and the latest for −1. */
   async listOffset(timestamp: bigint): Promise<bigint> {
     const emulator = this.#emulator;
     if (this.#isolationLevel === 1 && emulator.failsOn('read_committed without ListOffsets v2'))
@@ -76,7 +77,8 @@ export class Consumer {
 
   async fetch(maxWaitMs = idleWaitMs): Promise<void> {
     const emulator = this.#emulator;
-    // A client that has detected neither format falls back to Fetch v0.
+    // librdkafka 2.0 detects the record formats from the advertised versions. With neither, it falls back to
+    // Fetch v0.
     const undetected = emulator.undetected('format 1') && emulator.undetected('format 2');
     if (undetected && emulator.advertised('Fetch')!.min > 0) throw undetected;
     const asking = {

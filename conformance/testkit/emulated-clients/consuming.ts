@@ -1,7 +1,6 @@
 /**
- * The applications that read records: alone, and as two members of a group.
- *
- * Errors  `Broken`; see emulator.ts.
+ * The applications that read records with an emulated client library: alone, and as two members of a group.
+ * They throw `Broken` where the real library would fail.
  */
 import { Consumer } from './consumer.ts';
 import { Broken, type Emulator } from './emulator.ts';
@@ -74,7 +73,10 @@ export async function consumeInGroup(emulator: Emulator, name: string): Promise<
   await addSecondMember(emulator, topic, ofOtherGroup, 'follower');
 }
 
-/** Both members leave afterwards. Between real ones, a race decides whose SyncGroup is first. */
+/**
+ * Lets a second member join the group, and then both leave. `first` sends its SyncGroup before the other;
+ * between real members a race decides that.
+ */
 async function addSecondMember(
   emulator: Emulator,
   topic: Topic,

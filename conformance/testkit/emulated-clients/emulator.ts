@@ -21,7 +21,7 @@ import { type ClientApi, highestCommon, type KnownClient, negotiated, versionsOf
 import { type SentValues, sentValues } from './sent-values.ts';
 import { type Flaw, failsOn } from './strictness.ts';
 
-/** What a step knows about its failure, besides the rule. */
+/** The details of a client's failure, besides the requirement that it violates. */
 interface Facts extends Pick<Meaning, 'consequence' | 'field' | 'api'> {
   readonly diagnosis?: Cause<'unexpected'>;
   /** The error with which a valid request was refused. */
@@ -123,8 +123,8 @@ export class Emulator {
   }
 
   /**
-   * The same failure with those of these lowest versions that the broker lacks too, so that one report names
-   * them all.
+   * Adds to a failure the further versions that the application needs and the broker lacks, so that one
+   * report names them all.
    */
   alsoLacking(broken: Broken, lowest: Readonly<Partial<Record<ClientApi, number>>>): Broken {
     const { lacks = [] } = broken.facts;
@@ -141,7 +141,8 @@ export class Emulator {
   }
 
   /**
-   * Returns the failure for a last request in a version that the broker does not advertise, if it was one.
+   * Some clients send a version below the advertised range. If the last request was such a one, this returns
+   * that as the failure.
    */
   unadvertised(apis: readonly ClientApi[]): Broken | undefined {
     const missing = apis.filter((api) => this.version(api)! < this.advertised(api)!.min);

@@ -29,7 +29,7 @@ interface Feature {
   apis(client: KnownClient): readonly ClientApi[];
   /** The lowest versions that its later steps need. */
   later?(client: KnownClient, advertised: Advertised): LowestVersions;
-  /** What a client that detects features must have detected. */
+  /** The features that kcat must have detected. It turns them off unless certain versions are advertised. */
   detected?(advertised: Advertised): readonly Detected[];
   run(emulator: Emulator, topic: string, apiVersions: Tree): Promise<unknown>;
 }

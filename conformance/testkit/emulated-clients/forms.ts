@@ -1,5 +1,6 @@
 /**
- * The forms of a request: its version with the kind of value in each field, as in
+ * Real clients send requests in shapes that a case may never try. So recorded requests are compared by their
+ * *forms*: the version with the kind of value in each field, as in
  * `Produce v7 topicData.partitionData=several`.
  *
  * Shape   pure functions. A number is zero, positive, the maximum, or its negative value; a flag, an
@@ -26,7 +27,7 @@ function kindOf(key: string, value: Value): string {
   return number === 0 ? 'zero' : number === largestInt32 ? 'maximum' : 'positive';
 }
 
-/** What distinguishes the frames of one codec. */
+/** Describes the framing of a batch's compressed records, in which the libraries for one codec differ. */
 export function frameOf({ codec, bytes }: ParsedBatch): string {
   const frame = Buffer.from(bytes.subarray(headerBytes));
   if (codec === 'snappy')

@@ -1,7 +1,8 @@
 /**
  * An emulated client as a member of a classic group, whose id is by default the name of its topic.
  *
- * Errors  `Broken`; see emulator.ts.
+ * It throws `Broken` where the real library would fail. `failsOn` says whether this library is known to fail
+ * on such a response.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -115,6 +116,7 @@ export class Member {
     const version = emulator.version('JoinGroup')!;
     await emulator.until(async () => {
       const response = await emulator.begin(connection, 'JoinGroup', version, other.#joinRequest());
+      // A first JoinGroup that only gets a member id starts no rebalance, so its response is read first.
       const mayGetId = this.#hasAskedForId && other.identity.memberId === '';
       if (!mayGetId) await this.#rejoinWhenTold();
       const again = other.#noteJoined(await response());
@@ -126,7 +128,7 @@ export class Member {
     return this.joined.leader === this.identity.memberId ? [this, other] : [other, this];
   }
 
-  /** `first` sends its SyncGroup before the other one. */
+  /** Admits the other member, and lets both sync. `first` sends its SyncGroup before the other one. */
   async rebalanceWith(other: Member, first: 'leader' | 'follower'): Promise<void> {
     const members = await this.admit(other);
     const listed = asList(members[0].joined.members).map(({ memberId }) => memberId);
@@ -153,7 +155,7 @@ export class Member {
     return response;
   }
 
-  /** The leader is the first of the members. It gives each one the partition of its position. */
+  /** Sends SyncGroup. The leader is the first of `members`, and assigns partition N to member N. */
   async sync(members: readonly Member[]): Promise<void> {
     const response = await this.#emulator.ask('SyncGroup', this.#syncRequest(members));
     this.#requireAssignment(response, members, 'SyncGroup');
@@ -191,7 +193,8 @@ export class Member {
   }
 
   /**
-   * A real client also sends heartbeats while it reads, so a slow broker would not have ended its session.
+   * Sends a heartbeat, and joins again if the session has expired on a slow broker. That is no failure,
+   * because a real client also sends heartbeats while it reads.
    */
   async heartbeat(): Promise<void> {
     const { client, sends } = this.#emulator;
@@ -242,7 +245,7 @@ export class Member {
     return (asList(asList(topics)[0]?.partitions)[0]?.committedOffset ?? -1n) as bigint;
   }
 
-  /** Clients only log a failure of this request. */
+  /** Sends LeaveGroup. Clients only log its failure, so that is ignored. */
   async leave(): Promise<void> {
     const version = this.#emulator.version('LeaveGroup');
     if (version === undefined) return;

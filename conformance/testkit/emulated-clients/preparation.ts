@@ -1,6 +1,5 @@
 /**
- * What the runner does for an application, emulated or real: it prepares the topic, and reads what has been
- * stored.
+ * Prepares the topic for the application of a client library, emulated or real, and reads what it has stored.
  */
 import type { Client } from '../../driver/client/client.ts';
 import { CaseEnded, hasCause } from '../../driver/endings.ts';
@@ -25,7 +24,7 @@ const topics: Readonly<
   admin: [1],
 };
 
-/** A broker without CreateTopics chooses the number of partitions. */
+/** Creates a topic. A broker without CreateTopics chooses the number of partitions itself. */
 export async function createTopic(client: Client, topic: string, partitions: number): Promise<void> {
   await client.createTopic(topic, client.versions('CreateTopics') ? { partitions } : { mayHaveMore: true });
 }

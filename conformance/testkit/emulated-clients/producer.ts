@@ -2,7 +2,8 @@
  * An emulated client as a producer: it numbers the batches of each partition, and remembers what it has
  * written.
  *
- * Errors  `Broken`; see emulator.ts.
+ * It throws `Broken` where the real library would fail. `failsOn` says whether this library is known to fail
+ * on such a response.
  */
 import type { Connection } from '../../driver/client/client.ts';
 import { asList } from '../../driver/client/destinations.ts';

@@ -1,7 +1,6 @@
 /**
- * The applications that write records: with default settings, with idempotence, and with each codec.
- *
- * Errors  `Broken`; see emulator.ts.
+ * The applications that write records with an emulated client library: with default settings, with
+ * idempotence, and with each codec. They throw `Broken` where the real library would fail.
  */
 
 import { asList } from '../../driver/client/destinations.ts';
@@ -18,8 +17,8 @@ import { renewed } from './records.ts';
 import { findTopic, type Topic } from './topics.ts';
 
 /**
- * The values for the first, second and third partition. So the partitions of one request have different
- * sequence numbers.
+ * Each row has the values for the first, second and third partition. Their numbers differ, so that the
+ * partitions of one request have different sequence numbers.
  */
 const rounds: readonly (readonly (readonly string[])[])[] = [
   [['a', 'b']],
@@ -148,7 +147,7 @@ export async function produce(emulator: Emulator, name: string): Promise<void> {
     );
 }
 
-/** The first batch is sent twice. */
+/** Writes with idempotence, and sends the first batch twice, as after a lost response. */
 export async function produceIdempotently(emulator: Emulator, name: string): Promise<void> {
   await writeRounds(emulator, await findTopic(emulator, 'produce', name), true, true);
 }

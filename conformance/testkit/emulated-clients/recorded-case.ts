@@ -1,6 +1,6 @@
 /**
- * Makes the case that sends the recorded requests of one feature: together they have each form that a known
- * client has sent.
+ * Makes the case that replays the requests which real clients have sent for one feature. Of requests with the
+ * same version and the same kinds of values (forms.ts), it sends only the first.
  */
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
@@ -37,7 +37,7 @@ function withSender({ client }: Recording, error: unknown): unknown {
   );
 }
 
-/** No client has the feature without these. */
+/** Returns the APIs that every known client needs for this feature. */
 function apisOf(feature: ClientFeature): ClientApi[] {
   const [first = [], ...others] = knownClients.map(features[feature].apis);
   return first.filter((api) => others.every((apis) => apis.includes(api)));

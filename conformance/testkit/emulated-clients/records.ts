@@ -29,7 +29,7 @@ export const wallMs = async (client: Client): Promise<bigint> => BigInt((await c
 const recordsOf = (values: Iterable<string>, timestamp: bigint): RecordSpec[] =>
   [...values].map((value) => ({ key, value, headers, timestamp }));
 
-/** Writes one batch as the runner. Each letter is the value of a record. */
+/** Stores one batch with ktck's own client. Each letter is the value of a record. */
 export async function store(client: Client, topic: string, values: string, partition = 0): Promise<void> {
   await client.store(topic, partition, buildBatch({ records: recordsOf(values, await wallMs(client)) }));
 }
@@ -52,8 +52,8 @@ export function encoded(
 }
 
 /**
- * A recorded batch for the present time and another producer. Its records keep their bytes, also their
- * compressed frame.
+ * Rebuilds a recorded batch with a new timestamp and producer. Its records keep their bytes, also if they are
+ * compressed.
  */
 export function renewed(batch: ParsedBatch, timestamp: bigint, producer: ProducerFields): Uint8Array {
   const { attributes, partitionLeaderEpoch, lastOffsetDelta, recordsCount, baseTimestamp, maxTimestamp } =

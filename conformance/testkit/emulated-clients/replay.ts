@@ -1,10 +1,10 @@
 /**
- * Sends a recorded request to the subject, in a state in which the client could have sent it, and checks its
- * effect.
+ * Sends a request that was recorded from a real client to the subject, in a state in which the client could
+ * have sent it, and checks its effect.
  *
  * Shape   names, ids and epochs are replaced by those of that state. Every other value stays, and so does
- *         each form (forms.ts).
- * Errors  `Broken`; see emulator.ts.
+ *         a field that the client has left empty.
+ * Errors  `Broken` where the real client would fail.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { asList } from '../../driver/client/destinations.ts';
@@ -324,6 +324,7 @@ async function syncGroup(replay: Replay): Promise<void> {
     });
 }
 
+/** By API, how to prepare the state for a request, send it and check its effect. Others are only sent. */
 const replays: Readonly<Record<string, (replay: Replay) => Promise<unknown>>> = {
   async Metadata(replay) {
     // Other topics may have errors.
@@ -344,7 +345,7 @@ const replays: Readonly<Record<string, (replay: Replay) => Promise<unknown>>> = 
   LeaveGroup: asMember,
   OffsetFetch: asMember,
   DescribeGroups: asMember,
-  // Clients then send DescribeGroups.
+  // After these errors clients fall back on DescribeGroups.
   ConsumerGroupDescribe: (replay) =>
     replay.send(replay.body(), { handles: ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'] }),
   async OffsetCommit(replay) {

@@ -16,7 +16,7 @@ export interface SentValues {
   /** The header of a batch without a producer id. Snappy is one raw block. */
   readonly batch: BatchSpec;
   readonly transactionTimeoutMs: number;
-  /** The same field without a transactional id. */
+  /** The transaction timeout in an InitProducerId without a transactional id. */
   readonly idempotentTimeoutMs: number;
   readonly fetch: { readonly maxWaitMs: number; readonly maxBytes: number };
   readonly logStartOffset: bigint;

@@ -1,7 +1,7 @@
 /**
  * How an emulated client finds its topic, in Metadata and in other responses.
  *
- * Errors  `Broken`; see emulator.ts.
+ * These functions throw `Broken` where the real client library would fail.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import { zeroTopicId } from '../../driver/topics/topics.ts';
@@ -24,10 +24,14 @@ export interface Topic {
 /** The last versions of Produce and Fetch, and of OffsetCommit and OffsetFetch, that name a topic. */
 const lastByName = { records: 12, offsets: 9 } as const;
 
+/** Returns the highest usable version. A topic without an id needs one that names topics. */
 export const versionLimit = ({ topicId }: Topic, of: keyof typeof lastByName): number =>
   topicId === zeroTopicId ? lastByName[of] : Number.POSITIVE_INFINITY;
 
-/** The brokers and the controller, and the named topic. The errors of other topics do not count. */
+/**
+ * Asks for Metadata as the client does for this purpose. The response keeps only the named topic, because the
+ * errors of others do not count.
+ */
 export async function metadata(emulator: Emulator, purpose: Purpose, name?: string): Promise<Tree> {
   const { asksAllTopicsFor, allowsCreationFor } = emulator.sends;
   const all = emulator.version('Metadata') === 0 ? [] : null;

@@ -1,7 +1,8 @@
 /**
  * An emulated client as a transactional producer, and its exactly-once application.
  *
- * Errors  `Broken`; see emulator.ts.
+ * It throws `Broken` where the real library would fail. `failsOn` says whether this library is known to fail
+ * on such a response.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -97,8 +98,9 @@ export class TransactionalProducer {
   }
 
   /**
-   * Only the newer versions add their partition or group to the transaction. A proxy may pass on the feature
-   * without them.
+   * Waits for the request, and names the missing version if that explains its refusal. With transaction
+   * version 2, only the newer versions add their partition or group to the transaction. A proxy may advertise
+   * the feature without them.
    */
   async #withCauseOfV2(api: 'Produce' | 'TxnOffsetCommit', request: Promise<unknown>): Promise<void> {
     const last = lastOfV1[api]!;
@@ -121,7 +123,7 @@ async function readCommitted(consumer: Consumer, wanted: string): Promise<void> 
     wanted.length,
     new Broken('a read_committed Fetch does not return the committed records', 'TXN-005.2', facts),
   );
-  // Without `x`, ordinary aborts work.
+  // `x` was aborted by EndTxn, and `y` left open. If only `y` shows, ordinary aborts work.
   if (consumer.values.includes('y') && !consumer.values.includes('x'))
     throw new Broken(
       'a read_committed consumer gets the record of a transaction that InitProducerId should have aborted',

@@ -18,7 +18,11 @@ export function basesOf(log: Log, segmentBytes: number): bigint[] {
   return bases;
 }
 
-/** Expects exactly the entries of IDX-007 in a closed segment. */
+/**
+ * Expects exactly Apache Kafka's index entries in a closed segment (IDX-007): one in the offset index
+ * whenever more than `intervalBytes` have passed, and one in the time index then and at the end if the
+ * largest timestamp has grown.
+ */
 export function expectExactIndexes(
   { expect }: CaseContext,
   segment: SegmentFiles,
@@ -49,8 +53,8 @@ export const snapshotsOf = async ({ cluster }: CaseContext, topic: string): Prom
     .map((name) => BigInt(name.slice(0, 20)));
 
 /**
- * Checks that a Fetch of one batch of a closed segment lists no transaction that begins behind the index
- * entry after the next batch.
+ * Checks that a Fetch of one batch of a closed segment lists no aborted transaction that begins after the
+ * index entry after the next batch.
  */
 export async function expectShortLists(
   context: CaseContext,

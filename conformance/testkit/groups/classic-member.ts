@@ -52,8 +52,9 @@ export class Member extends ClassicRequests {
   #followsCoordinator = false;
   #unsent: Request<'JoinGroup' | 'SyncGroup'> | undefined;
   /**
-   * Its last request is a JoinGroup without member id: it is static, or the coordinator has admitted another
-   * member at once.
+   * Whether its last request was a JoinGroup without a member id, which may still get MEMBER_ID_REQUIRED.
+   * That is so for a static member, and if the coordinator has admitted another member without asking for an
+   * id.
    */
   #mayBeAskedForId = false;
   /** A reply that has arrived before the case asked for it. */

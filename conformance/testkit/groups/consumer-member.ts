@@ -89,7 +89,8 @@ export class Consumer {
   async beat(changes: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<Heartbeat> {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
-    // An empty text ends an expression. Only the case of CGP-038 also sends it without a need, as clients do.
+    // An empty regex ends a subscription by regex. Clients send it even without one, which only the case of
+    // CGP-038 imitates.
     const noExpression = this.#hasSentExpression ? '' : null;
     this.#hasSentExpression ||= Boolean(changes.subscribedTopicRegex ?? expression);
     const requester = this.#followsCoordinator ? this.#client : this.connection;

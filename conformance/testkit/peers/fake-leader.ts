@@ -34,7 +34,7 @@ import { joinCluster } from './join-cluster.ts';
 import type { Incoming } from './own-requests.ts';
 import { isApi, takeOwn, whileServing } from './own-requests.ts';
 
-/** What a follower says in a Fetch. */
+/** The offset and the epochs in a follower's Fetch. */
 export interface Position {
   readonly fetchOffset: bigint;
   /** The leader epoch of its last record, or −1. */
@@ -108,7 +108,7 @@ export class FakeLeader {
       await this.#listener.answer(request, this.#answerTo(request, fields));
   }
 
-  /** Leads on in the next leader epoch, which the metadata of the follower have afterwards. */
+  /** Raises the leader epoch, and waits until Metadata shows it. This broker stays the leader. */
   async nextEpoch(): Promise<void> {
     this.leaderEpoch = await nextLeaderEpoch(this.#context, this.topic, this.#absent);
   }

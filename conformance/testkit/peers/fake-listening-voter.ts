@@ -49,6 +49,8 @@ export class FakeListeningVoter {
   /** Replaces one voter of the quorum by a fake one that listens for the requests of a real controller. */
   static async open(context: CaseContext): Promise<FakeListeningVoter> {
     const { client, cluster, untestable } = context;
+    // Kill one follower, and update its address at the leader to that of the fake. Then kill the other
+    // follower and restart the leader, which must now turn to the fake.
     const { leader: node, epoch } = await untilLed(context);
     const [replaced, other] = followersOf(context, { leader: node });
     const administrator = await VoterAdministrator.open(context, node);

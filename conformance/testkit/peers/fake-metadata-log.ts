@@ -50,7 +50,7 @@ const endOf = (batch: ParsedBatch): bigint => lastOffset(batch) + 1n;
 
 export class FakeMetadataLog {
   batches: readonly ParsedBatch[] = [];
-  /** The log begins at its end. */
+  /** The snapshot, if there is one. The log begins at its end offset. */
   snapshot: { readonly id: EpochEnd; readonly bytes: Uint8Array } | undefined;
   #timestamp = 0n;
 

@@ -15,7 +15,7 @@ export interface Received extends NodeRequest {
   readonly replicaId: unknown;
 }
 
-/** A request that gets `silence` is looked at again later. */
+/** A response, or `hangUp` to close the connection. A request that gets `silence` comes up again later. */
 export type Answer = Tree | typeof silence | typeof hangUp;
 
 /**

@@ -33,7 +33,7 @@ import { hangUp, silence } from './fake-zk-broker.ts';
 
 export const fetchTimeoutMs = 10_000;
 
-/** What the cases with such a quorum have in common. The log grows only when the case changes something. */
+/** The fields that all cases with this quorum share. The log grows only when the case changes something. */
 export const withFakeQuorum = {
   since: '4.1',
   controllers: 1,

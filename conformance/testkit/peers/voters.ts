@@ -50,17 +50,15 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   );
 }
 
-/**
- * Returns the quorum in epoch 2 or later, so that there are epochs before it. If necessary, an unfit
- * candidate of a later epoch makes it elect again.
- */
+/** Returns the quorum in epoch 2 or later, so that it has earlier epochs. It may cause an election. */
 export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> {
   const quorum = await untilLed(context);
   return quorum.epoch > 1 ? quorum : await afterEmptyEpoch(context, quorum);
 }
 
 /**
- * Lets an unfit candidate begin the next epoch, in which nobody is elected, and returns the quorum after it.
+ * Sends the leader a Vote of the next epoch from a candidate with an empty log. Nobody is elected in that
+ * epoch. Returns the quorum after the election that follows.
  */
 export async function afterEmptyEpoch(context: CaseContext, quorum: Quorum): Promise<Quorum> {
   const voter = await voterAt(context, quorum, true);

@@ -53,6 +53,7 @@ export async function writeMarkers(
     for (const topic of marker.topics) {
       for (const { partitionIndex, errorCode } of topic.partitions) {
         const place = `${marker.producerId} ${topic.name}-${partitionIndex}`;
+        // A partition that the response lists twice gets a second key.
         codes[place in codes ? `${place} again` : place] = errorCode as number;
       }
     }

@@ -39,7 +39,8 @@ export async function expectRefused(
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
   const response = client.produce(topic, partition, bytes, options);
-  // The other refusals are those that a correct client relies on, for example after it was fenced.
+  // If no correct client sends this request, a missing response fails only this requirement. A correct client
+  // relies on the other refusals, for example after it was fenced.
   const { trigger, level } = requirements[id];
   const isInvalid = trigger === 'invalid' || level !== 'MUST';
   const result = await (isInvalid ? invalidRequest(id, 'Produce', response) : response);

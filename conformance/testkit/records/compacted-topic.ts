@@ -22,7 +22,7 @@ import { offsetAt } from './list-offsets.ts';
 import { createInSeveralSegments } from './segments.ts';
 
 export const segmentBytes = 4_096;
-/** One small batch is enough, also beside a clean segment of 1 MiB. */
+/** With this ratio one small batch makes the log cleanable, also beside a clean segment of 1 MiB. */
 const leastDirtyRatio = '0.00001';
 /** The key of records that only fill a segment. */
 const fillerKey = '~';
@@ -48,7 +48,7 @@ export const notYetCompacted = { 'cleanup.policy': 'delete' };
 /** Key and value; a null value is a tombstone. */
 export type Row = readonly [key: string, value: string | null];
 
-/** A row whose key is exactly these bytes, without the suffix of a label. */
+/** A row whose key is exactly these bytes. Keys that are strings get a binary suffix (wire/labels.ts). */
 export type BinaryRow = readonly [key: Uint8Array, value: string | null];
 
 type Keyed = RecordSpec & Required<Pick<RecordSpec, 'key'>>;
@@ -159,7 +159,8 @@ export class CompactedTopic {
   /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
   async closeSegment(timestamp?: bigint): Promise<void> {
     const filler = this.filler(timestamp ?? (await wallClock(this.#context.client)));
-    // Random letters shrink by less than half, so two such batches do not fit into one segment.
+    // If the broker compresses the batches, they shrink. Random letters shrink by less than half, so two such
+    // batches do not fit into one segment.
     const fillers = runsWith(this.#context, 'recompressed')
       ? Array(2).fill({ ...filler, value: randomLetters(filler.value!.length) })
       : [filler];

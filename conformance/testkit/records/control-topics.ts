@@ -1,6 +1,6 @@
 /**
- * Shows with control topics that the subject compacts logs, or applies retention, at all. The runner asks
- * this after a case that waits for such work has failed.
+ * Shows that the subject compacts logs, or applies retention, at all. A *control topic* is created for that
+ * alone. The runner asks this after a case that waits for such work has failed.
  *
  * Errors  if only segments of 1 MiB lose records, the case starts again with these. If none do, it fails the
  *         most basic requirement of the work in place of its own.

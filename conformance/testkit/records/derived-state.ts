@@ -15,7 +15,7 @@ import { endOf, type Log, replayed } from './log-scripts.ts';
 export interface Replica {
   readonly topic: string;
   readonly log: Log;
-  /** What has happened to it, for messages. */
+  /** Says in messages what has happened to the replica. */
   readonly what: string;
   /** The connection to the broker of the replica. */
   readonly connection: Connection;
@@ -64,6 +64,8 @@ export async function expectReplica(
       }
       const read = await readCommitted(context, topic, from, options);
       expect(id, read.batches[0]?.bytes, `committed batch at ${from} ${what}`, 'records').equals(one.bytes);
+      // The response may list any aborted transaction that ends at or after the offset, and must list that of
+      // this batch.
       const possible = aborted.filter((txn) => txn.lastOffset >= from);
       const due = possible.filter(
         (txn) => txn.producerId === one.producerId && txn.firstOffset <= from && !one.control,

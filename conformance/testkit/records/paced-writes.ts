@@ -1,4 +1,7 @@
-/** Many writes to a broker that may take one flush of its storage for each request of a connection. */
+/**
+ * A broker may flush its storage for each request of a connection, so that hundreds of writes would take too
+ * long. This sends them in portions, and leaves out those for which there is no time.
+ */
 import type { Client } from '../../driver/client/client.ts';
 
 const firstPortion = 4;

@@ -30,7 +30,7 @@ const lengths = [0, 1, 24, 25, 55, 56, 57, 58, 63, 64, 127, 128, 8_191, 8_192];
 const timed = (timestamps: readonly bigint[]): RecordSpec[] =>
   timestamps.map((timestamp) => ({ key: 'k', value: 'v', timestamp }));
 
-/** Half of what Apache Kafka accepts by default. */
+/** How far a timestamp lies in the future: half of what Apache Kafka accepts by default. */
 const aheadMs = 1_800_000n;
 
 /** The records of one batch each, by what is unusual in them. The first row has rising timestamps. */

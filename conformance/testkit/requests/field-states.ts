@@ -1,5 +1,6 @@
 /**
- * For each API with fields beside its list: a state in which these fields change the result, and a request
+ * Some fields apply to a whole request, such as `validateOnly`, and so to each topic or partition in its
+ * lists. For each API with such fields this file has a state in which they change the result, and a request
  * with two entries at each level. With the varied values no request changes the state.
  */
 import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
@@ -36,7 +37,7 @@ export interface FieldState {
   /** The lowest version with these fields, and the highest one with this form. */
   readonly versions: readonly [min: number, max: number];
   readonly alsoNeeds?: Readonly<Record<string, number>>;
-  /** Values for fields that are no flags. */
+  /** The varied values of the fields that are no flags. A flag gets the opposite of its default. */
   readonly values?: Tree;
   /** By field, the requirement that says what the field does. */
   readonly rules?: Readonly<Record<string, RequirementId>>;
@@ -64,7 +65,6 @@ async function twoTopics(context: CaseContext): Promise<string[]> {
   return names;
 }
 
-/** Makes a group id of this case that is not ASCII. */
 const groupIdOf = ({ topicName }: CaseContext, suffix: string): string => topicName(suffix);
 
 /** The suffixes of two groups with one coordinator, so that the client does not divide their request. */
@@ -266,7 +266,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
         set(ofClient(id), { producer_byte_rate: 1e9, consumer_byte_rate: 1e9 }),
       );
       return {
-        // The first list of an entry is the one that is divided.
+        // `ops` comes first, because request-fields.ts divides an entry by its first list.
         body: { entries: entries.map(({ ops, entity }) => ({ ops, entity })) },
         state: afterEarlierChanges(context, async () => {
           const found: string[] = [];

@@ -1,4 +1,7 @@
-/** States for the fields of a whole request that change its result only on a cluster of several brokers. */
+/**
+ * Some fields apply to a whole request, such as `electionType`. For those that change the result only on
+ * several brokers, this file has a state in which they do, and a request for two topics with two partitions.
+ */
 import { ELECTION_NOT_NEEDED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';

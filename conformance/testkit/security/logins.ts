@@ -20,7 +20,7 @@ export const failed = `error ${SASL_AUTHENTICATION_FAILED}`;
 export const resultOf = (outcome: LoginOutcome): string =>
   outcome.kind === 'refused' ? `error ${outcome.errorCode}` : outcome.kind;
 
-/** Every user may send it. */
+/** A Metadata request without topics, which every user may send. */
 export const brokersRequest = ['Metadata', 1, { topics: [] }] as const;
 
 /** Whether the reply is a response that lists brokers. */

@@ -136,8 +136,9 @@ export class Traffic {
 }
 
 /**
- * Sets quotas and waits until the leader applies them, without using them up: a broker may describe a quota
- * before it applies it, so another client id, whose quota is set last, exceeds its own.
+ * Sets quotas, and waits until the leader applies them, without using them up. A broker may describe a quota
+ * before it applies it. So this sets one more quota last, for another client id, and waits until that is
+ * throttled.
  */
 export async function applyQuotas(
   context: CaseContext,

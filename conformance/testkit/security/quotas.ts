@@ -69,7 +69,7 @@ export async function setQuotas(
     untestable(`the subject has refused a quota that the case needs, with ${errorText(errorCode)}`);
 }
 
-/** `matchType` */
+/** The values of `matchType` in DescribeClientQuotas. */
 export const [byName, byDefault, byAnyName] = [0, 1, 2];
 
 /** Builds a component of the filter of DescribeClientQuotas. */

@@ -80,5 +80,5 @@ export const untilTiered = <Value>(
   isDone: (value: Value) => boolean,
 ): Promise<Value> => context.client.eventually(read, isDone, tieringLimits(context));
 
-/** Many rounds of copying and of retention, where broker settings have made them frequent. */
+/** The time for many rounds of copying and of retention, where broker settings have made them frequent. */
 export const outageMs = 3_000;

@@ -2,7 +2,7 @@ import type { CaseContext, CaseDefinition } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { changedClient } from './changed-client.ts';
 
-/** The topic settings that change a value on which rules of storage depend, by that value. */
+/** By variant, a topic setting that changes the sizes or timestamps on which rules of storage depend. */
 const settings = {
   /**
    * The broker builds each batch anew, with its size and its largest timestamp. Repeated bytes fill no
