@@ -132,7 +132,10 @@ async function prepare(situation: Situation, questions: Questions): Promise<void
   if (situation.options.asksBefore && workload.rules === undisturbed) await askBefore(situation);
 }
 
-/** Retires the partitions that need a complete ISR, and reports that their checks are left out. */
+/**
+ * Stops using the partitions whose availability only the ISR tells, and reports that their checks are left
+ * out.
+ */
 function doWithoutIsr({ logs, context }: Workload): void {
   for (const log of logs) log.isRetired ||= needsIsr(log.state);
   context.noteGap(
@@ -195,9 +198,11 @@ async function prepareForFailover(situation: Situation): Promise<void> {
     }
   });
 
-  const kinds = Number(workload.group !== undefined) + Number(workload.transactional.length > 0);
+  // The group needs a replicated __consumer_offsets, and the transactions a replicated __transaction_state.
+  const internalTopics = Number(workload.group !== undefined) + Number(workload.transactional.length > 0);
   situation.coordinatorsFailOver =
-    brokers.replicatedTopics.size >= kinds && !['GUA-029', 'GUA-060'].some((id) => workload.violated.has(id));
+    brokers.replicatedTopics.size >= internalTopics &&
+    !['GUA-029', 'GUA-060'].some((id) => workload.violated.has(id));
 }
 
 // ── 3. Hold the fault ──
@@ -333,8 +338,9 @@ async function auditAtEnd(situation: Situation): Promise<void> {
 }
 
 /**
- * Whether a log is audited once more at the end. A later step leaves out those that the victim has served as
- * their leader, and that have only grown since. The runner reads their new records back.
+ * Whether a partition is read and checked once more at the end. A test that has taken over its topics from an
+ * earlier one skips those that the victim has served as their leader, and that have only grown since. The
+ * runner reads their new records back.
  */
 function needsLastAudit({ workload, options }: Situation, { state, wasAsked }: KnownLog): boolean {
   const hasOnlyGrown = state.cleanup === 'nothing' && state.producers !== 'transactional';

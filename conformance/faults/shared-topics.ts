@@ -1,9 +1,11 @@
 /**
- * Passes the filled topics from one step of a sequence to the next (`step-table.ts`), so that only the first
- * step has to fill them.
+ * Passes the filled topics from one test of `situations/*` to the next one on the same cluster, so that only
+ * the first has to fill them. Such a test is a *step* (`step-table.ts`). Each topic has one *state*, such as
+ * compacted or transactional (`state-table.ts`), and a *question* is a kind of request with its checks.
  *
  * A step gets the partitions and what was written to them, but has its own clients. It works on two
- * partitions of each topic, as a situation alone does. The runner reads the others back.
+ * partitions of each topic: one that the *victim* of its fault leads, and one that it follows. The runner
+ * reads the others back.
  */
 
 import { chooseRoles, createStates, partitionsFor, type Roles, writeFirstRecords } from './filling.ts';
@@ -30,9 +32,9 @@ interface TopicNeeds {
 }
 
 /**
- * The states that are not shared, each with the question for which a step fills a topic of its own. The limit
- * of `large` is lowered only once. Preallocated segments rule out a power loss that cuts files, and a wipe
- * takes the only replica.
+ * The states that are not shared, each with the question for which a step fills a topic of its own. `large`
+ * can have its max.message.bytes lowered only once. Preallocated segments rule out a power loss that cuts
+ * files, and a wipe would destroy the only replica of `one-replica`.
  */
 const ofOneStep: Readonly<Record<string, string>> = {
   large: 'size-limit',

@@ -1,6 +1,7 @@
 /**
- * A cluster of three is needed for most situations. A subject with one broker gets the same states and
- * questions around two restarts instead.
+ * Most situations need a cluster of three. A subject with one broker is restarted twice instead. It gets the
+ * same kinds of partitions (`state-table.ts`), and the same checks (`question-table.ts`) before and after
+ * each restart.
  */
 
 import type { Fallback } from '../case.ts';
@@ -16,8 +17,8 @@ import { afterRestart, idsOf } from './workload/rules.ts';
 import { isDurable } from './workload/state.ts';
 
 /**
- * Wraps a situation so that an audit and further writes come before it. A broker may keep only what it has
- * written before its first restart.
+ * Wraps a situation so that all partitions are read back and get further writes before it. That finds a
+ * broker which keeps only what it has written before its first restart.
  */
 const afterMoreWrites = ({ needs, inject }: SituationDefinition): SituationDefinition => ({
   needs,

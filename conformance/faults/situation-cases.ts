@@ -1,8 +1,10 @@
 /**
- * Turns the three tables of situations, states and questions into the cases `situations/*`.
+ * Turns three tables into the cases `situations/*`: the *situations* (faults), the *states* (kinds of
+ * partitions) and the *questions* (requests with their checks). `run-situation.ts` explains how they combine.
  *
  * A test is one situation, or a pair, with all states and all questions. The parameters `state` and
- * `question` narrow it to one of each, so that a failure can be repeated quickly.
+ * `question` narrow it to one of each, so that a failure can be repeated quickly. In a whole run the tests
+ * share their topics, and each is then a *step* (`step-table.ts`).
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -67,6 +69,7 @@ export const frequentWork = {
   'metadata.max.retention.bytes': '1',
 };
 
+/** The fields that the definitions of all these cases share. */
 export const situationFacts = {
   checks: [...workloadChecks, ...faultChecks],
   apis: partitionApis,

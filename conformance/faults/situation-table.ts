@@ -1,8 +1,9 @@
 /**
  * The table of the situations: the faults that `run-situation.ts` examines. Each aims at one broker, the
- * victim, which leads one partition of each state and follows another.
+ * victim, which leads one partition of each test topic and follows another.
  *
- * A row runs in the case `situations/*` that has its needs, and can be either half of a pair.
+ * A row runs in the case `situations/*` that needs the same capabilities. Two rows can be combined into a
+ * *pair*, in which the second fault follows the first. `injection/` describes each fault.
  */
 
 import type { Client } from '../driver/client/client.ts';
@@ -48,6 +49,8 @@ export const situations = {
   },
   truncated: { needs: pause, inject: (situation) => fault.diverge(situation, 'pause', situation.victim) },
   'follower-ahead': {
+    // The other broker is the leader that is lost, and only the third one is held back, so the victim gets
+    // its last records.
     needs: pause,
     inject(situation) {
       const { brokers, victim, other } = situation;

@@ -1,6 +1,7 @@
 /**
- * The state of a running situation, and the form of the rows in its tables. `run-situation.ts` explains the
- * whole.
+ * The state of a running situation: one fault that hits one broker, the *victim*. This file also has the
+ * types of the faults, and of the *questions*: the requests with checks that are sent before, during and
+ * after the fault. `run-situation.ts` explains the whole.
  */
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
@@ -26,7 +27,7 @@ export interface SituationDefinition {
 
 /** What a question does at each moment of a situation. */
 export interface Moments {
-  /** The lookups that each audit checks against the batches which the leader has just returned. */
+  /** The lookups to check against the batches, each time that a whole partition is read from its leader. */
   readonly atLeader?: readonly Derivation[];
   /**
    * Called at any time, also during a fault. No response is due, but each one must be true. It must not wait.
@@ -62,7 +63,7 @@ export interface SituationOptions {
   /** The questions are also asked before the first fault of the workload. */
   readonly asksBefore?: boolean;
   /**
-   * An earlier step on the same topics has asked all questions. This one then checks only the victim's
+   * An earlier test on the same topics has asked all questions. This one then checks only the victim's
    * lookups, if leaders move on request.
    */
   readonly isLaterStep?: boolean;
@@ -137,7 +138,8 @@ export class Situation {
     this.workload.isAfterKill ||= isKill;
     for (const log of this.workload.logs) log.wasAsked = false;
 
-    // A roll truncates a preallocated segment, which stores its size. Real files do not show whether it has.
+    // A roll truncates a preallocated segment, which makes its size durable. Real files do not show whether
+    // that has happened, so their unflushed bytes become zeros, and are not cut off.
     const isPreallocated = this.workload.logs.some(({ state }) => state.configs?.preallocate === 'true');
     const loss = isPreallocated && this.context.client.clock === 'real' ? 'zeros' : 'cut';
     await (how === 'power' ? this.brokers.cutPower(loss, ...nodes) : this.brokers[how](...nodes));

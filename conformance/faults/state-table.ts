@@ -11,7 +11,10 @@ const indexed = { 'index.interval.bytes': '200' };
 const rolled = { ...indexed, 'segment.bytes': '1024', 'internal.segment.bytes': '1024' }; // KIP-1030
 /** The timestamps of about 20 records span this time, and as many fill a segment of 1 KiB. */
 export const compactedSegmentMs = 250;
-/** A delete horizon makes a batch larger, so a cleaning can overfill a small segment. */
+/**
+ * A delete horizon makes a batch larger, so a cleaning can overfill a small segment. The releases of Apache
+ * Kafka with that bug get no small segments.
+ */
 const smallSegments = { id: 'FAULT-28', configs: rolled } as const;
 const smallIndex = { 'index.interval.bytes': '1', 'segment.index.bytes': '96' };
 const compacted = {
@@ -39,10 +42,12 @@ const state = (name: string, own: Partial<State> = {}): State => ({
 
 export const plainState = state('plain', { producers: 'plain' });
 
-/** The state of the partition at whose leader the rounds of faults aim. It is never audited. */
+/**
+ * The state of the partition at whose leader the rounds of faults aim. Only the runner checks its records.
+ */
 export const targetState = state('rounds', { producers: 'transactional', hasUniqueKeys: true });
 
-/** The states of the small partitions in the rounds of faults. They are never audited. */
+/** The states of the small partitions in the rounds of faults. Only the runner checks their records. */
 export const smallStates: readonly State[] = [
   state('three-replicas', { producers: 'plain', hasUniqueKeys: true }),
   ...([2, 1] as const).map((replicas) =>

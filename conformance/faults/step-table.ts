@@ -1,7 +1,8 @@
 /**
  * The order in which a run performs the tests of `situations/*`. Filling the topics takes long, so the tests
  * run in sequences that share a cluster and its topics. A test in such a sequence is a *step*, and asks only
- * the questions that are likely to find a bug after its fault.
+ * the *questions* (the requests with checks of `question-table.ts`) that are likely to find a bug after its
+ * fault. The *victim* is the broker that the fault hits.
  *
  * A sequence runs on the cluster of its first step, and any of its steps may be left out. Steps in which a
  * node loses data come last, because the runner requires less of acknowledged data after them.
@@ -12,12 +13,12 @@ export interface Coverage {
   readonly fault: 'kill' | 'stop' | 'pause' | 'cut' | 'wipe' | 'power';
   /**
    * Whether the victim is the active controller. It must also lead a partition, so this is only a preference.
-   * It holds for the test in its full form too.
+   * It also applies when the test runs alone.
    */
   readonly isController: boolean;
   /**
-   * When the victim returns. With `after its session` the others get only one batch without it, and no
-   * question. With `after the recovery` they work and answer until then.
+   * When the victim returns. With `after its session` it returns once the others have taken over and got one
+   * batch. With `after the recovery` they first get all the clients' work and questions.
    */
   readonly returns: 'at once' | 'after its session' | 'after the recovery';
 }

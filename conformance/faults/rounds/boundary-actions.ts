@@ -1,6 +1,9 @@
 /**
- * The actions that the rows of `boundary-table.ts` combine, such as a kill at the moment of a write, or a
+ * The actions from which `boundary-table.ts` builds its faults at the *boundary* of a node: at its
+ * connections, its disk, or a service that it uses. Examples are a kill at the moment of a write, and a
  * restart that makes the cluster depend on one node.
+ *
+ * A *burst* is a series of writes that is large enough to cause a snapshot and a new segment.
  */
 import {
   type BoundaryFault,
@@ -17,9 +20,15 @@ import type { Progress } from './progress.ts';
 import type { RoundSession } from './session.ts';
 import type { Storage } from './storage-failures.ts';
 
-/** The repair must come before the start of a node times out. */
+/**
+ * How long a round waits for nodes to start. A start may need a node that is still down, so the faults must
+ * end before the start itself times out.
+ */
 const startMs = 20_000;
-/** How long a fault at the disk waits for its moment, unless the subject states the size of a burst. */
+/**
+ * How long ktck waits for the disk operation that triggers a fault. The longer time applies to a burst whose
+ * size the subject file states.
+ */
 const strikeMs = 6_000;
 const statedStrikeMs = 60_000;
 
@@ -27,6 +36,7 @@ const statedStrikeMs = 60_000;
 const silenceMs = 60_000;
 const shareOfTimeForSilence = 0.2;
 
+/** The load and the kind of a kill that a disk operation triggers. */
 interface Strike {
   /** With `only burst` the other clients rest. Their new topics would create files before any new segment. */
   readonly load: 'requests' | 'burst' | 'only burst';
@@ -60,7 +70,7 @@ export class BoundaryActions {
     return usable;
   }
 
-  /** Ends all faults of nodes and links, and requires a write and that every node lists all brokers. */
+  /** Ends all faults. Then requires an acknowledged write, and all brokers in the Metadata of every node. */
   async settle(): Promise<void> {
     await this.progress.repair();
     const { nodes } = this.cluster;
@@ -88,7 +98,7 @@ export class BoundaryActions {
 
   /**
    * Kills `restarted` and `away`, and starts all nodes but those that are away. Returns whether they
-   * acknowledge a write in about the time of a failover, which no design has to.
+   * acknowledge a write in about the time of a failover, which is not required.
    */
   async serveWithout(away: readonly number[], restarted: readonly number[] = []): Promise<boolean> {
     const { session, faults, progress, clients } = this;
@@ -201,7 +211,8 @@ export class BoundaryActions {
   }
 
   /**
-   * Kills a node at the moment of a fault at its disk, or after a time. Returns whether the moment has come.
+   * Kills a node when it makes the disk operation that the fault waits for, such as creating a file, or else
+   * after a timeout. Returns whether the operation has occurred.
    */
   async killAt(fault: BoundaryFault, { load, powerLoss }: Strike): Promise<boolean> {
     const { cluster, session, faults, clients, progress } = this;

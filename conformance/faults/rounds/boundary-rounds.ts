@@ -1,6 +1,7 @@
 /**
- * Injects one fault at the connections, the services or the disk of a node in a round (`boundary-table.ts`).
- * If the nodes do not support the planned fault, it takes the least used one.
+ * Runs the rounds whose fault hits the *boundary* of a node: its connections, its disk, or a service that it
+ * uses (`boundary-table.ts`). If the subject does not support the planned fault, the round takes the least
+ * used one.
  */
 import type { BoundaryActions } from './boundary-actions.ts';
 import { type BoundaryName, type BoundaryRoles, boundaryRow, offeredBoundaryRows } from './boundary-table.ts';
@@ -60,7 +61,8 @@ export class BoundaryRounds {
   }
 
   /**
-   * Returns the wanted fault until one is impossible, and from then on one of the least used ones.
+   * Returns the planned fault. Once any planned fault has had to be replaced, it returns one of the least
+   * used faults instead, so that they all occur equally often.
    */
   #choose(wanted: BoundaryName, possible: readonly BoundaryName[]): BoundaryName | undefined {
     this.#hasReplaced ||= !possible.includes(wanted);

@@ -32,11 +32,11 @@ export interface BoundaryRow {
   readonly suits?: (subject: Pick<WorkloadContext, 'cluster' | 'offers'>) => boolean;
   /** The node loses data, so Metadata must show three replicas in sync. */
   readonly losesData?: true;
-  /** It comes before the others, so that a short run has it. */
+  /** The fault comes before the others in a sequence, so that even a short run has it. */
   readonly isEarly?: true;
-  /** It waits for progress only once, unless time is left. So it fits wherever a plain kill does. */
+  /** The fault waits for progress only once, unless time is left. So it takes no longer than a plain kill. */
   readonly isShort?: true;
-  /** It ends with a restart of all nodes, so it also suits the rounds that leave no single node out. */
+  /** The fault ends with a restart of all nodes, so it also suits a cluster without failover. */
   readonly restartsAll?: true;
   inject(actions: BoundaryActions, roles: BoundaryRoles): Promise<unknown>;
 }
@@ -77,7 +77,10 @@ type Placement = (nodes: number[], services: string[]) => Pick<BoundaryFault, 'n
 
 const everyLink: Placement = (nodes, services) =>
   nodes.flatMap((node) => services.map((service) => ({ node, service })));
-/** A node that waits for one service would not get to ask the next. */
+/**
+ * Gives each service to another node, because a node that waits for one service would not get to ask the
+ * next.
+ */
 const oneServiceForEachNode: Placement = (nodes, services) =>
   services.slice(0, nodes.length).map((service, at) => ({ node: nodes[at]!, service }));
 const oneService: Placement = ([node], [service]) => [{ node: node!, service: service! }];
@@ -104,8 +107,9 @@ const atServices = (kind: BoundaryKind, place: Placement, durationMs: number): B
 });
 
 /**
- * Takes away the node that has the connections of a single broker, so that the next one must serve. A node
- * may pass requests on to the owner of a partition, so `turns` nodes are taken away one after another.
+ * For a subject that hides several nodes behind the address of one broker: takes away the node that has the
+ * clients' connections, so that the next one must serve. A node may pass requests on to the owner of a
+ * partition, so `turns` nodes are taken away one after another.
  */
 const behindAddress = (kind: BoundaryKind, turns: number): BoundaryRow => ({
   kind,
@@ -159,7 +163,8 @@ const boundaryTable = {
       const usable = await actions.usableFaults('lost-requests');
 
       await actions.withFailingStorage('service', async () => {
-        // Periodic work may run at any node, and gets to its next step only while the other services work.
+        // The services fail one at a time. Periodic work may run at any node, and gets to its next step only
+        // while the other services work.
         for (const fault of usable) {
           const faults = nodes.map((node) => ({ ...fault, node, choice }));
           await actions.underLoad(() => actions.withFaults(faults, () => actions.session.sleep(longMs)));
@@ -174,6 +179,7 @@ const boundaryTable = {
     },
   },
 
+  // Pauses the node until the others drop it from Metadata, and then resumes it.
   'expired-session': {
     suits: (subject) => hasPeers(subject) && subject.offers('pause') && !subject.cluster.linksCarryMetadata,
     async inject(actions, { node, partners: [partner], spares }) {
@@ -199,7 +205,8 @@ const boundaryTable = {
       let goesOn = await actions.serveWithout(spares);
       if (!goesOn) await actions.settle();
 
-      // The halves take turns, so the node is always the only running one that has the last burst.
+      // The partners and the spares are down in turn, so the node is always the only running one that has the
+      // last burst.
       let kills = 0;
       do {
         const load = (choice + kills) % 2 === 0 ? 'burst' : 'only burst';
@@ -209,6 +216,7 @@ const boundaryTable = {
     },
   },
 
+  // Kills a follower while it catches up with many writes that it has missed.
   'kill-in-catch-up': {
     kind: 'file-event',
     suits: (subject) => hasPeers(subject) && subject.offers('pause'),
@@ -237,13 +245,16 @@ const boundaryTable = {
     losesData: true,
     async inject(actions, roles) {
       const { node, choice } = roles;
-      // A truncation may just have stored the size of a file, so only zeros are sure to be a possible state.
+      // A truncation may just have made the size of a file durable. So the power loss fills the unflushed
+      // bytes with zeros, and does not shorten the file.
       await actions.killAt({ kind: 'file-event', node, choice }, { load: 'only burst', powerLoss: 'zeros' });
       await roles.afterPowerLoss(await actions.serveWithout([node]));
       if (await actions.progress.recover(true)) await actions.dependOn(node, roles.spares);
     },
   },
 
+  // The node and its partners acknowledge writes without the spares. The node then loses its disk, and is
+  // started with the spares, so that a majority without these writes runs.
   'wiped-voter': {
     suits: (subject) =>
       hasPeers(subject) && subject.offers('wipe') && subject.cluster.design.survivesWipedVoter,
@@ -274,9 +285,7 @@ export const boundaryNames = Object.keys(boundaryTable) as BoundaryName[];
 
 export const boundaryRow = (name: BoundaryName): BoundaryRow => boundaryTable[name];
 
-/**
- * Lists the rows that a subject offers. With `hasFailover`, single nodes of the cluster can be left out.
- */
+/** Lists the rows that a subject offers. With `hasFailover`, single nodes of the cluster can be left out. */
 export const offeredBoundaryRows = (
   subject: Pick<WorkloadContext, 'cluster' | 'offers'>,
   hasFailover: boolean,

@@ -1,13 +1,17 @@
 /**
- * Kills a node while it catches up with a burst of writes, and so perhaps while it installs a snapshot. That
- * moment is short, so the kill is repeated if it has missed it.
+ * Kills a follower while it catches up, and so perhaps while it installs a snapshot. The follower is first
+ * paused during a *burst*: enough writes to cause a snapshot. It is then resumed, and killed when it creates
+ * a file. That moment is short, so the attempt is repeated if the kill has missed it.
  */
 import { noteMissedCatchUp } from '../workload/burst.ts';
 import type { BoundaryActions } from './boundary-actions.ts';
 
 const attempts = 2;
 
-/** A correct broker may do either on an idle machine too, so these misses leave the run decided. */
+/**
+ * The ways to miss the moment that also occur with a correct broker on an idle machine. They are noted as
+ * gaps, but do not make the run undecided.
+ */
 const toleratedMisses = {
   'no file': 'a kill during a catch-up, because the node created no new kind of file',
   'other leader': 'a write by the leader of an interrupted catch-up, because another node took over',
@@ -15,14 +19,17 @@ const toleratedMisses = {
 
 type Miss = 'short burst' | keyof typeof toleratedMisses;
 
-/** Injects the fault, and requires that the cluster then writes with the node. Notes a miss as a gap. */
+/**
+ * Kills the node during its catch-up, and then requires a write that needs its acknowledgement. Notes a miss
+ * as a gap.
+ */
 export async function killInCatchUp(actions: BoundaryActions, node: number, choice: number): Promise<void> {
   const { progress, session } = actions;
   for (let attempt = 1; ; attempt++) {
     const miss = await tryOnce(actions, node, choice);
     if (miss === undefined || progress.hasWrongData) return;
 
-    // A budget that ends is the user's choice, and no sign of a busy machine.
+    // Lack of time comes from the user's time budget, and is no sign of a busy machine.
     if (progress.isShortOfTime() || !actions.clients.producers.mayBurst)
       return session.context.noteGap('time', 'the repetition of a kill that has missed a catch-up', []);
     if (attempt === attempts)
@@ -45,6 +52,7 @@ async function tryOnce(actions: BoundaryActions, node: number, choice: number): 
   await actions.serveWithout([node]);
   const isBehind = clients.producers.mayBurst && (await progress.writeBurst(others));
   // The burst may have outlasted the leader.
+  // The node catches up from this leader.
   const sender = isBehind && (await actions.serveWithout([node])) ? await leader() : undefined;
 
   const hasStruck = await actions.killAt({ kind: 'file-event', node, choice }, { load: 'requests' });

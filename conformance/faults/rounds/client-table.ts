@@ -1,9 +1,10 @@
 /**
- * The tables of the clients that work during the rounds.
+ * The clients that work during the fault rounds (`rounds.ts`).
  *
  * The clients of `clientTable` send the requests that are in flight during faults and recoveries. Those of
  * `scriptTable` change their state by one step in each round, and know the exact answers in between
- * (`scripts/script.ts`).
+ * (`scripts/script.ts`). Each fault and each repair begins a new *phase*. The *states* are partitions with
+ * special settings, such as compaction (`log-states.ts`).
  */
 import { isDeepStrictEqual } from 'node:util';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -28,13 +29,14 @@ import { SmallPartitions } from './small-partitions.ts';
 import { Topics } from './topics.ts';
 import { Transactions } from './transactions.ts';
 
-/** What the clients know together. Each phase has a new `writer`, `views` and `served`. */
+/** What the clients know together. Each phase resets `writer`, `views` and `served`. */
 export class ClientState {
   readonly states: LogStates;
   readonly small: SmallPartitions;
   readonly producers: Producers;
   readonly consumers: Consumers;
   readonly topics: Topics;
+  /** The busy group commits in every round, and the idle one only before the first fault. */
   groups: { readonly busy: Group; readonly idle: Group } | undefined;
   /** The node that has acknowledged the last commit of the busy group. */
   coordinator: number | undefined;
@@ -59,7 +61,9 @@ export class ClientState {
 
 /** What one kind of client does at each moment of a round. */
 export interface RoundClient {
-  /** Before the first fault: makes the state that grows old, if its feature works. */
+  /**
+   * Before the first fault: creates state that must survive all rounds, if the subject serves the feature.
+   */
   begin?(leader: number): Promise<void>;
   /** Just before a fault. `keep` repeats a request for as long as it succeeds. */
   keepBusy?(leader: number, keep: (send: () => Promise<unknown>) => void): void;
@@ -69,7 +73,7 @@ export interface RoundClient {
   watch?(node: number, mayServe: () => boolean): void;
   /** After a recovery: asks for the old state, and makes new state. */
   work?(leader: number, nodes: readonly number[]): Promise<unknown>;
-  /** On a repaired cluster, before an audit of the states: ends what it keeps open there. */
+  /** Before the partitions of the states are read and checked: ends its open transactions in them. */
   rest?(): Promise<void>;
   /** Its work may need a node that is away, so the round waits only briefly for it. */
   readonly mayLag?: true;
@@ -78,8 +82,8 @@ export interface RoundClient {
 type ClientKind = (session: RoundSession, state: ClientState) => RoundClient;
 
 /**
- * The partitions of a topic that add more records to the metadata log than an election and the next changes
- * add.
+ * A topic with so many partitions adds more records to the metadata log than an election and the next changes
+ * do.
  */
 const manyPartitions = 60;
 
@@ -167,7 +171,7 @@ const commits: ClientKind = (session, state) => {
     },
 
     keepBusy(_, keep) {
-      // No later commit covers those of this group.
+      // Each phase has a new group, so that no later commit overwrites a lost offset and hides the loss.
       const group = state.groups && newGroup(session, `${session.phase}`);
       for (const node of session.context.cluster.nodes) keep(async () => group?.commitAt(node, partition));
     },
@@ -259,6 +263,7 @@ const transactions: ClientKind = (session, state) => {
   };
 };
 
+/** Creates the same topic at several nodes at once, which succeeds twice if there are two controllers. */
 const racedTopics: ClientKind = (session, { topics }) => ({
   keepBusy: (leader) => void session.spawn(() => topics.create([leader])),
 

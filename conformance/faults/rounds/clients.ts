@@ -1,6 +1,10 @@
 /**
  * Lets all clients of `client-table.ts` act at each moment of a round: before the fault, during it, during
  * the recovery, and after it.
+ *
+ * A *phase* lasts from one fault or repair to the next. The *states* are partitions with special settings
+ * (`log-states.ts`). The *scripted* clients change their state by one step in each round
+ * (`scripts/script.ts`).
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { thresholds } from '../../driver/thresholds.ts';
@@ -18,10 +22,14 @@ import { StaggeredClients } from './scripts/staggered-clients.ts';
 import { type RoundSession, secondTopicLimitBytes } from './session.ts';
 import { oldSetting } from './topics.ts';
 
-/** A node that is down, or lacks the role, adds no load however often it is asked. */
+/**
+ * After an error a client pauses so many times longer, because asking a node that is down or does not lead
+ * adds no load.
+ */
 const intervalsAfterError = 10;
 
 export class Clients extends ClientState {
+  /** The scripted clients, grouped by their script. */
   staggered: readonly StaggeredClients[] = [];
   readonly #session: RoundSession;
   readonly #all: readonly RoundClient[];
@@ -40,7 +48,8 @@ export class Clients extends ClientState {
   }
 
   /**
-   * Creates the topics, and the state that grows old, with the features that work without a fault.
+   * Creates the topics, and lets each client write the state that must survive all rounds. Features that fail
+   * even without a fault are left out.
    */
   async begin(hasFailover: boolean): Promise<void> {
     const { partition, context, replicationFactor } = this.#session;
@@ -107,8 +116,8 @@ export class Clients extends ClientState {
   }
 
   /**
-   * Begins a phase: keeps asking each of the nodes, and writes to those that should serve until one
-   * does.
+   * Begins a phase, in which the clients keep polling each of `nodes`. They also write to the nodes of
+   * `serving` until one acknowledges a record.
    */
   watch(nodes: readonly number[], serving: readonly number[]): void {
     const phase = ++this.#session.phase;
@@ -175,7 +184,9 @@ export class Clients extends ClientState {
     }
   }
 
-  /** Ends the phase, and lets the clients end what they keep open in the states, before an audit. */
+  /**
+   * Ends the phase, and aborts the open transactions in the states, so that these can be read and checked.
+   */
   async rest(): Promise<void> {
     this.#session.phase++;
     for (const client of this.#all) await client.rest?.();
@@ -188,13 +199,13 @@ export class Clients extends ClientState {
     this.#session.keepsCoordinatedState = false;
   }
 
-  /** Makes the smallest change that a later controller can lose, and waits briefly for it. */
+  /** Creates a topic, the smallest change that a later controller can lose, and waits briefly for it. */
   async addTopic(nodes: readonly number[]): Promise<void> {
     const isDone = this.#session.spawn(() => this.topics.create(nodes));
     await this.#session.within(thresholds.stallMs, isDone);
   }
 
-  /** Asks for the old state, and makes new state. The nodes reach each other. */
+  /** Lets each client read back its earlier state and add new state. `nodes` must reach each other. */
   async work(leader: number, nodes: readonly number[]): Promise<void> {
     const session = this.#session;
     const tasks = this.#all.flatMap(({ work, mayLag }) =>

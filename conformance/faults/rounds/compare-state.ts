@@ -2,9 +2,14 @@
  * Compares the state of the scripted clients at each serving node after a round, before the next fault can
  * heal it.
  *
+ * A scripted client takes one step of its script in each round, and then has *questions*: requests whose
+ * right answer it knows (`scripts/script.ts`). A *kind* is all clients with the same script. A node's *role*
+ * is to lead the partition or to coordinate the group in question.
+ *
  * A wrong answer may only be late: its node may lag, or may have lost its role without knowing. Waiting for
  * that in each round would leave no time for faults. So a wrong answer counts at once only if its node proves
- * its role by acknowledging a write, and then repeats the answer. So does a fenced write that was accepted.
+ * its role by acknowledging a write, and then repeats the answer. An accepted write of a fenced client also
+ * counts at once.
  *
  * Any other wrong answer is postponed, and counts if it outlasts a wait after the last fault. If it outlasts
  * the usual lag and a later fault corrects it, it is undecided, and the next such answer is decided at once.
@@ -27,6 +32,7 @@ import type { StaggeredClients } from './scripts/staggered-clients.ts';
 import type { RoundSession } from './session.ts';
 import type { Stalls } from './stalls.ts';
 
+/** The part of `Progress` that this file uses. */
 interface Recovery {
   readonly stalls: Stalls;
   readonly hasWrongData: boolean;
@@ -37,7 +43,8 @@ interface Recovery {
 }
 
 /**
- * A role may have no holder while a node is away. After so many rounds that is postponed as a wrong answer.
+ * A partition or group may have no leader or coordinator while a node is away. After so many rounds without
+ * an answer, the silence is treated as a wrong answer.
  */
 const mostUnservedRounds = 3;
 const longestPauseMs = 1_000;
@@ -170,7 +177,7 @@ export class StateComparison {
     );
   }
 
-  /** Says that the run is waiting for the right answer. */
+  /** Tells the user that the run is waiting for the right answer. */
   #noteLasting(entry: Postponed): void {
     const first = entry.answers.find(({ isUnconfirmed }) => !isUnconfirmed)!;
     const text = `lacks the right answer about ${subjectOf(first)} (${differenceOf(first)}), and goes on with its faults`;
@@ -180,7 +187,8 @@ export class StateComparison {
   }
 
   /**
-   * Reports each kind's first provable answer, if its node proves its role and then answers wrongly again.
+   * Reports the first wrong answer of each kind that no lag can explain, if its node acknowledges a write in
+   * its role and then answers wrongly again.
    */
   async #retireConfirmed(wrong: readonly Answer[]): Promise<void> {
     const confirm = async (kind: StaggeredClients): Promise<Answer[]> => {
@@ -234,7 +242,7 @@ export class StateComparison {
     return !('key' in question.at && this.#session.context.cluster.avoidsKnownBug('FAULT-30', part));
   }
 
-  /** Reports the first of these answers for each kind of client, and retires that kind. */
+  /** Reports the first of these answers for each kind of client, and takes that kind out of the rounds. */
   #retire(wrong: readonly Answer[]): void {
     for (const kind of this.#active) {
       // The first wrong answer of a kind may explain the others, and its later state is unknown.
@@ -245,8 +253,8 @@ export class StateComparison {
   }
 
   /**
-   * Repeats the wrong questions for a few seconds, and returns the answers that stay wrong. Wrong data makes
-   * them irrelevant.
+   * Repeats the wrongly answered questions for a few seconds, and returns the answers that stay wrong. It
+   * returns none once acknowledged data is lost or changed, which would explain them.
    */
   async #unsettled(wrong: readonly Answer[]): Promise<readonly Answer[]> {
     const session = this.#session;
@@ -305,6 +313,10 @@ export class StateComparison {
 
 const isServed = ({ node }: Answer): boolean => node !== undefined;
 
+/**
+ * Returns the requirement that a wrong answer violates. A question that no node has served falls under
+ * GUA-096.
+ */
 const requirementOf = ({ node, question }: Answer): Answer['question']['requirement'] =>
   node === undefined ? 'GUA-096' : question.requirement;
 

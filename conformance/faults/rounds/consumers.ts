@@ -1,6 +1,6 @@
 /**
- * The consumers of the first partition of the rounds, one at each node. They only read: the runner sees every
- * response, and checks it against the acknowledged records.
+ * The consumers that read the main partition of the fault rounds, one at each node. They check nothing
+ * themselves: the runner sees every response, and compares it with the acknowledged records.
  */
 
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
@@ -20,7 +20,10 @@ export class Consumers {
   readonly #positions = new Map<number, number[]>();
   readonly #bursts: readonly Burst[];
 
-  /** The consumers skip the offsets of `bursts`; only the final read has them. */
+  /**
+   * `bursts` are the offset ranges of large series of writes. The consumers skip them, and leave them to the
+   * runner's final read.
+   */
   constructor(session: RoundSession, bursts: readonly Burst[]) {
     this.#session = session;
     this.#bursts = bursts;

@@ -1,10 +1,16 @@
 /**
- * Draws rounds. Some bugs need two particular rounds in a row, which independent draws seldom give. So there
- * are also fixed pairs, and drawn rounds that bring their successor with them.
+ * Draws the rounds of faults at random. Some bugs need two particular rounds in a row, which independent
+ * draws seldom give. So there are also fixed pairs, and drawn rounds that bring their successor with them.
+ *
+ * In a round, `out` names the node that is taken out, `how` the fault, `restart` the other nodes that restart
+ * meanwhile, and `until` what the round waits for (`round.ts`).
  */
 import { mostRounds, type Round, roundValues, simplestRound } from './round.ts';
 
-/** Elections with an outdated log find so many bugs that even a short run must have several. */
+/**
+ * One of so many groups of rounds causes an election with an outdated log. These find so many bugs that even
+ * a short run must have several.
+ */
 const groupsPerDivergence = 4;
 
 /**
@@ -87,8 +93,8 @@ export function outdatedLeader(draw: DrawRound, out: Round['out']): Round[] {
 }
 
 /**
- * Returns the round, or for some wipes and bursts two rounds, of which the second depends on the node that
- * the first has left out.
+ * Returns the round alone, or with a successor. After a wipe or a burst of writes, the successor may stop
+ * another follower, so that the cluster depends on the node that has had to catch up.
  */
 export function withDependentRound(round: Round, random: (bound: number) => number): Round[] {
   const { how, hasBurst } = round;

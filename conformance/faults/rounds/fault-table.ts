@@ -1,5 +1,7 @@
 /**
- * The table of the faults of the rounds. A new fault is one row here, and one value of `how` in `round.ts`.
+ * The faults that a round can inject, such as a kill, a pause or a cut link. A round takes one or two nodes
+ * *out*, and may restart some of the others (`rounds.ts`). A new fault is one row here, and one value of
+ * `how` in `round.ts`.
  */
 import type { CaseContext } from '../../case.ts';
 import type { DelayOf, LastingFaults } from '../../testkit/cluster/lasting-faults.ts';
@@ -39,7 +41,10 @@ export interface AfterFault {
 interface Fault {
   /** Returns the round to run instead, if the subject does not offer this fault. */
   readonly otherwise?: (round: Round, subject: Abilities) => Round | false;
-  /** The values with which every correct cluster survives it. They replace the drawn ones. */
+  /**
+   * The fields of the round with which every correct cluster survives this fault. They replace the drawn
+   * ones.
+   */
   readonly fixed?: Partial<Round>;
   /** Whether all replicas must be in sync before it. */
   readonly needsAllInSync?: true;
@@ -56,6 +61,7 @@ interface Fault {
   readonly afterwards?: (cluster: AfterFault) => Promise<void>;
 }
 
+/** The fields of a round in which nothing else goes wrong at the same time. */
 const onlyFault = { restart: 'none', isPair: false, aloneMs: 0, until: 'clients' } as const;
 
 const killAll: Fault['inject'] = (faults, { out, restarted }) => faults.stop([...out, ...restarted]);
@@ -89,7 +95,8 @@ export const faultTable: Readonly<Record<Round['how'], Fault>> = {
   },
 
   cut: {
-    // A node that is to be paused gets its unreplicated writes while it runs alone.
+    // Without control of the links, a pause replaces the cut. A paused node takes no writes, so it first runs
+    // alone for 300 ms, and gets its unreplicated writes then.
     otherwise: (round, { canCut }) =>
       !canCut && { ...round, how: 'pause', aloneMs: round.aloneMs || (round.writes > 1 ? 300 : 0) },
     inject: killRestarted,
@@ -128,6 +135,7 @@ export const faultTable: Readonly<Record<Round['how'], Fault>> = {
     otherwise: killWithout('powerLoss'),
     fixed: onlyFault,
     needsAllInSync: true,
+    // The unflushed bytes are cut off or zeroed. The drawn `writes` selects one of the two.
     inject: (faults, { out }, { writes }) => faults.stop(out, 'kill', writes > 5 ? 'cut' : 'zeros'),
     measuresFailover: true,
     async afterwards(cluster) {

@@ -1,17 +1,21 @@
 /**
  * Decides which wrong answers remain after their questions were asked again. A node that has gone silent, or
  * another broker's right answer, must not clear one.
+ *
+ * A question is a request whose right answer a client knows. It goes to each broker, or to the nodes that
+ * hold a *role*: the leader of a partition, a coordinator or the controller.
  */
 import { type Answer, isRight } from './scripts/scripted-client.ts';
 
 /**
- * Returns what remains of one wrong answer. A question for each broker is cleared only by the same node, and
- * any other one by the present holders of its role.
+ * Returns the wrong answers that the repeated question has got, or the earlier one if no node has answered. A
+ * question for each broker is cleared only by the same node, and any other one by the present holders of its
+ * role.
  */
 function remainderOf(wrong: Answer, answers: readonly Answer[]): Answer[] {
   const { client, question, node } = wrong;
   const repeated = answers.filter((each) => each.client === client && each.question.what === question.what);
-  // Its state may have expired, so the client has begun its script again.
+  // The question was not repeated: the client's state may have expired, so it has started anew.
   if (repeated.length === 0) return [];
 
   const served = repeated.filter(

@@ -1,11 +1,11 @@
 /**
- * The partitions of `state-table.ts` in the rounds: compacted, indexed, transactional, and with each minimum
- * of in-sync replicas.
+ * The partitions with special settings that take part in the fault rounds: compacted, indexed, transactional,
+ * and with each minimum of in-sync replicas. Each such kind of partition is a *state* (`state-table.ts`).
  *
- * An audit needs a stable leader. So during the rounds the clients only write to these partitions, and the
- * runner checks the acknowledged records. They are audited on a repaired cluster, on which a situation can
- * also run. A requirement that is violated before the first fault is reported once, and is not checked after
- * it.
+ * An *audit* reads a whole partition, and checks lookups by offset and by time against it. It needs a stable
+ * leader. So during the rounds the clients only write to these partitions, and the runner checks the
+ * acknowledged records. They are audited on a repaired cluster, on which a situation can also run. A
+ * requirement that is violated before the first fault is reported once, and is not checked after it.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -90,8 +90,8 @@ export class LogStates {
   }
 
   /**
-   * Runs a situation on the repaired cluster, after an audit. Its victim is the leader of the first
-   * partition, which first gets the others too. Returns the nodes that it has killed.
+   * Runs a situation on the repaired cluster, after an audit. Its fault hits the leader of the first
+   * partition, which is made the leader of the others beforehand. Returns the nodes that it has killed.
    */
   async runSituation(definition: SituationDefinition, onVictim: (node: number) => void): Promise<number[]> {
     const workload = this.#workload;
@@ -114,12 +114,15 @@ export class LogStates {
     const [durable, others] = [ofRounds.filter(isDurable), ofRounds.filter((state) => !isDurable(state))];
     if (!hasFailover) return durable.map((state) => onOneBroker(state, {}));
 
+    // FAULT-25: Apache Kafka loses records if the power fails just after a segment has rolled.
     const mayLoseSegment =
       offers('powerLoss') && cluster.avoidsKnownBug('FAULT-25', 'topics with small segments');
     return [...durable, ...others].filter((state) => !(mayLoseSegment && hasSmallSegments(state)));
   }
 
-  /** Runs work whose checks count. */
+  /**
+   * Runs work whose failed checks are reported. After the first fault, those of all other work are ignored.
+   */
   async #withChecks(work: () => Promise<void>): Promise<void> {
     this.#checksCount = true;
     await work().finally(() => {

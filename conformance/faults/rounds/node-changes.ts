@@ -7,6 +7,7 @@
 import type { ConcurrentClient } from '../../testkit/cluster/concurrent-client.ts';
 
 interface Session extends Pick<ConcurrentClient, 'spawn' | 'sleep' | 'intervalMs'> {
+  /** The number of the current phase. Each fault and each repair begins a new one. */
   readonly phase: number;
 }
 

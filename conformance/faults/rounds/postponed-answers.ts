@@ -1,6 +1,7 @@
 /**
- * Keeps the wrong answers that a lag may still explain, so that the faults go on before they are decided. The
- * clients of such a kind take no step meanwhile, so their expected state stays the same.
+ * Keeps the wrong answers that a lagging node may still explain, so that further faults can be injected
+ * before `compare-state.ts` decides them. They are grouped by *kind*: all clients that follow the same script
+ * of requests. The clients of such a kind change nothing meanwhile, so the right answers stay the same.
  */
 
 import type { Answer } from './scripts/scripted-client.ts';
@@ -14,7 +15,10 @@ export interface Postponed {
    * that returns may lag anew.
    */
   sinceMs: number | undefined;
-  /** Set once they have outlasted the usual lag. */
+  /**
+   * Set once they have outlasted the usual lag. `endNotice` withdraws the notice that the run is waiting for
+   * them.
+   */
   lasting?: { readonly endNotice: (() => void) | undefined };
 }
 

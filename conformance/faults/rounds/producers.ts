@@ -4,6 +4,9 @@
  *
  * Each idempotent producer writes one batch to a partition, and then only sends that batch again. So its
  * state grows old, and each new leader must still recognize the retry.
+ *
+ * The *first partition* is the one at whose leader the faults aim. The *states* are further partitions with
+ * special settings (`log-states.ts`). A *burst* is enough writes to cause a snapshot and a new segment.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
@@ -44,7 +47,7 @@ export class Producers {
   readonly #batches: ByLog<SentBatch>[] = [];
   /** By node, the error of its last response to Produce. */
   readonly #writeErrors = new Map<number, number>();
-  /** A burst that has ended early counts in part. */
+  /** The number of bursts so far. One that has ended early counts as a fraction. */
   #writtenBursts = 0;
 
   constructor(session: RoundSession, states: LogStates) {
@@ -156,8 +159,8 @@ export class Producers {
   }
 
   /**
-   * Sends the batches that these idempotent producers have for the logs, by default for the first partition.
-   * The producer −1 is the newest.
+   * Repeats the batches that these idempotent producers have written to `logs`, by default to the first
+   * partition. `producers` are indexes as for `Array.at`: 0 is the oldest, and −1 the newest.
    */
   async sendAgain(
     node: number,

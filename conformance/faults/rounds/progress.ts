@@ -23,7 +23,10 @@ import type { Round } from './round.ts';
 import type { RoundSession } from './session.ts';
 import { Stalls } from './stalls.ts';
 
-/** The repair must come before the start of a node times out. */
+/**
+ * How long a round waits for nodes to start. A start may need a node that is still down, so the faults must
+ * end before the start itself times out.
+ */
 const mostPatienceMs = 20_000;
 const leastPatienceMs = 4_000;
 /** The time that a controller needs to elect a replica whose broker has just registered. */
@@ -35,8 +38,8 @@ type Condition = (partition: PartitionView) => boolean;
 
 export class Progress {
   /**
-   * Gets a stall that has already lasted for several rounds. It returns the function to call if the stall
-   * ends.
+   * Tells the user of a stall that has already lasted for several rounds. It returns the function to call if
+   * the stall ends.
    */
   onStall: ((requirement: string, text: string) => (() => void) | undefined) | undefined;
   /** Whether the time is better spent on further faults than on waiting for a replica. */
@@ -60,6 +63,7 @@ export class Progress {
   showsReplicas = false;
   /** A node has lost data, and was not seen in sync since. */
   isDegraded = false;
+  /** A round has asked for a burst of writes, which waits for a round in which all clients work. */
   #isBurstDue = false;
   /** The rounds in a row after which the node that took writes has refused Fetch. */
   #unreadRounds = 0;
@@ -90,7 +94,10 @@ export class Progress {
       (await this.#session.within(thresholds.settleMs, this.allShow(this.#nodes, survivesOneLoss)));
   }
 
-  /** Ends all faults, and asks for everything once more. */
+  /**
+   * Ends all faults, compares the clients' state once more, and requires that each node knows the current
+   * topics.
+   */
   async end(): Promise<void> {
     if (this.hasWrongData) return;
     await this.recover();
@@ -109,7 +116,7 @@ export class Progress {
     });
   }
 
-  /** Reports the pending checks, unless wrong acknowledged data may explain them. */
+  /** Reports the pending checks, unless lost or changed records may explain them. */
   report(): void {
     for (const [ofCluster, ...check] of this.#session.pending.splice(0)) {
       const requirement = countedAs(ofCluster, this.hasFailover);
@@ -117,7 +124,7 @@ export class Progress {
     }
   }
 
-  /** Resumes and starts all other nodes, and begins a phase in which the clients ask them. */
+  /** Resumes and starts all nodes except `away`, and lets the clients poll them. */
   async bringBackExcept(away: readonly number[]): Promise<void> {
     const faults = this.#faults;
     for (const node of faults.away.nodes) if (faults.isStopped(node)) this.#clients.consumers.rewind(node);
@@ -162,7 +169,8 @@ export class Progress {
     const tookMs = (await session.nowMs()) - beganMs;
     const isFailover = out.includes(this.leader) && measuresFailover;
 
-    // A plain failover that has not come gets more time in the next round.
+    // A failover that has timed out counts too, unless a restart or lost data explains it. The next round
+    // then waits longer.
     const isMeasured = hasProgress || (outcome === 'timeout' && restart === 'none' && !this.isDegraded);
     if (isMeasured && isFailover) this.#failoverMs = Math.max(this.#failoverMs, tookMs);
     if (!hasProgress) return false;
@@ -196,7 +204,10 @@ export class Progress {
     return hasProgress() ? 'progress' : 'timeout';
   }
 
-  /** Requires a new topic while only one node is lost. A partition may wait for its last replica instead. */
+  /**
+   * Requires that a topic can be created while only one node is lost. A write is not required, because a
+   * partition may have to wait for its last in-sync replica.
+   */
   async expectController({ out, others }: Roles): Promise<void> {
     if (out.length > 1 || this.isDegraded || !this.#faults.haveStarted) return;
     await this.#faults.expectRunning();
@@ -205,9 +216,7 @@ export class Progress {
     await this.require(promised('GUA-061', `a new topic while only node ${out[0]} is lost`), isCreated);
   }
 
-  /**
-   * Compares the state at the serving nodes, and lets the clients change it.
-   */
+  /** Compares the state at the serving nodes, and lets the clients change it. */
   async finishRound(
     { until, hasBurst }: Pick<Round, 'until' | 'hasBurst'>,
     nodes: readonly number[],
@@ -281,7 +290,10 @@ export class Progress {
     await this.require(inEach, isDone, { seen });
   }
 
-  /** Ends all faults, and returns whether all replicas get in sync. It never gives up twice in a row. */
+  /**
+   * Ends all faults, and returns whether all replicas get in sync. With `mayGiveUp` it waits only about as
+   * long as a failover takes, but never twice in a row.
+   */
   async recover(mayGiveUp = false): Promise<boolean> {
     await this.repair();
     if (!this.showsReplicas) return true;
@@ -297,9 +309,9 @@ export class Progress {
   }
 
   /**
-   * Polls the nodes, and returns a function that says whether each has described all partitions with records
-   * or the state of coordinators in this way. The small partitions with two replicas count only with
-   * `holdsForPair`.
+   * Polls the Metadata of the nodes. The returned function says whether each node has shown that `holds` is
+   * true for all partitions of the durable and the internal topics, and `holdsForPair` for those with two
+   * replicas.
    */
   allShow(nodes: readonly number[], holds: Condition, holdsForPair: Condition = () => true): () => boolean {
     const names = [...this.#session.durableTopics, '__consumer_offsets', '__transaction_state'];

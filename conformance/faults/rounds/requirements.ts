@@ -1,6 +1,8 @@
 /**
- * The requirements that the rounds check, besides those of acknowledged data. The same comparison belongs to
- * one requirement after a failover, and to another after the restart of all nodes.
+ * The requirements that the fault rounds check, besides those of acknowledged data. The same comparison
+ * belongs to one requirement after a failover, and to another after the restart of all nodes. For example, a
+ * lost committed offset violates GUA-030 after a failover, and GOF-001 after a restart. `ktck explain ID`
+ * prints a requirement.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 
@@ -23,7 +25,7 @@ const general = [
   'TXN-014',
 ] as const;
 
-/** The requirements under which the questions count before the first fault, besides the general ones. */
+/** The further requirements that a wrong answer can violate before the first fault. */
 export const beforeFaults: readonly RequirementId[] = [
   'CFG-007',
   'GOF-005',
@@ -37,6 +39,7 @@ export const beforeFaults: readonly RequirementId[] = [
   'TXN-003',
 ];
 
+/** The requirements that apply where single nodes fail, and the others take over. */
 export const afterFailover: readonly RequirementId[] = [
   ...general,
   'GUA-003',
@@ -61,7 +64,8 @@ export const afterFailover: readonly RequirementId[] = [
 ];
 
 /**
- * The requirement that takes the place of each where all nodes are killed together. Others do not apply then.
+ * For a cluster whose nodes are all killed together: maps each requirement of a failover to the one that
+ * replaces it. Those that are missing here do not apply.
  */
 export const afterRestart: Readonly<Record<string, RequirementId>> = {
   ...Object.fromEntries(general.map((id) => [id, id])),

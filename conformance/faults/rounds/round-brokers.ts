@@ -1,5 +1,6 @@
 /**
- * Lets the clients of the workload take part in rounds of faults, in which no response is due.
+ * Sends the requests of the producers and groups during the fault rounds. Any request may stay unanswered
+ * there, because the next fault may already have begun.
  *
  * Any number of clients may send at the same time. A client that would wait for a recovery gives up after a
  * few attempts. It then gets `GaveUp` in place of a timeout.

@@ -61,7 +61,7 @@ export class RoundState {
     await this.faults.tryLinks();
   }
 
-  /** Ends all faults, and asks for everything once more. */
+  /** Ends all faults, and checks the state of all clients and partitions once more. */
   async end(): Promise<void> {
     await this.progress.end();
     if (this.progress.hasWrongData || !this.progress.hasFailover) return;

@@ -1,8 +1,9 @@
 /**
  * One round of faults, as data. `rounds.ts` runs it.
  *
- * A round names nodes by their roles, such as the leader, and never by their ids. So any part of a sequence
- * is a sequence, which shrinking needs. The first value of each field is the simplest.
+ * A round names nodes by their roles, such as the leader, and never by their ids. So rounds can be removed
+ * from a failing sequence to shrink it, and the rest still runs. The first value of each field is the
+ * simplest.
  */
 
 const times = <const Value>(count: number, value: Value): Value[] => Array(count).fill(value);
@@ -16,7 +17,7 @@ export const roundValues = {
     ...times(5, 'cut'),
     ...(['pause', 'restart', 'stop', 'wipe', 'power', 'cut-partly'] as const),
   ],
-  /** The links of `cut-partly`. */
+  /** The links that `cut-partly` cuts: those with one peer, all to the node, or all from it. */
   links: ['one', 'incoming', 'outgoing'],
   /** Whether a second node is left out, in a cluster of five. */
   isPair: [false, true],
@@ -39,6 +40,7 @@ export const roundValues = {
    * is named.
    */
   until: ['write', ...times(5, 'clients'), 'election'],
+  /** Whether the round ends with enough writes to cause a snapshot and a new segment. */
   hasBurst: [...times(6, false), true],
 } as const;
 

@@ -1,6 +1,9 @@
 /**
- * Draws the long sequence of rounds for one subject: ordinary rounds, and between them situations and the
- * faults of `boundary-table.ts` that the subject offers.
+ * Draws the long sequence of fault rounds for one subject. Between the ordinary rounds it has situations, and
+ * faults at the *boundary* of a node: its connections, disk or services (`boundary-table.ts`).
+ *
+ * The ordinary rounds are drawn in *groups* of one or more that must follow each other. Other rounds are
+ * inserted only between groups.
  */
 import { zookeeperService } from '../../driver/subject/boundary-faults.ts';
 import type { WorkloadContext } from '../workload/context.ts';
@@ -38,10 +41,16 @@ export interface SituationRound {
 
 export type AnyRound = Round | BoundaryRound | SituationRound;
 
-/** A run has had the situations on new topics before, so here they wait until the state has grown old. */
+/**
+ * One of so many groups gets a situation. Other cases run the situations on new topics, so here they come
+ * late, when the state has grown old.
+ */
 const groupsPerSituation = 12;
 
-/** The rounds about controllers take long, so they follow the first election with an outdated log. */
+/**
+ * The index of the group that gets the rounds about controllers. They take long, so they come after the first
+ * election with an outdated log.
+ */
 const groupWithFormerController = 3;
 
 /** Appends a situation to some of the groups. */
@@ -56,7 +65,7 @@ function withSituations(groups: readonly Round[][]): (Round | SituationRound)[][
 export const groupsPerBoundary = 3;
 
 /**
- * Yields all these faults again and again, the early ones first. Each pass takes the next service and
+ * Yields all these faults again and again, those with `isEarly` first. Each pass takes the next service and
  * variant.
  */
 export function* boundaryRounds(
@@ -74,7 +83,10 @@ export function* boundaryRounds(
   }
 }
 
-/** Lists the rows of boundary-table.ts that a sequence has on this subject. */
+/**
+ * Lists the boundary faults for this subject. There are none unless it offers a fault at a boundary, or
+ * survives a wiped voter.
+ */
 export function boundariesOf(subject: Subject, hasFailover: boolean): BoundaryName[] {
   const names = offeredBoundaryRows(subject, hasFailover);
   const hasKinds = names.some((name) => boundaryRow(name).kind !== undefined);
@@ -96,11 +108,14 @@ export function drawSequence(subject: Subject, hasFailover: boolean, random: Ran
   // The other rounds are about elections among the nodes, which matter less where services keep the state.
   const { offeredFaults } = subject.cluster.design;
   const hasServices = offeredFaults.some(({ service }) => service && service !== zookeeperService);
-  const gap = hasServices || !hasFailover ? 1 : groupsPerBoundary;
+  const groupsBetween = hasServices || !hasFailover ? 1 : groupsPerBoundary;
   const inserted = boundaryRounds(names, random);
-  const rounds = groups.flatMap((group, at) => (at % gap === 0 ? [...group, inserted.next().value] : group));
+  const rounds = groups.flatMap((group, at) =>
+    at % groupsBetween === 0 ? [...group, inserted.next().value] : group,
+  );
 
-  // No other case can make one node behind a single address take over from another.
+  // No other case can make one node behind a single address take over from another, so that fault comes
+  // first.
   const first = rounds.findIndex((round) => 'fault' in round && round.fault === 'hidden-kill');
   if (first > 0) rounds.unshift(...rounds.splice(first, 1));
   return rounds.slice(0, mostRounds);

@@ -59,7 +59,7 @@ const errorsOfFailure: readonly unknown[] = [UNKNOWN_SERVER_ERROR, UNSUPPORTED_V
 
 export class RoundSession extends ConcurrentClient {
   readonly context: WorkloadContext;
-  /** The partition at whose leader the faults aim. */
+  /** The *first partition*: the one at whose leader the faults aim. */
   readonly partition: Partition;
   /** What the producers have sent to that partition. */
   readonly log: KnownLog;
@@ -71,9 +71,7 @@ export class RoundSession extends ConcurrentClient {
   secondTopicPartitions = 0;
   /** Whether the subject accepts `max.message.bytes` for that topic. */
   secondTopicHasLimit = false;
-  /**
-   * Whether earlier rounds have hit this cluster, so that it may still be recovering in phase 0.
-   */
+  /** Whether earlier rounds have hit this cluster, so that it may still be recovering in phase 0. */
   readonly followsFaults: boolean;
   /** The topics with records that no fault may lose. */
   readonly durableTopics: string[] = [];
@@ -87,7 +85,10 @@ export class RoundSession extends ConcurrentClient {
   readonly changes = new NodeChanges(this);
   /** `group.consumer.session.timeout.ms`, if the brokers describe it. */
   consumerSessionMs: number | undefined;
-  /** The comparisons of this round. They wait, because lost records would explain them. */
+  /**
+   * The comparisons of this round. They are reported at its end, because lost records that show meanwhile
+   * would explain them.
+   */
   readonly pending: Parameters<WorkloadContext['advise']>[] = [];
   readonly #countViolations: () => number;
   #violationsBeforeFaults = Infinity;
@@ -146,8 +147,8 @@ export class RoundSession extends ConcurrentClient {
   }
 
   /**
-   * Opens a connection, unless the node has refused one a moment ago. That moment
-   * grows with each refusal in a phase, so that the clients together poll a stopped node as one would.
+   * Opens a connection, unless the node has refused one a moment ago. The pause grows with each refusal in a
+   * phase, so that all clients together poll a stopped node no more often than one client would.
    */
   protected override async connect(node: number, timeoutMs: number): Promise<Connection | undefined> {
     if (this.#refusing.has(node)) return undefined;
@@ -282,7 +283,10 @@ export class RoundSession extends ConcurrentClient {
     });
   };
 
-  /** Reports the ending of a preparation as a wrong answer, unless a response or a state was only late. */
+  /**
+   * Reports the error that has ended a preparation as a wrong answer, unless a response or a state was only
+   * late.
+   */
   reportEnding({ diagnosis, message, requirement = 'PIPE-011' }: Unexpected): void {
     if (['no-answer', 'closed', 'timed-out'].includes(diagnosis)) return;
     const meaning = { message, question: diagnosis };

@@ -1,9 +1,10 @@
 /**
- * Draws the short sequences of rounds that `--quick` runs in place of one long sequence. `--select
- * 'properties/fault-rounds[sequence=3]'` repeats one of them.
+ * Draws the short sequences of fault rounds that `--quick` runs in place of one long sequence.
+ * `--select 'properties/fault-rounds[sequence=3]'` repeats one of them.
  *
  * No sequence depends on another, so they can run at the same time on separate clusters. Together they have
- * every kind of fault of `round.ts`, whatever their seeds are. Each has its own share of `boundary-table.ts`.
+ * every kind of fault of `round.ts`, whatever their seeds are. Each has its own share of the faults at the
+ * *boundary* of a node: its connections, disk or services (`boundary-table.ts`).
  */
 import type { WorkloadContext } from '../workload/context.ts';
 import { type BoundaryName, boundaryRow } from './boundary-table.ts';
@@ -20,6 +21,7 @@ import {
 import type { Round } from './round.ts';
 import { type AnyRound, boundariesOf, boundaryRounds, groupsPerBoundary, type Random } from './sequence.ts';
 
+/** The fixed rounds with which a sequence begins. */
 interface Opening {
   /** Draws the first rounds. With `hasVoters` the brokers elect the controller among themselves. */
   first(draw: DrawRound, hasVoters: boolean): readonly Round[];
@@ -27,7 +29,9 @@ interface Opening {
   readonly faults: readonly Round['how'][];
 }
 
-/** The first sequences have no opening. They begin with the early rounds at a boundary. */
+/**
+ * The number of sequences without an opening. They come first, and share the boundary faults with `isEarly`.
+ */
 const withoutOpening = 2;
 
 const openings: readonly Opening[] = [
@@ -47,8 +51,9 @@ export const shortSequences: readonly string[] = Array.from(
 );
 
 /**
- * The sequences that `--quick` runs on a broker with an ISR, where the situations and the fixed cases find
- * the bugs of the others: the faults at a boundary, and the two openings about controllers.
+ * The sequences that `--quick` runs on a broker with an ISR: 1 for the faults at a boundary, and 5 and 6 for
+ * the openings about controllers. There the situations and the fixed cases find the bugs that the other
+ * sequences would.
  */
 export const sequencesWithIsr: readonly string[] = ['1', '5', '6'];
 
@@ -73,7 +78,7 @@ function shareOf(names: readonly BoundaryName[], index: number): BoundaryName[] 
 
 /**
  * Draws one of `shortSequences`. After its opening, its rounds at a boundary take turns with other rounds
- * until it is long enough. Without an ISR it then has all its early ones.
+ * until it is long enough. Without an ISR it goes on until it has had all its boundary faults with `isEarly`.
  */
 export function drawShortSequence(
   subject: Pick<WorkloadContext, 'cluster' | 'offers' | 'enforces'>,

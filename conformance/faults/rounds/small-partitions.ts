@@ -1,7 +1,7 @@
 /**
- * Small partitions with one, two and three replicas, which stand beside the first partition of the rounds.
- * One fault leaves some of them with a single replica in sync or without a leader, and the next fault meets
- * them in this state.
+ * Small partitions with one, two and three replicas, which get records during the fault rounds besides the
+ * main partition. One fault leaves some of them with a single replica in sync or without a leader, and the
+ * next fault meets them in this state.
  *
  * Each topic has as many partitions as the cluster has brokers. The runner checks their records.
  */

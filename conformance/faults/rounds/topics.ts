@@ -1,6 +1,6 @@
 /**
- * The topics that the rounds create and delete, so that a controller has changes to lose. Two clients create
- * each topic at the same time, at different nodes: if both succeed, the cluster has two controllers.
+ * The topics that the fault rounds create and delete, so that a controller has changes to lose. Two clients
+ * create each topic at the same time, at different nodes: if both succeed, the cluster has two controllers.
  *
  * A request without a final answer may take effect at any later time. So each attempt has a new name, and a
  * topic is deleted only if both of its creations were answered.
@@ -14,7 +14,10 @@ import type { RoundSession } from './session.ts';
 const { NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICATION_FACTOR } = errorCodes;
 const timeoutMs = 3_000;
 
-/** A setting of the first topic. It is not the default, and lets each burst begin a segment. */
+/**
+ * A setting of the *first topic*, at whose leader the faults aim. It differs from the default, so that its
+ * loss shows, and lets each burst of writes begin a segment.
+ */
 export const oldSetting = { 'segment.bytes': '1048576' };
 
 export class Topics {
@@ -89,6 +92,7 @@ export class Topics {
       const known = this.#existing.get(name!);
       if (known && described.includes(name!)) {
         const what = 'the error code of a topic that was described before';
+        // A topic that was described before may lack a leader, but must not become unknown.
         const expected =
           errorCode === UNKNOWN_TOPIC_OR_PARTITION ? errorCodes.LEADER_NOT_AVAILABLE : errorCode;
         const meaning = { compares: 'error', consequence: 'stall' } as const;

@@ -2,9 +2,12 @@
  * The transactions of the rounds. One producer keeps each transaction open during some faults, and another
  * one makes short ones in between. The runner checks their outcomes in each Fetch.
  *
- * A transaction spans the first partition and the transactional states. On releases of Apache Kafka with
- * FAULT-9 there is no second producer. With FAULT-14 the rounds wait for each marker, and the states get no
- * transactions.
+ * A transaction spans the main partition and the transactional *states*: partitions with special settings
+ * (`log-states.ts`).
+ *
+ * Two known bugs of Apache Kafka are avoided. With FAULT-9 a replica that has caught up exposes aborted
+ * records of two producers, so there is only one. With FAULT-14 a partition without a leader never gets its
+ * marker, so the rounds wait for each marker, and the states get no transactions.
  */
 import type { Logs } from '../workload/requests.ts';
 import type { Consumers } from './consumers.ts';
@@ -70,7 +73,10 @@ export class Transactions {
     return await this.#advance(this.#long, leader);
   }
 
-  /** Takes that step just before a fault. A marker that FAULT-14 loses would hide a committed record. */
+  /**
+   * Ends or begins the long transaction just before a fault, unless FAULT-14 could then lose a marker, which
+   * would hide a committed record.
+   */
   async advanceIntoFault(leader: number): Promise<void> {
     const isSafe = this.#session.context.cluster.nodes.length === 1 && !this.#long.commitsNext;
     if (isSafe || !this.#mayLoseMarker) await this.advance(leader);

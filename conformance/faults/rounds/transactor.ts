@@ -1,6 +1,7 @@
 /**
- * The transactional producer for the rounds and for the load of a soak, in which a fault may come at any
- * time. Unlike in a situation, it gives up a transaction after any error.
+ * The transactional producer for the fault rounds and for the load of a soak test, in which a fault may come
+ * at any time. It gives up a transaction after any error, whereas its base class reports the error as a
+ * failure.
  */
 import type { Check } from '../workload/context.ts';
 import { undisturbed } from '../workload/rules.ts';

@@ -12,8 +12,9 @@ import { noteProduced } from './writers.ts';
 export const burstConnections = 16;
 const largestRecordBytes = 32_768;
 
-/** A burst that a fault depends on may take so long, and so many attempts in a row may write nothing. */
+/** The longest time for a burst that a fault depends on. */
 export const wholeBurstMs = 120_000;
+/** So many attempts in a row may get nothing acknowledged before a burst is given up. */
 export const mostRefusedBursts = 8;
 export const burstBackoffMs = 500;
 

@@ -1,6 +1,7 @@
 /**
  * The work of the clients before and during a situation: transactions, commits, new segments, cleanings and
- * deletions. It gives a broker something to lose, or to miss while it is away.
+ * deletions. A *log* is the clients' record of one partition, and its *state* says how its topic is
+ * configured and used. The work gives a broker something to lose, or to miss while it is away.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isRetriable } from '../../driver/client/retriable-errors.ts';
@@ -17,13 +18,15 @@ const cleanings = 3;
 
 /**
  * Lets the first `count` transactional producers, in reverse order, write records and add an offset to their
- * transactions, which they begin if necessary. An ending is kept in `workload.endings`.
+ * transactions, which they begin if necessary. A timeout or an unexpected error is kept in
+ * `workload.endings`, and is not thrown.
  */
 export async function openTransactions(workload: Workload, count = 2): Promise<void> {
   const logs = workload.available.filter(({ state }) => state.producers === 'transactional');
   await workload.attempt('transactions', async () => {
     for (const writer of workload.transactional.slice(0, count).reverse()) {
-      // The first producer aborts. One of four records has a key that no later record replaces.
+      // The first producer will abort. It writes four records, so that one has a key that no later record
+      // replaces, and compaction does not hide it.
       await writer.writeAll(logs, writer === workload.transactional[0] ? 4 : 2);
       if (workload.group && workload.offers('AddOffsetsToTxn', 'TxnOffsetCommit'))
         await writer.commitOffset(workload.logs[0]!.partition.topic);
@@ -74,6 +77,7 @@ export async function causeCleanings(workload: Workload, all: Logs): Promise<voi
         async (leader) => await watched.partition.fetch(leader, from - 8n),
       );
       const offsets = watched.observe(row, 0).map(({ offset }) => offset);
+      // A gap between the offsets of the new records shows that the cleaner has run.
       return offsets.some((offset, at) => offset > (offsets[at - 1] ?? from) + 1n) || undefined;
     });
     if (!isCleaned) return;
@@ -119,6 +123,7 @@ export async function deleteRecords(
     if (!writer.open && writer.lastOffsetIn(log) !== undefined) writer.dropEpoch();
 
   const lastBatches = [...idempotent, ...transactional].flatMap((one) => one.lastOffsetIn(log) ?? []);
+  // FAULT-12: a former leader with unreplicated records may not rejoin if the log start passes them.
   const mayPassDivergence =
     percent === 100 ||
     log.divergesAt === undefined ||
@@ -130,6 +135,7 @@ export async function deleteRecords(
   const limit = [stable, common, log.end, workload.stableFrom(log) ?? stable, ...lastBatches].reduce(lower);
   const first = lower(from, limit);
   let offset = first + ((limit - first) * BigInt(percent)) / 100n;
+  // Move on from the first offset of a batch, so that the new log start lies inside one.
   while (offset < limit && log.sent.get(log.promised.get(offset)?.value ?? '')?.offset === offset) offset++;
   if (offset <= log.startAtMost) return;
 

@@ -1,6 +1,6 @@
 /**
- * The kinds of checks that models and the workload make, all built on a check for equality. A failure shows
- * the nearest allowed value as the expected one.
+ * Builds checks such as `atLeast` and `oneOf` from a check for equality, which is all that the models and the
+ * clients of fault tests get. A failure shows the nearest allowed value as the expected one.
  */
 import type { Quantity } from '../../driver/checks/meaning.ts';
 import type { Check, Checks } from './context.ts';

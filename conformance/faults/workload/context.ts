@@ -1,7 +1,7 @@
 /**
- * What the workload needs from the test that runs it: a client, the cluster, and a place to report its
- * checks. A case reports each failure at once, whereas a model first shrinks its scenario, so each has its
- * own.
+ * What the *workload*, the clients that run during faults, needs from its test: a client, the cluster, and a
+ * place to report its checks. A case reports each failure at once, whereas a model first shrinks its
+ * scenario, so each of them implements these interfaces in its own way.
  */
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -19,8 +19,8 @@ export type Check = (
 /** What the workload and the models use in place of `expect`. */
 export interface Checks {
   /**
-   * Compares a value after whose difference the state is unknown. That ends the run of a scenario, unless
-   * both are errors that refuse the request.
+   * Compares a value that must be right for the test to know the state of the cluster. A difference ends the
+   * run of a scenario, unless both values are errors that refuse the request.
    */
   readonly check: Check;
   /**

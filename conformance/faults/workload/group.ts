@@ -1,4 +1,7 @@
-/** A consumer group of the workload. It commits offsets for all partitions, as its only member or as none. */
+/**
+ * A consumer group that commits offsets during faults, either as its only member or without joining, and
+ * remembers which offsets the coordinator may have.
+ */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';

@@ -42,7 +42,10 @@ export interface SentBatch {
   offset?: bigint;
 }
 
-/** A record that must stay at its offset. Without a requirement, that of the last fault keeps it. */
+/**
+ * A record that must stay at its offset. Its loss violates `requirement`, or without one the requirement that
+ * applies after the last fault.
+ */
 interface Promised {
   readonly value: string;
   readonly requirement: RequirementId | undefined;
@@ -118,6 +121,7 @@ export class KnownLog {
     if (this.isRetired) return;
     this.isRetired = !isDeepStrictEqual(actual, expected);
     this.hasLostRecords = this.isRetired && meaningOf(meaning).compares === 'lost-records';
+    // The key lets a known bug tell this failure from others of the same requirement.
     const key = requirement === 'GUA-019' && isAfterLoss(this.rules) && { key: 'read-at-returned-leader' };
     this.#context.check(requirement, what, actual, expected, {
       ...this.#meaningWithPartition(meaning),
@@ -132,7 +136,7 @@ export class KnownLog {
   };
 
   /**
-   * Takes over what the clients of an earlier step knew about the same partition. Its records have survived
+   * Takes over what the clients of an earlier test knew about the same partition. Its records have survived
    * the faults of that step, so a later loss counts under the next fault.
    */
   continueFrom(earlier: KnownLog): void {
@@ -176,6 +180,8 @@ export class KnownLog {
 
     if (batch.offset !== undefined) {
       const keptBy = this.promised.get(batch.offset)?.requirement;
+      // A wrong offset violates the requirement that keeps the acknowledged batch. If the batch was only
+      // read, or has no such requirement, it violates the one about retries.
       const isOfRead = keptBy === this.rules.keepsRead || keptBy === undisturbed.keepsRead;
       const rule = requirement ?? (isOfRead ? undefined : keptBy) ?? this.rules.knowsRetry;
       const what = `the offset of a batch that is sent again to ${this.name}`;

@@ -1,5 +1,6 @@
 /**
- * Requests for several partitions of the workload at once, as real clients send them.
+ * Requests for several partitions at once, as real clients send them. A *log* (`KnownLog`) stands for one
+ * partition, with what the test's clients have written to it.
  *
  * Each returns the rows of the response by their logs. A log without a row, or without a response, is absent.
  */

@@ -1,12 +1,15 @@
 /**
- * Says which requirement each check of the workload belongs to. The clients make the same checks all the
- * time, but a lost record violates one requirement without a fault, another after a restart, and a third
- * after a failover.
+ * Says which requirement each check of the clients in a fault test belongs to. The clients make the same
+ * checks all the time, but a lost record violates one requirement without a fault, another after a restart,
+ * and a third after a failover.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { State } from './state.ts';
 
+/**
+ * The things that the clients check, such as that an acknowledged record or a record that was read is kept.
+ */
 type Guarantee =
   | 'keepsAcknowledged'
   | 'keepsRead'
@@ -23,6 +26,7 @@ type Guarantee =
 
 export type Rules = Readonly<Record<Guarantee, RequirementId>>;
 
+/** The requirements that apply before any fault. */
 export const undisturbed: Rules = {
   keepsAcknowledged: 'PRD-009',
   keepsRead: 'FET-015',
@@ -91,7 +95,10 @@ const features: readonly Guarantee[] = [
   'keepsMember',
 ];
 
-/** Returns the rules in which each feature that has failed without a fault keeps its ordinary requirement. */
+/**
+ * Returns the rules, except that a feature which has already failed without a fault keeps its ordinary
+ * requirement. So the fault is not blamed for an ordinary bug.
+ */
 export function exceptFailed(rules: Rules, failed: ReadonlySet<string>): Rules {
   const kept = features.map((feature) => [feature, undisturbed[feature]] as const);
   return rules === undisturbed

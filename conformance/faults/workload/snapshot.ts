@@ -1,6 +1,6 @@
 /**
- * Reads a whole partition from its leader. The audit checks the result against what the clients know, and
- * other answers of the leader against the result.
+ * Reads a whole partition from its leader. The *audit* (`questions/audit.ts`) then checks this snapshot
+ * against what the clients have written, and the leader's other answers against the snapshot.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
@@ -22,7 +22,10 @@ export interface Snapshot {
   readonly records: readonly Content[];
 }
 
-/** `stoppedBy` is the error of a Fetch, or NONE for a response without a further batch. */
+/**
+ * The result of reading a log. If the read has stopped early, `stoppedBy` is the error of the last Fetch, or
+ * NONE for a response without a further batch.
+ */
 export interface Reading {
   readonly first: FetchedRow | undefined;
   readonly batches: ParsedBatch[];

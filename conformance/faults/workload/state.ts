@@ -1,4 +1,7 @@
-/** The form of a state: one kind of partition that the workload uses. `state-table.ts` has the states. */
+/**
+ * A *state* is one kind of partition on which faults are tested, such as a compacted one with transactions.
+ * This is its type; `state-table.ts` has the states.
+ */
 import type { KnownBugId } from '../../driver/subject/known-bugs.ts';
 import type { Codec } from '../../wire/compression.ts';
 
@@ -42,7 +45,7 @@ export interface State {
   readonly hasOnlyFullAcks?: boolean;
 }
 
-/** Whether the state is that of a durable topic, as the specification defines it. */
+/** Whether the state is that of a durable topic: three replicas and min.insync.replicas=2. */
 export const isDurable = ({ replicas, minimum }: State): boolean => replicas === 3 && minimum === 2;
 
 /** Whether the record with this value is sent as a tombstone, which has the value in a header. */

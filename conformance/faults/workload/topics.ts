@@ -1,5 +1,6 @@
 /**
- * Creates a topic for each state, with those of its settings that the subject accepts. The cluster places the
+ * Creates a topic for each *state*: each kind of partition on which faults are tested, such as a compacted
+ * one (`state-table.ts`). A topic gets those of its settings that the subject accepts. The cluster places the
  * replicas.
  *
  * An unfinished broker refuses many settings, so a refused state is left out and reported as a gap. Only a
@@ -44,7 +45,10 @@ const usualConfigs: Configs = {
 
 export const adminTimeoutMs = 3_000;
 
-/** Whether the state is replicated but not durable, so that only the ISR tells whether it is available. */
+/**
+ * Whether the state has several replicas, but not three with a minimum ISR of two. Only the ISR then tells
+ * whether it must be available.
+ */
 export const needsIsr = (state: State): boolean => state.replicas > 1 && !isDurable(state);
 
 export class Topics {

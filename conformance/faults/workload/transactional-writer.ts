@@ -1,6 +1,6 @@
 /**
- * The transactional producers of the workload. They keep transactions open during faults, and note each
- * outcome, so that the audit knows which records a consumer may get.
+ * The transactional producers of the fault tests. They keep transactions open during faults, and note each
+ * outcome, so that a later read knows which records a consumer may get.
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -2,6 +2,10 @@
  * The workload: partitions in several states, and the producers, transactions and groups that use them while
  * faults are injected. The situations, the rounds and several models share it.
  *
+ * A *state* is a kind of partition, such as a compacted one (`state-table.ts`). A *log* is what the clients
+ * know about one partition, an *audit* reads a whole partition back, and a *question* is a request with its
+ * checks.
+ *
  * One missing feature or one bug must not hide the others. So a client that the subject does not serve is
  * left out. A partition is *retired* after a failed check of its records, and the others go on.
  */
@@ -48,7 +52,10 @@ export class Workload {
   audits = 0;
   /** Questions about these requirements have been answered wrongly, and need no second wait. */
   readonly violated = new Set<string>();
-  /** What has ended a part of the work, by the name of the part. */
+  /**
+   * The timeout or unexpected response (an *ending*) that has stopped a part of the work, by the name of the
+   * part.
+   */
   readonly endings = new Map<string, CaseEnded>();
   /** The requirements that have been checked since the current question began. */
   readonly compared = new Set<string>();

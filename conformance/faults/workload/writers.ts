@@ -1,6 +1,7 @@
 /**
- * The producers of the workload. They follow leaders and coordinators through any fault, and note in the logs
- * what they are told.
+ * The producers of the fault tests. They follow leaders and coordinators through any fault, and note each
+ * acknowledgement in the *log* of its partition (`KnownLog`). A log's `state` says how its topic is
+ * configured, and its `rules` which requirement a failed check violates.
  *
  * An idempotent producer has one unacknowledged batch at most in each partition, and repeats it before it
  * sends the next one.
@@ -32,7 +33,8 @@ import { undisturbed } from './rules.ts';
 import { isTombstone } from './state.ts';
 
 /**
- * Timestamps are later than those of markers, which would otherwise be the answer to most lookups by time.
+ * Records get timestamps so far in the future. Otherwise the transaction markers, which have the broker's
+ * time, would be the answer to most lookups by time.
  */
 const aheadMs = 600_000n;
 /** The age of old records: longer than tombstones are kept, and shorter than the state of a producer. */
@@ -82,7 +84,8 @@ function recordOf(log: KnownLog, number: number, now: bigint, isLate = false): R
   const least = state.timestamps === 'old' ? now - ageMs : now + aheadMs;
   if (number % 7 === 0) log.newest = 100n + (log.newest > least ? log.newest : least);
   const earlierMs = number % 3 === 1 ? BigInt((number * 7_919) % 500) : 0n;
-  // A cleaner that trusts a late record removes the only committed value of its key.
+  // A late record, which will be truncated, reuses an old key. A cleaner that still trusts it then removes
+  // the only committed value of that key.
   const keyNumber = isLate ? 4 * Math.floor(number / 12) : number;
   const key = number % 4 === 0 || state.hasUniqueKeys ? `once-${keyNumber}` : `k${number % keys}`;
   const value = `${state.name}-${partition.index}-${number}`;
@@ -102,7 +105,7 @@ function specOf({ state }: KnownLog, record: Row, paddingBytes = 0): RecordSpec 
     : record;
 }
 
-/** A producer without idempotence, or with an identity an idempotent one. */
+/** A plain producer, or an idempotent one if it has an `identity`. */
 export class Writer {
   protected identity: (ProducerId & { readonly transactionalId?: string }) | undefined;
   protected transaction: Transaction | undefined;
@@ -274,7 +277,8 @@ export class Writer {
       const own = new Map([...batches].filter(([log]) => views.get(log)?.leader === node));
       const errors = await this.send(node, own, timeoutMs);
       this.hasLostRequest ||= errors.size < own.size;
-      // With all brokers back, a timeout is no failover. `awaitStalled` waits for these partitions later.
+      // Once all brokers are back, no failover explains a timeout. The partition is marked as stalled, and
+      // `awaitStalled` waits for it later.
       for (const log of this.brokers.lastReturn && !this.transaction ? own.keys() : [])
         log.isStalled = (errors.get(log) ?? errorCodes.REQUEST_TIMED_OUT) === errorCodes.REQUEST_TIMED_OUT;
       stored.push(...logsWhere(errors, (errorCode) => errorCode === errorCodes.NONE));

@@ -1,6 +1,9 @@
 /**
  * The script of a member of a group with the classic protocol: it joins, rebalances, meets a second member,
  * and leaves. A new coordinator must know its generation, its assignment and its timeouts.
+ *
+ * The member takes one step in each round of faults. After it come its *questions*: requests whose right
+ * answer it knows (`script.ts`).
  */
 import {
   MEMBER_ID_REQUIRED,
@@ -45,7 +48,8 @@ function assignmentOf(generation: number): Uint8Array {
 }
 
 /**
- * The first member of a group. A coordinator need keep only the generations that have become stable.
+ * The first member of a group. A coordinator has to keep only the generations that have become stable, so
+ * little is asked during a rebalance.
  */
 class Membership implements Script {
   readonly steps: readonly ScriptStep[];
@@ -115,7 +119,8 @@ class Membership implements Script {
   }
 
   /**
-   * Builds the question that the group has one of the states. A coordinator may have lost its last change.
+   * Asks that DescribeGroups shows any valid state. Nothing more is certain, because a coordinator may have
+   * lost the last change.
    */
   #validState(): Question {
     const expected = 'a state of groups';
@@ -130,7 +135,7 @@ class Membership implements Script {
     });
   }
 
-  /** Builds the question that a rebalance has not removed the member before its rebalance timeout. */
+  /** Asks that a rebalance has not removed the member before its rebalance timeout. */
   #stillMember(): Question {
     return question({
       requirement: 'GRP-039',
@@ -142,7 +147,7 @@ class Membership implements Script {
     });
   }
 
-  /** Builds the question that the member has kept its client id and host. */
+  /** Asks that the member has kept its client id and host. */
   #sameOrigins(): Question {
     return question({
       requirement: 'GRP-034',
@@ -156,7 +161,7 @@ class Membership implements Script {
     });
   }
 
-  /** Builds the question that DescribeGroups shows the stable group with this member and its assignment. */
+  /** Asks that DescribeGroups shows the stable group with this member and its assignment. */
   #description(): Question {
     const { id, generation } = this.#member;
     const hex = (field: Uint8Array): string => Buffer.from(field).toString('hex');

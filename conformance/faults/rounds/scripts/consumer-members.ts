@@ -1,6 +1,9 @@
 /**
  * The script of a member of a group with the consumer protocol (KIP-848): it joins, and leaves. A new
  * coordinator must accept its heartbeats in between.
+ *
+ * The member takes one step in each round of faults. After it come its *questions*: requests whose right
+ * answer it knows (`script.ts`).
  */
 import { FENCED_MEMBER_EPOCH, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import { digest } from '../../../driver/chance.ts';
@@ -15,7 +18,10 @@ const assumption = `, whose session timeout is assumed to be ${defaultSessionMs 
 
 class ConsumerMembership implements Script {
   readonly steps: readonly ScriptStep[];
-  /** It lies well below the session timeout, which a client cannot choose. */
+  /**
+   * After so long without a heartbeat the member starts anew. This is well below the session timeout, which a
+   * client cannot choose.
+   */
   readonly expiresAfterMs: number;
   readonly #session: RoundSession;
   readonly #at: { readonly keyType: 'group'; readonly key: string };
@@ -56,6 +62,8 @@ class ConsumerMembership implements Script {
       read: (response) => {
         this.#openHeartbeats = 0;
         if (response.errorCode === NONE) this.#epoch = Math.max(this.#epoch, response.memberEpoch);
+        // A heartbeat whose response was lost may have raised the epoch. FENCED_MEMBER_EPOCH is then right,
+        // and the question has no answer.
         if (response.errorCode !== FENCED_MEMBER_EPOCH || !mayHaveMissedEpoch) return outcome(response);
 
         this.#epoch = 0;

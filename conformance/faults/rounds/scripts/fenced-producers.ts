@@ -1,6 +1,7 @@
 /**
- * The script of a transactional id whose first producer is fenced. That producer then tries to get a new
- * epoch after each fault, which no coordinator may allow.
+ * A client for the fault rounds (`script.ts`). It calls InitProducerId twice for one transactional id, which
+ * fences the first producer. After each fault that producer tries to get a new epoch with its old one, which
+ * no coordinator may allow.
  *
  * It has no transactions, because Apache Kafka aborts an open one before it compares the epoch.
  */
@@ -19,12 +20,12 @@ function fencedProducer(session: RoundSession, key: string): Script {
   const questions: Question[] = [];
 
   const fence = async (node: number): Promise<boolean> => {
-    const first = await session.succeed(node, producer.initRequest(version));
-    if (!first || !(await session.succeed(node, producer.initRequest(version)))) return false;
+    const fenced = await session.succeed(node, producer.initRequest(version));
+    if (!fenced || !(await session.succeed(node, producer.initRequest(version)))) return false;
     if (version < firstWithEpoch) return true;
 
     const what = 'InitProducerId with the epoch of a fenced producer';
-    const request = producer.initRequest(version, first);
+    const request = producer.initRequest(version, fenced);
     questions.push(
       question({
         requirement: 'TXN-014',

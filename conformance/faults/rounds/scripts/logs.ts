@@ -1,6 +1,9 @@
 /**
  * Three scripts about the state of a log that a new leader must have: batches of mixed sizes, the limit for
  * their size, and the log start offset.
+ *
+ * A script takes one step in each round of faults. After it come its *questions*: requests whose right answer
+ * it knows (`script.ts`).
  */
 import { batchesOf, type Partition, producedRow } from '../../../testkit/cluster/partition-requests.ts';
 import { batch, contents } from '../../../testkit/records/batches.ts';
@@ -127,6 +130,7 @@ function deletedRecords(session: RoundSession, at: Partition): Script {
 
   const questions = (): Question[] => {
     if (stopsAtDeletion === undefined) return [];
+    // If a node has stopped since the deletion, a lower offset is accepted too.
     const mayBeLower = session.stops !== stopsAtDeletion;
     const start = question({
       requirement: 'DRC-001',

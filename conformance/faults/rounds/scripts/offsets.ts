@@ -1,6 +1,9 @@
 /**
  * The script of a group that commits and deletes offsets. A new coordinator must have each commit, and must
  * not bring back a deleted offset.
+ *
+ * The group takes one step in each round of faults. After it come its *questions*: requests whose right
+ * answer it knows (`script.ts`).
  */
 import { commitRequest, offsetFetchRequest } from '../../../testkit/groups/commits.ts';
 import type { RoundSession } from '../session.ts';

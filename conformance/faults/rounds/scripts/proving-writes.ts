@@ -1,7 +1,9 @@
 /**
- * A node with a wrong answer may have lost its role without knowing it, which is no bug. A node that still
- * gets a write replicated has the role. This file sends such writes, which change nothing that a question
- * asks for.
+ * Proves that a node is still the leader or the coordinator (its *role*), by sending it a write.
+ *
+ * A node that gives a wrong answer after a fault may have lost its role without knowing it, which is no bug.
+ * But if it still gets a write replicated, it has the role, and the answer counts. These writes change no
+ * state that the clients compare.
  *
  * A coordinator gets a write for another group or transactional id of its own, because the state of the one
  * in question may be wrong.

@@ -1,7 +1,7 @@
 /**
- * Finds the nodes to which a step or a question must go. After a fault the nodes may disagree about a leader
- * or coordinator, so it asks them all, and returns each node that is named. One `Routes` asks for each role
- * once.
+ * Finds the nodes that hold a *role*, such as the leader of a partition or a coordinator, so that a request
+ * can go to them. After a fault the nodes may disagree about that, so it asks them all, and returns each node
+ * that is named. One `Routes` looks up each role once.
  */
 import { thresholds } from '../../../driver/thresholds.ts';
 import { topicNamed } from '../../../testkit/cluster/metadata.ts';
@@ -58,7 +58,10 @@ export class Routes {
     return rows?.find(({ partitionIndex }) => partitionIndex === role.index)?.leaderId;
   }
 
-  /** Whether a group coordinator answers with RequireStable. Until then its state may lag (AMB-GOF-2). */
+  /**
+   * Whether a group coordinator answers an OffsetFetch with RequireStable. Until then its state may lag
+   * (AMB-GOF-2). Any other role is ready at once.
+   */
   async #isReady(node: number, role: Role): Promise<boolean> {
     const isGroup = typeof role === 'object' && 'key' in role && role.keyType === 'group';
     if (!isGroup) return true;

@@ -57,7 +57,7 @@ export function outcome(response: object): string {
   return code ? `refused with ${errorName(Number(code)) ?? code}` : 'accepted';
 }
 
-/** Reads a response whose error code other cases check. */
+/** Reads a response as `accepted` or `refused`. Other cases check the exact error code. */
 export const acceptance = (response: object): string =>
   firstErrorOf(response as Tree) ? 'refused' : 'accepted';
 

@@ -1,6 +1,7 @@
 /**
- * One client that goes through its script again and again (`script.ts`). Its steps and its questions never
- * overlap, because the right answers are unknown during a step.
+ * One client that goes through its *script* again and again (`script.ts`). It takes one *step* in each round
+ * of faults, such as joining a group, and then asks *questions*: requests whose right answer it knows. Steps
+ * and questions never overlap, because the right answers are unknown during a step.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { UNKNOWN_SERVER_ERROR } from '../../../../spec/protocol/generated/error-codes.ts';
@@ -19,11 +20,14 @@ export interface Answer {
   /** The node that has served the question, if any has. */
   readonly node?: number;
   readonly actual?: unknown;
-  /** At most a brief lag explains a wrong answer: every serving node names this one for the role. */
+  /**
+   * Whether at most a brief lag can explain a wrong answer, because all serving nodes agree that this node is
+   * the leader or coordinator.
+   */
   readonly isFinal?: boolean;
   /** The question was repeated, and its node has not answered it again. */
   readonly isUnconfirmed?: boolean;
-  /** Its node has still given it after the usual lag. */
+  /** The node has repeated this wrong answer after the usual lag. */
   readonly hasLasted?: boolean;
   readonly after?: RecentExchanges;
 }
@@ -49,6 +53,7 @@ export class ScriptedClient {
   readonly #nextScript: () => Script;
   #script: Script;
   #isBusy = false;
+  /** When the cluster last heard from the client. The session of a group member expires from then on. */
   #heardMs = 0;
 
   constructor(session: RoundSession, newClient: (client: ScriptedClient) => () => Script) {
@@ -96,7 +101,8 @@ export class ScriptedClient {
         .questions()
         .filter(({ what, requirement }) => !skipped.has(what) && this.#session.context.enforces(requirement));
       for (const question of questions) answers.push(...(await this.#answersTo(question, routes)));
-      // A wrong description does not keep a heartbeat from extending the session.
+      // A wrong DescribeGroups response is no sign of an expired session: the heartbeat beside it has still
+      // extended that.
       const isHeard = (answer: Answer): boolean =>
         isRight(answer) || (answer.node !== undefined && answer.question.mayLag === 'briefly');
       if (answers.length > 0 && answers.every(isHeard)) this.#heardMs = nowMs;
@@ -105,8 +111,8 @@ export class ScriptedClient {
   }
 
   /**
-   * Asks each holder of the role, and returns the answers without a passing error, or one entry without a
-   * node.
+   * Asks each node that is named as the leader or coordinator, and returns the answers without a retriable
+   * error. If there is none, it returns one entry without a node.
    */
   async #answersTo(question: Question, routes: Routes): Promise<Answer[]> {
     const { at, request, mayLag } = question;
@@ -118,7 +124,8 @@ export class ScriptedClient {
         protocolRetriableErrors.has(error) || (error && this.#session.storage.excusesError(node));
       if (!response || (at !== 'broker' && mayPass)) return [];
 
-      // The rule for retries would take an error in the exchange for a passing one, although it has lasted.
+      // A response with an error is not attached to the check. The runner would take the error for a
+      // temporary one, and let a retry of the test clear the failure (`retry-rule.ts`).
       const after = error ? [] : this.#session.exchangeOf(node, request[0]);
       const actual = question.read(response);
       const isFinal = isAgreed && mayLag !== true && error !== UNKNOWN_SERVER_ERROR;

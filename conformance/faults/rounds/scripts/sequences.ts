@@ -1,6 +1,9 @@
 /**
  * The script of an idempotent producer: it gets its id, writes in sequence, and raises its epoch. A new
  * leader must recognize its retry, and refuse a gap or an earlier epoch.
+ *
+ * The producer takes one step in each round of faults. After it come its *questions*: requests whose right
+ * answer it knows (`script.ts`).
  */
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import { producedRow } from '../../../testkit/cluster/partition-requests.ts';
@@ -31,6 +34,7 @@ class Sequences implements Script {
     this.#session = session;
     this.steps = [
       { at: 'broker', send: (node) => this.#getId(node) },
+      // Two batches in epoch 0, with the sequences 0 and 2, and then the first batch of epoch 1.
       { at, send: (node) => this.#write(node, 0, 0) },
       { at, send: (node) => this.#write(node, 0, 2), growsOld: true },
       { at, send: (node) => this.#write(node, 1, 0), growsOld: true },

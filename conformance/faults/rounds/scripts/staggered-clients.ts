@@ -1,6 +1,10 @@
 /**
  * The clients of one kind, each at another step of their script, so that every state meets every fault.
  *
+ * A *script* is a list of requests, of which a client sends one in each round, such as join, rebalance and
+ * leave. After each step the client asks *questions*, whose right answers it knows (`script.ts`). A *kind* is
+ * all clients with the same script.
+ *
  * As a warm-up, one client first goes through the whole script without a fault. An answer that is wrong even
  * then is reported, and its question is not asked after faults.
  */
@@ -17,7 +21,10 @@ import {
   ScriptedClient,
 } from './scripted-client.ts';
 
-/** The clients in a simulation are few, because it spends its time on requests, and not on failovers. */
+/**
+ * The number of clients under a simulated clock. It is small, because there the requests take the time, and
+ * not the failovers.
+ */
 const simulatedClients = 2;
 
 export class StaggeredClients {
@@ -42,6 +49,7 @@ export class StaggeredClients {
     const others = Array.from({ length: count - 1 }, (_, at) =>
       this.#newClient(Math.ceil(((at + 1) * steps.length) / count)),
     );
+    // These clients stop at their step for good, so that their state gets older than any snapshot.
     const resting = steps.flatMap(({ growsOld }, at) => (growsOld ? this.#newClient(at + 1) : []));
     this.#stepping = [first, ...others];
     this.#all = [...this.#stepping, ...resting];

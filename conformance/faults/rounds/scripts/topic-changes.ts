@@ -1,6 +1,9 @@
 /**
  * The script of a topic: it is created, gets another partition and other settings, and is deleted. Each
  * broker must come to describe the last state, whichever changes it has missed.
+ *
+ * The script takes one step in each round of faults. After it come its *questions*: requests whose right
+ * answer it knows (`script.ts`).
  */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../../spec/protocol/generated/error-codes.ts';
 import { aTopic } from '../../../testkit/admin/topics.ts';
@@ -64,13 +67,13 @@ class TopicChanges implements Script {
 
   questions(): Question[] {
     const { partitions, value } = this.#state;
-    // AMB-TOP-6
+    // With ZooKeeper, a broker that was paused or cut off may never learn of a deletion (AMB-TOP-6).
     const mayMissDeletion = partitions === 0 && this.#session.context.cluster.zookeeper !== undefined;
     if (partitions === undefined || mayMissDeletion) return [];
     return [this.#partitionCount(partitions), ...(value === undefined ? [] : [this.#setting(value)])];
   }
 
-  /** Builds the question that each broker lists so many partitions, or with 0 no such topic. */
+  /** Asks that each broker lists so many partitions, or with 0 no such topic. */
   #partitionCount(expected: number): Question {
     return question({
       ...ofEachBroker,
@@ -87,7 +90,7 @@ class TopicChanges implements Script {
     });
   }
 
-  /** Builds the question that each broker describes this value of retention.ms. */
+  /** Asks that each broker describes this value of retention.ms. */
   #setting(expected: string): Question {
     const version = this.#session.context.client.version('DescribeConfigs', 4);
     const resources = [{ ...this.#resource, configurationKeys: [setting] }];

@@ -1,6 +1,7 @@
 /**
  * The script of a transactional producer: one transaction in a new epoch, with one record and one offset.
- * Each of its requests is a step, so a fault comes between any two of them.
+ * Each of its requests is a step, so a fault comes between any two of them. After each step come its
+ * *questions*: requests whose right answer it knows (`script.ts`).
  *
  * Each producer has its own partition, so that the last stable offset shows its markers. A failover may abort
  * an open transaction (GUA-035), and a restart may not. The checker of acknowledged data compares the
@@ -66,7 +67,7 @@ class TransactionSteps {
     const at = this.#coordinator;
     const { topic, index } = this.#partition;
     const key = `${producer.transactionalId}-${++this.#count}`;
-    // Each outcome follows each outcome.
+    // Two commits alternate with two aborts, so that each outcome comes after both a commit and an abort.
     const isCommit = (index + this.#count) % 4 < 2;
     let hasEnded = false;
 
@@ -142,7 +143,8 @@ class TransactionSteps {
     if (!mayHaveExpired && !hasMetFailure && !this.#mayBeFenced) {
       const what = `the transaction of ${this.#producer.transactionalId} before its timeout`;
       const actual = errorsAfterAbort.includes(response.errorCode) ? outcome(response) : 'open';
-      // With the exchange, the rule for retries would take its error for an expired timeout.
+      // The response is not attached. The runner would take its error for a transaction that has timed out on
+      // a slow machine, and let a retry of the test clear the failure.
       session.compare('TXN-011', { node, api: request[0], what, actual, expected: 'open', after: [] });
     }
     return response.errorCode === NONE;
@@ -176,7 +178,7 @@ class TransactionSteps {
     return true;
   }
 
-  /** Sets the question that this group has the offset, or with −1 none. */
+  /** Expects from now on that the group has this offset, or with −1 none. */
   #expectOffset(key: string, expected: bigint): void {
     const isCommitted = expected >= 0n;
     const asked = question({
@@ -194,7 +196,7 @@ class TransactionSteps {
     this.#offsets.set(key, asked);
   }
 
-  /** Builds the question that the last stable offset has passed all ended transactions. */
+  /** Asks that the last stable offset has passed all ended transactions. */
   #lastStableOffset(): Question {
     const expected = `at least ${this.#stableEnd}`;
     return question({
@@ -212,7 +214,7 @@ class TransactionSteps {
     });
   }
 
-  /** Builds the question that AddPartitionsToTxn of the fenced producer is refused. */
+  /** Asks that AddPartitionsToTxn of the fenced producer is refused. */
   #fencing(fenced: TransactionalProducer): Question {
     return question({
       requirement: 'GUA-036',
@@ -225,7 +227,7 @@ class TransactionSteps {
     });
   }
 
-  /** Builds the question that a repeated EndTxn is accepted. */
+  /** Asks that a repeated EndTxn is accepted. */
   #repeatedEnd(isCommit: boolean): Question {
     return question({
       requirement: 'TXN-006',
@@ -241,7 +243,8 @@ class TransactionSteps {
 export const transactionSteps: ScriptKind = {
   name: 'single steps of transactions',
   needs: 'transactions',
-  // Any of its transactions may end, or time out, while the partition has no leader.
+  // Apache Kafka loses the marker of a transaction that ends or times out while the partition has no leader,
+  // which can happen to any of these.
   knownBug: 'FAULT-14',
   newClient: (session, newName) => new TransactionSteps(session, newName()).nextScript,
 };
