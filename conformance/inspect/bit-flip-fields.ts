@@ -2,8 +2,8 @@
  * The table for `bit-flips.ts`: the fields of every type of file, their positions in valid directories, and
  * why some flipped bits cannot be found.
  *
- * Shape   a field is a range of bytes in a file of an image; `blind` is the reason why some of its flipped
- *         bits are not found.
+ * Shape   a field is a range of bytes in a file of a data directory that a real broker has written (an
+ *         *image*); `blind` is the reason why some of its flipped bits are not found.
  * Units   spans are bytes [start, end).
  */
 
@@ -28,6 +28,7 @@ export interface FlipSubject {
   readonly fields: readonly FlipField[];
 }
 
+/** The fields of a structure in order: name, size in bytes, and why some flips are not found. */
 type Layout = readonly (readonly [string, number, string?])[];
 
 const batchLayout: Layout = [
@@ -200,7 +201,9 @@ const producerLayout: Layout = [
   ['current_txn_first_offset', 8],
 ];
 
-/** Returns the fields of the second entry of each index and of a snapshot. */
+/**
+ * Returns the fields of the second entry of each index (entries have 8, 12 and 34 bytes) and of a snapshot.
+ */
 function derivedFields(): FlipField[] {
   const snapshot = 'txn-0/00000000000000000018.snapshot';
   const timeWide = 'any offset between the batch of that time and the next later one gives the same lookups';
@@ -275,6 +278,7 @@ export function legacySubject(): FlipSubject {
       (name) => [name, new TextEncoder().encode('0\n1\nold 0 6\n')] as const,
     ),
   ]);
+  // The sizes of one message in format 0 and in format 1. The second message of each format is flipped.
   const size = (messages[0] as Uint8Array).length;
   const old = (messages[3] as Uint8Array).length;
   const meta = files.get('meta.properties') as Uint8Array;

@@ -4,8 +4,7 @@
  *
  * Shape   `node conformance/inspect/bit-flips.ts` writes docs/generated/bit-flips.md, with `--print` only
  *         shows it, with `--check` exits with code 1 if it is out of date.
- * Units   a field of many bytes is tried at every bit, one of more than `longBits` bits at evenly spaced
- *         ones.
+ * Units   a field of up to `longBits` bits is tried at every bit, and a longer one at evenly spaced bits.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

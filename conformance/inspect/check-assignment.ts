@@ -33,6 +33,7 @@ export function checkAssignments(
   const node = identity?.nodeId;
   const isOf = ({ topicId, partition }: Placed, whose: number | undefined): boolean =>
     image.assignmentOf(topicId, partition, whose) === 'assigned';
+  // If all partitions belong to other nodes, the node id in meta.properties is reported once instead.
   const isOthers = placed.length > 1 && placed.every((one) => isOf(one, undefined) && !isOf(one, node));
   if (isOthers && identity?.node !== undefined) {
     const message = `The metadata log assigns no partition of this directory to node ${node}`;

@@ -17,7 +17,6 @@ import { readCheckpoint } from './text-files.ts';
 import { readWhole } from './whole-file.ts';
 
 type CheckpointKind = keyof typeof offsetCheckpoints;
-/** The kinds of checkpoint files. */
 export const checkpointKinds = Object.keys(offsetCheckpoints) as CheckpointKind[];
 /** The offsets of a partition in each file. */
 export type Checkpoints = Readonly<Record<CheckpointKind, ReadonlyMap<string, Checkpointed>>> & {
@@ -25,7 +24,6 @@ export type Checkpoints = Readonly<Record<CheckpointKind, ReadonlyMap<string, Ch
   readonly unread: ReadonlySet<CheckpointKind>;
 };
 
-/** Reads the four files. */
 export function readCheckpoints(
   tree: DirectoryTree,
   findings: Findings,
@@ -78,7 +76,6 @@ export interface CheckpointedDirectory {
   readonly isTiered: (topic: string) => boolean;
 }
 
-/** Compares the checkpoints with the logs. */
 export function compareCheckpoints(findings: Findings, directory: CheckpointedDirectory): void {
   const { checkpoints, results, stop } = directory;
   for (const kind of checkpointKinds)
@@ -98,10 +95,10 @@ export function compareCheckpoints(findings: Findings, directory: CheckpointedDi
   }
 }
 
+/** Marks a finding as a consequence of the damage in that file, if there is one. */
 const followed = (follows: string | undefined): Pick<Compared, 'follows'> =>
   follows === undefined ? {} : { follows };
 
-/** Compares one entry with its log. */
 function compareEntry(
   findings: Findings,
   directory: CheckpointedDirectory,
@@ -128,7 +125,8 @@ function compareEntry(
   const { start, end } = log;
   if (row.offset > end) {
     const recovery = checkpoints.recoveryPoint.get(key);
-    const isTold = kind === 'highWatermark' && recovery !== undefined && recovery.offset > end;
+    // A recovery point beyond the log end has already reported the missing records.
+    const isReported = kind === 'highWatermark' && recovery !== undefined && recovery.offset > end;
     // The high watermark is stored only every few seconds, so after a kill it may be that of an earlier log.
     const mayHaveLost = stop !== 'clean' && kind === 'highWatermark';
     const why = mayHaveLost ? ': it has lost records, unless it was just truncated or created again' : '';
@@ -140,7 +138,7 @@ function compareEntry(
         ...(mayHaveLost && { isUndecided: true }),
         expected: `${end} or less`,
         actual: row.offset,
-        ...followed(isTold && !mayHaveLost ? recovery.file : undefined),
+        ...followed(isReported && !mayHaveLost ? recovery.file : undefined),
       },
     );
   } else if (stop === 'clean' && kind === 'recoveryPoint' && row.offset < end)

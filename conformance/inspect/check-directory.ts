@@ -43,7 +43,6 @@ import { findRemote, hasObjects, type RemoteDirectory } from './remote-directory
 import { type DirectoryTree, joinPath, type TreeEntry } from './source.ts';
 import { Tiers } from './tiers.ts';
 
-/** The directory has no files of Kafka. */
 export class NotKafka extends Error {
   override readonly name = 'NotKafka';
 }
@@ -181,7 +180,7 @@ function logDirectories(
 }
 
 /**
- * The directories, first the one with the metadata log, because it describes the partitions in the others.
+ * Puts the directory with the metadata log first, because that log describes the partitions in the others.
  */
 function withMetadataFirst(tree: DirectoryTree, paths: readonly string[]): string[] {
   const holdsIt = (path: string): boolean =>

@@ -21,15 +21,17 @@ interface EpochEntry extends Span {
   readonly startOffset: bigint;
 }
 
-/** Reads the file, then visits the log. */
 export class EpochCheck implements LogVisitor {
   readonly #partition: Partition;
   readonly #file: string;
   readonly #entries: readonly EpochEntry[];
   readonly #isReadable: boolean;
+  /** The leader epoch of the last batch, and the offset after that batch. */
   #seen = -1;
   #next: bigint | undefined;
+  /** The end offset of the current segment. */
   #end: bigint | undefined;
+  /** The entry of the next epoch, which must not begin inside the batches of this one. */
   #following: EpochEntry | undefined;
   /** Index of the first entry whose epoch is not below the one of the latest batch. */
   #at = 0;

@@ -90,7 +90,10 @@ abstract class IndexCheck<Entry> implements LogVisitor {
     );
   }
 
-  /** Reports the entry at the cursor. After too many wrong entries the rest of the index is skipped. */
+  /**
+   * Reports the entry at the cursor. `part` is the byte range of the wrong field within the entry. After too
+   * many wrong entries the rest of the index is skipped.
+   */
   protected wrongEntry(message: string, part: readonly [number, number] = [0, this.#entryBytes]): void {
     const start = this.at * this.#entryBytes;
     const span = { start: start + part[0], end: start + part[1] };
@@ -102,6 +105,7 @@ abstract class IndexCheck<Entry> implements LogVisitor {
     this.at = this.used;
   }
 
+  /** Warns of an entry with which lookups still work, but which Kafka never writes. */
   protected oddEntry(message: string): void {
     const start = this.at * this.#entryBytes;
     const span = { start, end: start + this.#entryBytes };
@@ -118,7 +122,10 @@ abstract class IndexCheck<Entry> implements LogVisitor {
 /** Checks `.index`: each entry must point to the start of a batch. */
 export class OffsetIndexCheck extends IndexCheck<OffsetEntry> {
   #before: OffsetEntry | undefined;
-  /** The entry of the current append. One of the batches in this append must end at its offset. */
+  /**
+   * The entry of the current append, with its number. One of the batches in this append must end at its
+   * offset; `endsOne` says that one has.
+   */
   #open: { at: number; relative: number; endsOne: boolean } | undefined;
 
   constructor(partition: Partition, source: ByteSource, file: string) {

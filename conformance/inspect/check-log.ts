@@ -18,7 +18,6 @@ import { checkRecords } from './records.ts';
 import { type Damage, type ScannedBatch, scanBatches } from './segment-scan.ts';
 import { Window, withFile } from './source.ts';
 
-/** The result of reading the log. */
 export interface LogSummary {
   readonly start: bigint | undefined;
   readonly end: bigint;
@@ -112,6 +111,8 @@ class LogScan {
 
   /** Reports bytes that are no batch. In the last segment they can come from a crash. */
   #damage(damage: Damage, segment: Segment): void {
+    // The next start truncates a torn end of the last segment. That is only a note, unless it removes offsets
+    // below the high watermark.
     const isCut = damage.isTail && isRecovered(this.#partition, segment.end) && segment.end === undefined;
     // Zeros may be preallocated, so they do not show that records were there.
     const loss = isCut && !damage.isZeros ? this.#lossByTruncation(segment) : undefined;

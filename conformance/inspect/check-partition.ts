@@ -27,7 +27,6 @@ import { type ByteSource, joinPath, Unreadable } from './source.ts';
 import { isReservedTopicId, readPartitionMetadata } from './text-files.ts';
 import { readWhole } from './whole-file.ts';
 
-/** The result that the checks of the log directory need. */
 export interface PartitionResult {
   readonly log: LogSummary | undefined;
   readonly topicId?: string;
@@ -102,7 +101,7 @@ function note(
   partition.findings.add(id, 'note', fileIn(partition, name), message);
 }
 
-/** Reports a file that cannot be read, and continues. */
+/** Runs `act`. A file that cannot be read becomes a finding, and the result is then `undefined`. */
 export function guarded<Result>(
   partition: Pick<Partition, 'findings'>,
   act: () => Result,
@@ -188,6 +187,7 @@ function checkSegments(
   }
 }
 
+/** The base offsets of the segments that have an offset index, a time index and a transaction index. */
 interface Beside {
   readonly indexes: ReadonlySet<bigint>;
   readonly times: ReadonlySet<bigint>;

@@ -1,8 +1,9 @@
 /**
  * Checks the remote objects of one partition, and compares them with its metadata if that is available.
  *
- * Shape   with metadata the finished copies must be whole, and other objects are leftovers. Without it a copy
- *         must be whole unless another copy of its segment is.
+ * Shape   the metadata are the records of `__remote_log_metadata`. With them, each copy that is recorded as
+ *         finished must have all its objects, and other objects are leftovers. Without them, a copy must have
+ *         all its objects unless another copy of the same segment has.
  * Units   offsets are bigint, ends exclusive.
  */
 import {
@@ -24,6 +25,7 @@ export interface FolderResult {
   readonly hasGaps: boolean;
 }
 
+/** By segment id: the copies that are in the folder, and those that the metadata describes. */
 type Stored = ReadonlyMap<string, StoredSegment>;
 type Recorded = ReadonlyMap<string, RecordedSegment>;
 

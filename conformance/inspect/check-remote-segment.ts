@@ -135,8 +135,8 @@ function scanObjects(view: Partition, segment: RemoteSegment, producers: Produce
 }
 
 /**
- * An epoch can begin after the last batch, in offsets that compaction removed, so the end of the log is not
- * compared.
+ * Checks the leader epochs of the segment. An epoch can begin after the last batch, in offsets that
+ * compaction removed, so the end of the log is not compared.
  */
 function epochVisitors(view: Partition): LogVisitor[] {
   const file = `${view.path}.leader_epoch_checkpoint`;

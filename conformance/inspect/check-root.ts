@@ -37,9 +37,7 @@ import { readWhole } from './whole-file.ts';
 
 const rootNames = new Set<string>([...Object.values(offsetCheckpoints), ...Object.values(rootFiles)]);
 
-/**
- * Whether this is a log directory: it has a root file, or a partition directory with a file of Kafka.
- */
+/** Whether this is a log directory: it has a root file, or a partition directory with a file of Kafka. */
 export function isLogDirectory(tree: DirectoryTree, path: string, entries: readonly TreeEntry[]): boolean {
   const hasRootFile = entries.some(
     ({ name, kind }) => kind === 'file' && rootNames.has(name) && name !== rootFiles.lock,
@@ -58,7 +56,6 @@ export function listOrNothing(tree: DirectoryTree, path: string): readonly TreeE
   return guarded({ findings: new Findings() }, () => tree.list(path)) ?? [];
 }
 
-/** The result for one log directory. */
 export interface RootResult {
   readonly partitions: readonly string[];
   readonly identity?: Identity;
@@ -161,6 +158,7 @@ function filesLikePartitions(findings: Findings, path: string, entries: readonly
     );
 }
 
+/** Builds the input for the checks of a partition, with its offsets from the checkpoint files. */
 function viewOf(
   partition: Omit<Partition, 'stop'>,
   { stop, isKraft, image }: { stop: Stop; isKraft: boolean; image: ClusterImage | undefined },

@@ -85,12 +85,13 @@ function entryAt(view: DataView, at: number): SnapshotEntry {
   };
 }
 
-/** Compares the snapshots of a partition with its log. */
 export class SnapshotCheck implements LogVisitor {
   readonly #partition: Partition;
   readonly #producers: ProducerTable;
+  /** The snapshots whose offsets the scan has not reached, oldest first. */
   readonly #waiting: { readonly offset: bigint; readonly file: string; readonly name: string }[];
   #end: bigint | undefined;
+  /** Whether the log has had every offset from 0 on, so that the scan knows all producers. */
   #isComplete = true;
   #next: bigint | undefined;
 
@@ -119,6 +120,7 @@ export class SnapshotCheck implements LogVisitor {
     this.#next = batch.baseOffset + BigInt(batch.lastOffsetDelta) + 1n;
   }
 
+  /** Checks the waiting snapshots up to this offset. */
   #release(upTo: bigint): void {
     while (this.#waiting[0] !== undefined && this.#waiting[0].offset <= upTo)
       this.#judge(this.#waiting.shift()!);

@@ -20,7 +20,6 @@ import { readCheckpoint } from './text-files.ts';
 import type { TieredLog, Tiers } from './tiers.ts';
 import { readWhole } from './whole-file.ts';
 
-/** What was checked of the remote tier. */
 export interface RemoteSummary {
   /** Segments whose objects were checked. */
   readonly segments: number;
@@ -76,6 +75,7 @@ const hasRemoteOffsets = ({ logStart, localStart }: TieredLog): boolean =>
 
 const rangeText = ({ base, end }: OffsetRange): string => `Offsets ${base} to ${end - 1n}`;
 
+/** Checks that remote segments cover the offsets from the log start offset to the first local segment. */
 function checkBoundary(
   inspected: Inspected,
   log: TieredLog,

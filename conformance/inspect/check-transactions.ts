@@ -89,11 +89,13 @@ export class TransactionCheck implements LogVisitor {
     addRepairable(this.#partition, ruleOf.transactionIndex, place, message, span, compared);
   }
 
+  /** Reports a wrong field of entry `at`. `part` is the byte range of that field within the entry. */
   #wrongEntry(at: number, message: string, part: readonly [number, number], compared = {}): void {
     const start = at * abortedEntryBytes;
     this.#wrong(`Entry ${at}: ${message}`, { start: start + part[0], end: start + part[1] }, compared);
   }
 
+  /** Checks what an entry must satisfy whatever the log contains. */
   #sanity(entry: AbortedEntry, at: number, before: AbortedEntry | undefined, segment: Segment): void {
     if (entry.version !== 0)
       this.#wrongEntry(at, 'its version is unknown', [0, 2], { expected: 0, actual: entry.version });
@@ -135,6 +137,10 @@ export class TransactionCheck implements LogVisitor {
       );
   }
 
+  /**
+   * Compares entry `at` with the transaction that its marker has ended. Where records are missing from the
+   * log, the transaction may have begun earlier than the log shows.
+   */
   #match(at: number, producerId: bigint, ended: EndedTransaction | undefined): void {
     const entry = this.#entryAt(at);
     this.#isMatched[at] = 1;

@@ -40,7 +40,6 @@ function timeText(value: Json | undefined): string {
   return isDate ? `${value} (${new Date(ms).toISOString()})` : String(value);
 }
 
-/** The lines of one item. */
 export function itemText(item: DumpItem, options: TextOptions = {}): string {
   const lines = [harmless(line(item, options.cutAfter ?? 120))];
   if (options.hex && item.bytes !== undefined) lines.push(indent(hexOf(item)));
@@ -134,7 +133,7 @@ function hexOf({ kind, fields, bytes = new Uint8Array(0) }: DumpItem): string {
 
 type Layout = readonly (readonly [string, number])[];
 
-/** By the length of an entry. */
+/** The fields of an entry of the offset, time and transaction index, by its size in bytes. */
 const layouts: Readonly<Record<number, Layout>> = {
   8: [
     ['offset', 4],

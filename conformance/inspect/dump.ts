@@ -36,7 +36,6 @@ import { namedJson, readStored } from './stored-records.ts';
 
 export type Fields = { readonly [key: string]: Json };
 
-/** One item in a file. */
 export interface DumpItem {
   readonly kind:
     | 'file'

@@ -13,7 +13,6 @@ import { type LimitName, reached } from '../driver/limits.ts';
 
 export type Severity = 'error' | 'warning' | 'note';
 
-/** One finding. */
 export interface Finding {
   readonly requirement: RequirementId;
   readonly severity: Severity;
@@ -64,7 +63,10 @@ export class Findings {
   readonly #kinds = new Set<string>();
   #leftOut = 0;
 
-  /** Marks later errors in this scope as caused by an error in `file`. The first cause is kept. */
+  /**
+   * Marks later errors in this scope, such as a partition directory, as caused by an error in `file`. The
+   * first cause is kept.
+   */
   addCause(scope: string, file: string): void {
     if (!this.#causes.has(scope)) this.#causes.set(scope, file);
   }
@@ -130,7 +132,6 @@ export class Findings {
   }
 }
 
-/** The text with a capital first letter. */
 export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /**

@@ -34,19 +34,16 @@ export const abortedEntryBytes = 34;
 const viewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-/** The offset entry in these 8 bytes. */
 export function offsetEntry(bytes: Uint8Array): OffsetEntry {
   const view = viewOf(bytes);
   return { relative: view.getInt32(0), position: view.getInt32(4) };
 }
 
-/** The time entry in these 12 bytes. */
 export function timeEntry(bytes: Uint8Array): TimeEntry {
   const view = viewOf(bytes);
   return { timestamp: view.getBigInt64(0), relative: view.getInt32(8) };
 }
 
-/** The aborted transaction in these 34 bytes. */
 export function abortedEntry(bytes: Uint8Array): AbortedEntry {
   const view = viewOf(bytes);
   return {

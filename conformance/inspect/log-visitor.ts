@@ -16,7 +16,6 @@ export interface Segment {
   readonly end: bigint | undefined;
 }
 
-/** Takes part in the pass over a log. */
 export interface LogVisitor {
   segment?(segment: Segment): void;
   batch?(scanned: ScannedBatch, segment: Segment): void;

@@ -1,8 +1,9 @@
 /**
  * Finds entries in a tree of metadata by their paths.
  *
- * Shape   `*` and `?` stand for parts of one name. `image`, `byName` and `byId` of kafka-metadata-shell are
- *         left out, since topics are named and ACLs numbered anyway; a topic can also be named by its id.
+ * Shape   `*` and `?` stand for parts of one name. Paths of kafka-metadata-shell work too: their parts
+ *         `image`, `byName` and `byId` are skipped, so `/image/topics/byName/orders` finds `/topics/orders`.
+ *         After `byId` a topic can be named by its id.
  * Errors  none: a path that leads nowhere finds nothing.
  * Source  kafka@1eb7644:shell/src/main/java/org/apache/kafka/shell/glob/GlobVisitor.java
  */

@@ -16,8 +16,8 @@ export type Fields = { readonly [name: string]: Json };
 type Table = Map<string, Fields | Json>;
 
 /**
- * How a record is shown that replaces its predecessor: its directory, its name there, and the fields to leave
- * out.
+ * A record type that replaces the whole earlier record of the same entity: its directory in the tree, its
+ * name there, and the fields to leave out.
  */
 interface Whole {
   readonly directory: string;
@@ -227,6 +227,7 @@ function registrationChange({ fenced, inControlledShutdown, logDirs, cordonedLog
  */
 function changed(before: Fields, change: Fields): Fields {
   const { partitionId: _, topicId: __, leader, leaderRecoveryState, ...lists } = change;
+  // The leader −2 means that the leader does not change.
   const isElected = leader !== undefined && leader !== -2;
   const given = Object.entries(lists).filter(([, value]) => value !== null);
   return {

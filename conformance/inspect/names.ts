@@ -10,7 +10,6 @@
 
 export type PartitionState = 'live' | 'delete' | 'future' | 'stray';
 
-/** The parts of a partition directory's name. */
 export interface PartitionName {
   readonly topic: string;
   readonly partition: number;

@@ -57,9 +57,7 @@ export function isMetadataOnly(entries: readonly TreeEntry[]): boolean {
 
 // ---- Names
 
-/**
- * Matches the file names in which Kafka parses the part before the first dot as an offset.
- */
+/** Matches the file names in which Kafka parses the part before the first dot as an offset. */
 const isNumbered = /\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)$/;
 
 /**
@@ -155,8 +153,9 @@ export function wrongProducerFields(
     fields.filter((field) => entry[field] !== log[field]);
   const hasNoBatch = entry.lastSequence === -1 && entry.lastOffset === -1n && entry.offsetDelta === 0;
   if (!isComplete || log.hasEmptiedMarker) {
-    const isOfOther = entry.epoch !== log.epoch || entry.lastOffset > log.lastOffset;
-    return isOfOther || hasNoBatch ? [] : differ(ofBatch);
+    // The scan has missed batches, so only the last batch is compared, and only if the entry is about it.
+    const isOfOtherBatch = entry.epoch !== log.epoch || entry.lastOffset > log.lastOffset;
+    return isOfOtherBatch || hasNoBatch ? [] : differ(ofBatch);
   }
   const wrong = new Set([
     ...differ(['epoch', 'timestamp', 'coordinatorEpoch', 'firstOffsetOfTransaction']),

@@ -64,7 +64,6 @@ const fresh = (epoch: number): TrackedProducer => ({
   hasEmptiedMarker: false,
 });
 
-/** Producers by id. */
 export class ProducerTable {
   readonly states = new Map<bigint, TrackedProducer>();
   /** Whether there are more producers than the table keeps; then they are no longer checked. */

@@ -21,7 +21,6 @@ export function countBySeverity(findings: readonly Finding[]): Record<Severity, 
   return counts;
 }
 
-/** Formats the whole report. */
 export function inspectionText(inspection: Inspection, options: { readonly colour?: boolean } = {}): string {
   const paint: Paint = (text, style) =>
     options.colour ? styleText(style, text, { validateStream: false }) : text;
@@ -85,7 +84,6 @@ function findingLines(finding: Finding, paint: Paint): string[] {
 
 const plural = (count: number, word: string): string => `${count} ${count === 1 ? word : `${word}s`}`;
 
-/** The summary line. */
 export function verdictLine({ findings, leftOut, partitions, logDirectories, remote }: Inspection): string {
   const { error, warning, note } = countBySeverity(folded(findings));
   const where = logDirectories.length > 1 ? ` in ${logDirectories.length} log directories` : '';

@@ -18,7 +18,6 @@ export interface SarifFacts {
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
 const uriOf = (file: string): string => file.split('/').map(encodeURIComponent).join('/') || './';
 
-/** The document as JSON. */
 export function inspectionSarif(inspection: Inspection, { toolVersion, rootUri }: SarifFacts): Json {
   const findings = folded(inspection.findings);
   const ids = [...new Set(findings.map(({ requirement }) => requirement))].sort();

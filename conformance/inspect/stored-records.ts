@@ -33,7 +33,6 @@ export interface NamedTree {
   readonly value: Tree;
 }
 
-/** A decoded record. */
 export interface StoredRecord {
   /** The control type, or the message of the record. */
   readonly name: string;
@@ -155,7 +154,6 @@ function readControlValue(type: string, value: Uint8Array): StoredRecord {
   );
 }
 
-/** A named tree as JSON. */
 export function namedJson({ message, version, value }: NamedTree): Json {
   const json = message === 'EndTxnMarker' ? (value as { [key: string]: Json }) : toJson(message, value);
   const isConsumers = message === 'GroupMetadataValue' && value.protocolType === 'consumer';

@@ -1,6 +1,4 @@
-/**
- * Reads a small text file of a data directory into memory, and reports a file that is too large for that.
- */
+/** Reads a small text file of a data directory into memory, and reports a file that is too large for that. */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { limits } from '../driver/limits.ts';
 import type { Partition } from './partition.ts';
