@@ -2,6 +2,7 @@
 import { isUndecided } from '../driver/gaps.ts';
 import { type Attempt, attemptFields, type CaseResult, type CheckResult, type ReadBack } from './result.ts';
 
+/** Whether a node has crashed or stopped answering. */
 export const isGone = ({ verdict }: Attempt): boolean => verdict === 'crash' || verdict === 'timeout';
 
 export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fail' || isGone(attempt);
@@ -53,12 +54,15 @@ export function attemptOf(result: Attempt): Attempt {
 export const attemptsOf = (result: CaseResult): Attempt[] =>
   [result, ...(result.otherAttempts ?? [])].sort((a, b) => a.attempt - b.attempt);
 
-/** Whether the case has also passed. Rounds of faults that go on with a new cluster repeat nothing. */
+/**
+ * Whether another attempt of the failed test has passed. An attempt that only continues the rounds of faults
+ * on a new cluster is no repetition.
+ */
 export const isIntermittent = ({ verdict, otherAttempts = [] }: CaseResult): boolean =>
   verdict !== 'pass' &&
   otherAttempts.some((each) => each.verdict === 'pass' && each.firstRound === undefined);
 
-/** An attempt that was ended for the sake of another case is of no interest. */
+/** Whether the attempt counts in the report. One that was ended for the sake of another case does not. */
 export const isNoteworthy = ({ verdict, ending }: Attempt): boolean =>
   verdict === 'fail' || (ending?.cause !== 'dismissed' && ending?.cause !== 'neighbour');
 

@@ -16,9 +16,12 @@ import {
 } from './problem.ts';
 import { type CaseResult, idOf, nameOf } from './result.ts';
 
-/** One known problem: of a requirement, an outcome or an API. */
+/** One known problem: of a requirement, of an API, or an *outcome* of a whole test, such as a crash. */
 export interface BaselineRow extends Explanation, Omit<Identity, 'harm'> {
-  /** `any` accepts every problem of the requirement or the outcome, as the rows of version 1 have done. */
+  /**
+   * `any` accepts every problem of the requirement or the outcome, as all rows in files of schema version 1
+   * do.
+   */
   readonly harm?: Harm | 'any';
   /** It occurs only in some runs, so a pass does not show that it is fixed. */
   readonly intermittent?: boolean;
@@ -31,7 +34,6 @@ export interface BaselineRow extends Explanation, Omit<Identity, 'harm'> {
 /** The versions of each API, such as `{ Produce: '3-9' }`. */
 export type ApiVersions = Readonly<Record<string, string>>;
 
-/** The content of a baseline file. */
 export interface Baseline {
   readonly schemaVersion: 2;
   readonly failures: readonly BaselineRow[];
@@ -86,7 +88,8 @@ export function records(row: BaselineRow, problem: Problem): boolean {
   if (isRowOfApi(row) || idOfRow(row) !== idOfProblem(problem)) return false;
   if (row.harm === 'any' || problem.harm === 'undecided') return true;
 
-  // A row that a user has written names only what it cares about.
+  // A row that a user has written may omit fields, which then match any value. Without a `harm` it still
+  // accepts no lost or changed data.
   const isWide = row.requirement !== undefined && row.harm === undefined;
   if (isWide && problem.kind === 'data') return false;
   const fits = (field: keyof Identity): boolean =>
@@ -104,7 +107,7 @@ function coversOtherTest({ cases }: BaselineRow, { kind }: Problem, { name, isDr
   return kind === 'data' || isOutcome(kind) ? cases.some((each) => idOf(each) === idOf(name)) : true;
 }
 
-/** Version 1 has listed a test as undecided if it saw a wrong answer. */
+/** Files of schema version 1 list a test that has seen a wrong answer as `undecided`, with the harm `any`. */
 const coversWrongAnswer = ({ harm }: BaselineRow, { kind }: Problem): boolean =>
   harm === 'any' && (kind === 'wrong-answer' || kind === 'overdue');
 

@@ -161,7 +161,7 @@ export interface Challenge {
   readonly ruling?: { readonly date: string; readonly outcome: string; readonly reason: string };
 }
 
-/** How one feature of one client fares on the broker. */
+/** How one feature of one client behaves on the broker. */
 export interface ClientCell {
   readonly client: string;
   readonly feature: ClientFeature;

@@ -239,7 +239,7 @@ export interface CaseResult {
   readonly parameterSets?: number;
   /** A parameter, or its place in a sequence of steps, has limited the case to a part of its work. */
   readonly isShortened?: true;
-  /** It ran as a step: on topics that it may share with other steps, and with a share of the questions. */
+  /** It ran as one step of a sequence of tests that share their topics and divide the checks among them. */
   readonly isStep?: true;
   /**
    * How its logs have differed from what the broker had acknowledged. Failures with the same one share an
@@ -297,6 +297,7 @@ export interface CaseResult {
   readonly held?: Readonly<Record<string, number>>;
   /** The test has a violation or unread data, and did not run to its end. */
   readonly endedEarly?: true;
+  /** By counter, how often the tested condition had to occur for a pass, and how often it did. */
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
     readonly got: Readonly<Record<string, number>>;

@@ -2,6 +2,9 @@
  * Derives from the journal of a test what the cluster must still have: the topics, records and committed
  * offsets that it has acknowledged, without those that a correct cluster may have lost. It also lists the
  * responses that have already contradicted this data. `check-data.ts` reads it back.
+ *
+ * The *journal* is the record of the test's requests, responses and faults. A *scope* is one partition, group
+ * or transactional id in it.
  */
 
 import type { Observation } from '../../driver/checks/expectations.ts';
@@ -39,7 +42,10 @@ export interface AcknowledgedData {
     readonly offsets: readonly CommittedOffset[];
   }[];
   readonly violations: readonly Violation[];
-  /** In rounds of faults: returns the checks of the answers between the faults. */
+  /**
+   * In rounds of faults: returns the checks of what leaders and coordinators have answered between the
+   * faults.
+   */
   readonly answers?: () => Observation[];
   /**
    * In rounds of faults: whether a wipe or a power loss may have taken a commit, which is therefore not
@@ -112,6 +118,7 @@ export function acknowledgedData(
       .filter(({ offsets }) => offsets.length > 0),
     violations: [...all, ...groups]
       .flatMap((scope) => violationsIn(scope, conditions, moves))
+      // A scope that may lose its data still must not lose its topic, or return a wrong committed offset.
       .filter(
         ({ scope, violates }) => judged.has(scope) || ['topic', 'disputed', 'commit'].includes(violates!),
       )

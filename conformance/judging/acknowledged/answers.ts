@@ -12,11 +12,16 @@ import type { Contradiction, JudgedAnswer, Question } from './state/events.ts';
 import { PartitionScope } from './state/partition-scope.ts';
 import type { Scopes } from './state/scopes.ts';
 
-/** The last fault is a `restart` in a cluster too small for a failover, and `hidden` behind one address. */
+/**
+ * The kind of the last fault before an answer: a `failover`, a `restart` in a cluster too small for one, or
+ * `hidden` if it has hit one of several nodes behind a single address.
+ */
 type LastFault = 'failover' | 'restart' | 'hidden';
 
 interface Rule extends Required<Pick<Observation, 'at' | 'actual' | 'expected' | 'consequence'>> {
-  /** After another fault the answer is not judged. */
+  /**
+   * The requirement that a wrong answer violates after each kind of fault. After the others it is not judged.
+   */
   readonly requirements: Partial<Record<LastFault, RequirementId>>;
 }
 
@@ -53,8 +58,8 @@ const rules: Readonly<Record<Question, Rule>> = {
 };
 
 /**
- * The key of a latest offset that was wrong once in the whole test, by a high watermark that lagged. It is
- * the signature of the known bug FAULT-32.
+ * Marks the check of a latest offset that was too low only once in the whole test, because a high watermark
+ * lagged. The known bug FAULT-32 is recognized by this key.
  */
 const laggingKey = 'lagging-high-watermark';
 

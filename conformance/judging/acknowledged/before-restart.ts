@@ -11,7 +11,7 @@ import { withoutResult } from './reader.ts';
 /** Reads the data, writes `value` to each partition, and reads again. It stops if the data is unavailable. */
 export async function readBeforeRestart(data: CaseData, value: string): Promise<void> {
   await data.withReader(async () => {
-    // A write could cover a loss, and a restart could repair what cannot be read now.
+    // Read first, because a write could hide a loss, and a restart could repair what cannot be read now.
     await readWithoutFault(data);
     data.isFinal = !data.isAvailable;
     if (data.isFinal) return;

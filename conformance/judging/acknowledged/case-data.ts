@@ -2,6 +2,9 @@
  * Holds what one attempt of a test knows about its acknowledged data, from the end of the case until the last
  * read. That read may come much later, after a restart of the cluster. `check-data.ts` does the reads.
  *
+ * The *journal* is the record of the test's requests, responses and faults. A *control topic* is a new topic
+ * that a read creates: a broker that knows it has caught up with the metadata of the older ones.
+ *
  * Units   milliseconds of the journal.
  */
 
@@ -171,7 +174,7 @@ export class CaseData {
 
   /**
    * Tells the watcher if the read is late, and returns the function that ends this late wait. A read is late
-   * after the time of a failover, and at once if a leader repeats an error of another cause.
+   * after the time of a failover, and at once if a leader repeats an error that no election explains.
    */
   noteIfLate(read: FinalRead): (() => void) | undefined {
     const { watcher } = this;

@@ -56,8 +56,8 @@ export class CommitRead {
   }
 
   /**
-   * Commits an offset for the control group, and returns whether the broker acknowledges it but then returns
-   * another one.
+   * Commits an offset for a new group, the *control*, and returns whether the broker acknowledges it but then
+   * returns another one. Such a broker has another bug than a loss.
    */
   async #ignoresCommit(like: CommittedOffset): Promise<boolean> {
     if (!(await this.#pass.reader.commit(this.#pass.controlName, like, 1))) return false;

@@ -1,6 +1,7 @@
 /**
- * Turns what the reads have found into checks of ACK-001 to ACK-005, and into a verdict on the acknowledged
- * data of one attempt: kept, violated or unread. No other attempt changes this verdict.
+ * Turns the data that a test has read back into checks of the requirements ACK-001 to ACK-005 (`dataRules`),
+ * and into a verdict on the acknowledged data of one attempt: kept, violated or unread. No other attempt
+ * changes this verdict.
  */
 
 import type { Observation } from '../../driver/checks/expectations.ts';

@@ -213,8 +213,8 @@ export class FinalRead {
   }
 
   /**
-   * Whether the cluster has served a Fetch of the case. If not, it creates the control topic, and returns
-   * whether any broker serves that within the settling time.
+   * Whether Fetch works at all: whether the cluster has served one to the case. If not, it creates a new
+   * topic, and returns whether any broker serves that within a few seconds.
    */
   async #servesFetch(node: number): Promise<boolean> {
     if (this.#data.partitions.some(({ lastRead }) => lastRead)) return true;

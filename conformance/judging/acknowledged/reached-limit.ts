@@ -1,4 +1,7 @@
-/** A journal has limited memory. If it had to forget data, a loss may be unseen, so the test cannot pass. */
+/**
+ * The *journal*, which records the requests and responses of a test, has limited memory. If it had to forget
+ * data, a loss may be unseen, so the test cannot pass.
+ */
 import { type LimitName, limits, reached } from '../../driver/limits.ts';
 import type { AcknowledgedData } from './acknowledged-data.ts';
 import type { Journal } from './state/journal.ts';

@@ -14,7 +14,7 @@ import type { PartitionScope } from './state/partition-scope.ts';
 export class ReadPass {
   readonly reader: Reader;
   readonly journal: Journal;
-  /** The name of the control topic and of the control group. */
+  /** The name of the new topic and the new group with which the read tells lost data from late data. */
   readonly controlName: string;
   /** When the whole read began. */
   readonly readBeganMs: number;

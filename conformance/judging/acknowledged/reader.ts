@@ -1,6 +1,7 @@
 /**
- * The client that reads acknowledged data back, and writes the control records. Its requests go through the
- * journal of the test, which compares each response with the earlier acknowledgements.
+ * The client that reads acknowledged data back, and writes the *controls*: new records whose arrival shows
+ * that older ones are not just late. Its requests go through the journal of the test, which compares each
+ * response with the earlier acknowledgements.
  *
  * Errors  whatever keeps a request from a usable response gives `undefined`.
  */

@@ -1,13 +1,15 @@
 /**
- * Fetches the partitions of a final read, and says which acknowledged records have not come yet.
- * `check-data.ts` decides whether these are late or lost.
+ * Fetches the partitions when a test reads its acknowledged data back, and says which records have not come
+ * yet. `check-data.ts` decides whether these are late or lost.
  */
 import type { ReadPass } from './read-pass.ts';
 import type { RequiredRecord } from './state/partition-log.ts';
 import type { PartitionScope } from './state/partition-scope.ts';
 import type { RepeatedFetch } from './unreadable.ts';
 
-/** A record that the leader has acknowledged during the read. */
+/**
+ * A new record that the read has written. Once the leader serves it, older records are no longer just late.
+ */
 export interface Control {
   readonly offset: number;
   readonly value: string;

@@ -1,4 +1,7 @@
-/** Lets a unit test fill a journal without a cluster. The test states the responses of three brokers. */
+/**
+ * Lets a unit test fill a `Journal`, the record of a test's requests and responses, without a cluster. Each
+ * method adds one exchange with one of three brokers.
+ */
 
 import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
@@ -61,6 +64,7 @@ export class ScriptedCluster {
     return this.send(node, api, request)(response);
   }
 
+  /** Adds a Metadata response of the node `asked` that names this leader. */
   leads(
     leaderId: number,
     name: string,

@@ -1,4 +1,7 @@
-/** Stores the journal of a test as a file in the report, so that `ktck recheck` can judge it again later. */
+/**
+ * Stores the *journal* of a test, the record of its requests, responses and faults, as a file in the report.
+ * `ktck recheck` can then judge it again later.
+ */
 
 import type { Session } from '../../driver/subject/session.ts';
 import type { Subject } from '../../driver/subject/subject.ts';
@@ -10,12 +13,14 @@ import type { Scope } from './state/scope.ts';
 
 type Cluster = Pick<Session, 'nodes' | 'controllers' | 'zookeeper' | 'config' | 'design'>;
 
+/** A journal, with its cluster and the topics whose data is checked. */
 export interface JudgedJournal {
   readonly journal: Journal;
   readonly session: Cluster;
   readonly isJudged: (topic: string) => boolean;
 }
 
+/** The first line of the file: all that a verdict needs besides the requests and responses. */
 interface Head extends Pick<Journal, 'hasSentRawBytes' | 'hasChangedZooKeeper'> {
   readonly version: 1;
   readonly session: Cluster;

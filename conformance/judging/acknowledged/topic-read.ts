@@ -71,9 +71,9 @@ export class TopicRead {
   }
 
   /**
-   * Returns whether the node has described the control topic before this time. If it has not described the
-   * topic at all, nor answered since then, this asks the node for it, and then creates it if necessary. Only
-   * a later call sees the result.
+   * Returns whether the node has described the *control topic*, which the read creates after all others,
+   * before this time. If it has not described the topic at all, nor answered since then, this asks the node
+   * for it, and then creates it if necessary. Only a later call sees the result.
    */
   async knowsNewerTopic(node: number, beforeMs: number): Promise<boolean> {
     const view = this.#pass.journal.scopes().topics.states.get(this.#pass.controlName)?.views.get(node);

@@ -2,6 +2,9 @@
  * A case compares plain values, but a report should mark the wrong field in the response. This finds it: the
  * response is the newest one of the check's API that has the wrong value. Only the choice among several
  * fields with this value looks at the label of the check, and only for display.
+ *
+ * A *frame* is a request or a response. An `Observation` is one comparison of a case, and its `after` has the
+ * last exchanges before it, newest first.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -13,12 +16,14 @@ import { writtenVersion } from '../../wire/request.ts';
 import { type Trace, type TraceNode, traceRequest, traceResponse } from '../../wire/trace.ts';
 import type { Frames } from '../acknowledged/state/events.ts';
 
+/** Returns the request and the response that a failed check is about. */
 export function checkedFrames({ after = [], api, difference }: Partial<Observation>): Frames {
   const ofApi = after.filter((frames) => frames.at(-1)?.api === api);
   const candidates = api !== undefined && ofApi.length > 0 ? ofApi : after;
   return candidates.find((frames) => difference && shows(frames.at(-1), difference)) ?? candidates[0] ?? [];
 }
 
+/** Whether the response has the wrong value that the check has found. */
 function shows(response: TranscriptFrame | undefined, difference: Difference): boolean {
   const { kind, actual, path, records } = difference;
   if (kind === 'reply') return response?.what === (actual === 'answer' ? 'frame' : actual);
@@ -46,9 +51,10 @@ export function checkedField(
   const isNamed = (node: TraceNode): boolean =>
     difference?.path?.endsWith(nameOf(node)) || at.toLowerCase().replaceAll('_', ' ').includes(wordsOf(node));
   const isTyped = difference?.kind === 'error' || isOffset(difference);
-  // Of the error codes of a response and of its only partition, the latter.
+  // If both the whole response and its only partition have the error code, the partition's field is marked.
   const innermost = withValue.filter(({ path }) => difference?.kind === 'error' && path !== 'errorCode');
-  // Unlike other numbers, one below −1, or a text or null in a tuple, is hardly ever computed.
+  // A number below −1, or a text or null in a tuple, is hardly ever computed by the case. So it comes
+  // straight from a field.
   const isCopied =
     (difference?.path?.endsWith(']') && /^(null$|")/.test(difference.actual)) ||
     Number(difference?.actual) < -1;

@@ -1,7 +1,11 @@
 /**
- * Turns what a case has compared into the checks of its result. A failed one gets the facts by which it is
- * judged and grouped: its response, its clause, its harm to an application, and what triggers it. The
- * functions at the end also read checks of earlier releases, which have only texts.
+ * Turns what a case has compared, its *observations*, into the checks of its result. A case that could not go
+ * on, for example without a response, has an unexpected *ending*, which becomes a failed check too.
+ *
+ * A failed check gets the facts by which it is judged and grouped: its response, its *clause* (the violated
+ * sentence of the requirement), its *consequence* for an application, and its *trigger* (what it takes to
+ * cause it, such as ordinary traffic or the loss of a node). The functions at the end also read checks of
+ * earlier releases, which have only texts.
  */
 
 import { clausesOf, withClauseForEarlyOffsets } from '../../../spec/requirements/clauses.ts';
@@ -53,9 +57,7 @@ function withFailedConnection(checks: CheckResult[]): CheckResult[] {
   return [...checks, { ...cause, ...own, followUpOf: cause.req, followsFrom: cause.req }];
 }
 
-/**
- * Returns the first twenty failures, and of the others the first with each name and each possible problem.
- */
+/** Limits the failures of one requirement to the first twenty, and one more of each further kind. */
 function shownOf(failed: readonly Observation[], causeOf: Causes['causeOf']): Observation[] {
   const alike = Map.groupBy(failed, (each) => {
     const { requirement, at, clause, difference, lastFault, excusedBy } = each;
@@ -138,8 +140,8 @@ function hiddenDifference({ difference, actual }: Observation): string {
 }
 
 /**
- * The clause for the direction of a wrong offset, the only clause, or the only one that names an expected
- * error.
+ * Infers the violated sentence of a requirement: by whether a wrong offset is too low or too high, or else it
+ * is the only sentence, or the only one that names an expected error.
  */
 function impliedClause(id: RequirementId, difference: Observation['difference']): number | undefined {
   // A wrong timestamp beside the right offset has no direction.
@@ -154,8 +156,8 @@ function impliedClause(id: RequirementId, difference: Observation['difference'])
 }
 
 /**
- * Returns what triggers a violation. A rule for ordinary traffic is also checked after faults, and in random
- * scenarios, which have races.
+ * Returns what it takes to cause a violation. A rule for ordinary traffic gets another trigger if it has
+ * failed after a fault, or in a random scenario, which has races.
  */
 export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, isAfterFault = false): Trigger {
   const own = requirements[id].trigger;
@@ -224,9 +226,9 @@ const withoutSuccess: readonly Cause[] = [
 ];
 
 /**
- * Returns the requirement that an early end violates. A valid request that fails violates PIPE-011, whatever
- * the level of the next check. Invalid requests, missing data and the calls of libraries are about the next
- * requirement that the case was going to check.
+ * Returns the requirement that an early end violates. A valid request that fails violates PIPE-011
+ * (`readableResponse`), whatever the level of the next check. Invalid requests, missing data and the calls of
+ * libraries are about the next requirement that the case was going to check.
  */
 export function requirementOf(
   { definition, observations, enforces }: Omit<Checked, 'ending'>,

@@ -54,7 +54,8 @@ export function dependsOn(
 }
 
 /**
- * Whether the frames have this value in such a field. Requests have longer names: generationIdOrMemberEpoch.
+ * Whether the requests or responses have this value in a field whose name contains `field`. For example,
+ * `generationId` of a response returns in a request as `generationIdOrMemberEpoch`.
  */
 const carries = (frames: readonly TranscriptFrame[], field: string, value: unknown): boolean =>
   field !== 'correlationId' &&

@@ -34,6 +34,9 @@ export const errorsIn = (response: Tree): number[] =>
     /^(e|partitionE)rrorCode$/.test(key) && value !== 0 ? [Number(value)] : [],
   );
 
+/**
+ * Formats a value in short: errors by name, records by their count, and only the first five items of a list.
+ */
 function brief(value: Value, key = ''): string {
   if (/rrorCode$/.test(key)) return errorName(Number(value)) ?? String(value);
   if (value instanceof Uint8Array) {
@@ -142,6 +145,7 @@ export function sourceOf(observation: Observation): {
   return isOffset(observation.difference) ? { exchange, definedBy: ruleOfOffsets(frames[0]) } : { exchange };
 }
 
+/** Returns the requirement that defines the offset in the response to this request. */
 function ruleOfOffsets(sent: TranscriptFrame | undefined): RequirementId | undefined {
   if (sent?.api === 'Produce') return 'PRD-007';
   if (sent?.api === 'OffsetFetch') return 'GOF-004';

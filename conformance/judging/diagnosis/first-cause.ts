@@ -5,6 +5,10 @@
  * Besides the checks of the case, ktck checks every response against general rules. A wrong response that
  * only these have found counts if the case goes wrong at a request that depends on it, if the case is about
  * its requirement, or if it shows a wrong log. Otherwise it is a gap.
+ *
+ * An *observation* is one comparison of the case, and an *ending* the way in which it has ended early. A
+ * failure with an earlier cause is a *follow-up*. The *reach* of a wrong response says which later failures
+ * it can explain.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -56,9 +60,10 @@ export interface Causes {
   readonly causeOf: ReadonlyMap<Observation | Ending, RequirementId>;
 }
 
-/** A case that ends so could not go on with the responses that it got. */
+/** The causes of an ending in which the case could not go on with the responses that it got. */
 const stuck: readonly Cause[] = ['no-topic', 'refused', 'not-reached', 'unusable-answers'];
 
+/** Finds the wrong responses that count, and the cause of each follow-up. */
 export function causesIn(attempt: Checked): Causes {
   const { definition, observations, wrongResponses = [], ending, enforces } = attempt;
   const wrong = wrongResponses
@@ -66,8 +71,8 @@ export function causesIn(attempt: Checked): Causes {
     .map((each) => ({ ...each, observation: observationOf(each) }))
     .filter(({ observation }) => enforces(observation.requirement));
   const failed = observations.filter((each) => !each.passed && !each.excusedBy && enforces(each.requirement));
-  // The steps of a drawn case run several times, and a preparation that reports a fault goes on
-  // without harm.
+  // Only failed checks of the case's own requirements can explain later ones. Those of a random scenario
+  // cannot, because its steps run several times.
   const steps = definition.isDrawn
     ? []
     : failed.filter((each) => definition.checks.includes(each.requirement));
@@ -75,6 +80,7 @@ export function causesIn(attempt: Checked): Causes {
   const note = (later: Observation | Ending, cause: Observation | undefined): void =>
     void (cause && causes.set(later, causes.get(cause) ?? cause));
 
+  // These wrong responses count even if nothing follows from them. An earlier one may still be their cause.
   const declared = wrong.filter(
     ({ needsFailure, reach, observation }) =>
       !needsFailure && (reach === 'log' || definition.checks.includes(observation.requirement)),
@@ -89,6 +95,8 @@ export function causesIn(attempt: Checked): Causes {
   }
   const misleading = steps.filter(isMisleading).slice(0, mostCauses);
   const accepted = steps.filter(isAcceptance).slice(0, mostCauses);
+  // A failed check follows from a wrong response, from an earlier check that has left the case in another
+  // state than it assumes, or from a request that was wrongly accepted.
   for (const [at, later] of failed.entries())
     note(
       later,
@@ -96,6 +104,7 @@ export function causesIn(attempt: Checked): Causes {
         misleading.find((each) => failed.indexOf(each) < at && explainsLater(each, later)) ??
         accepted.find((each) => failed.indexOf(each) < at && followsAcceptance(each, later)),
     );
+  // A case that got stuck may have been misled in the same ways.
   if (ending && isStuck(ending)) {
     const consequence = (ending.kind === 'unexpected' && ending.consequence) || 'stall';
     const frames = brokenExchange(ending);
@@ -113,6 +122,7 @@ export function causesIn(attempt: Checked): Causes {
 
 const mostCauses = 20;
 
+/** Returns the position of the last response in the transcript. */
 const positionOf = (after: RecentExchanges = []): number =>
   after[0]?.at(-1)?.ordinal ?? Number.POSITIVE_INFINITY;
 
@@ -125,8 +135,8 @@ const isSameResponse = (one: TranscriptFrame | undefined, other: TranscriptFrame
   same(one?.bytes.subarray(4), other.bytes.subarray(4));
 
 /**
- * Whether the case has expected an error in this response. Its error code is wrong then, and not the values
- * that go with an error.
+ * Whether the case has expected an error where this response has a success with an empty value, such as the
+ * offset −1. The error code is wrong then, and the empty value is no second mistake.
  */
 const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): boolean =>
   (actual === -1n || actual === -1 || actual === '' || actual === null) &&
@@ -146,6 +156,7 @@ const brokenExchange = (ending: Ending): readonly TranscriptFrame[] =>
     ? (ending.after?.[0] ?? [])
     : [];
 
+/** Whether a wrong response of this reach can explain a failure with this consequence. */
 const reaches = (reach: Reach, consequence: Consequence): boolean =>
   reach === 'log' || reach === 'data' || (reach === 'state' && !isAboutData(consequence));
 
@@ -153,6 +164,7 @@ const reaches = (reach: Reach, consequence: Consequence): boolean =>
 const showsOtherRecords = ({ difference }: Observation): boolean =>
   !!(difference?.records?.repeated || difference?.records?.changed);
 
+/** Whether the wrong response explains a later failed check. */
 function explainsCheck(wrong: WrongResponse, later: Observation): boolean {
   const { exchange, rule, field, actual, reach, isAfterFault } = wrong;
   const consequence = consequenceOfObservation(later);
@@ -221,6 +233,10 @@ function followsAcceptance(accepted: Observation, later: Observation): boolean {
   return !isAcceptance(later) && mayHaveChanged(accepted) && shareResource(first, second);
 }
 
+/**
+ * Whether a failed check explains a later one. A loss explains everything, and little else explains wrong
+ * data.
+ */
 function explainsLater(earlier: Observation, later: Observation): boolean {
   const [first, second] = [consequenceOfObservation(earlier), consequenceOfObservation(later)];
   if (first === 'lost') return true;

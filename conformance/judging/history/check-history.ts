@@ -32,7 +32,7 @@ export interface HistoryVerdict {
 }
 
 const keptOfEachKind = 10;
-/** The limits are looked at whenever that many further operations and records were taken. */
+/** The checker tests its limits after every so many operations and records. */
 const entriesBetweenLooks = 10_000;
 /** `end` needs up to this much memory for each operation. */
 const bytesAtEnd = 100;

@@ -1,4 +1,7 @@
-/** Checks the consumer groups in a history: that a partition has one owner, and that no commit is lost. */
+/**
+ * Checks the consumer groups in a *history*, the list of what clients have done and seen (`operations.ts`):
+ * that a partition has one owner, and that no commit is lost. A *process* is one client.
+ */
 import type { Report, UnreadCommit } from './anomalies.ts';
 import { type Commit, type Committed, type Own, placeOf } from './operations.ts';
 

@@ -1,6 +1,8 @@
 /**
  * Finds lost, skipped, changed and duplicate records of one partition, in what all clients of a history have
  * sent and read. It takes every operation once, and finds at the end what needs the whole history.
+ *
+ * A *process* is one client, and a *line* the position of an operation in the history (`operations.ts`).
  */
 import type { Report, Unread } from './anomalies.ts';
 import { coverageOf, type OffsetRange } from './offset-ranges.ts';
@@ -187,7 +189,10 @@ export class PartitionRecords {
       );
   }
 
-  /** Goes through passed and offsets side by side, so that each record is looked at once. */
+  /**
+   * Reports the records at offsets that a reader has passed without getting them. The ranges and the offsets
+   * are both sorted, so each record is looked at once.
+   */
   #checkPassed(
     sorted: readonly number[],
     isolation: 'read_committed' | 'read_uncommitted',
@@ -208,6 +213,7 @@ export class PartitionRecords {
     }
   }
 
+  /** Whether a reader that passes the offset of this record must get it. */
   #mustBeSeen(
     { send, readLine, committedReadLine }: KnownRecord,
     isCommitted: boolean,

@@ -42,7 +42,8 @@ export function checkSends(sends: readonly Acknowledged[], log: KnownLog, report
         const isAllRead = log.wasRead(next, offset);
         if (isAllRead && unread.length > 0) missing.push(unread);
         unread = [];
-        // Otherwise it may be a late copy from a retry, whose first copy was not read.
+        // Only an offset that is certainly that of this send binds the later ones. Any other may be a late
+        // copy from a retry, whose first copy was not read.
         if (offset === given || isIdempotent(send) || (isDurable(send) && isAllRead)) next = offset + 1;
       } else if (line !== reportedLine) {
         reportedLine = line;

@@ -1,4 +1,8 @@
-/** Finds reads in a history that read_committed forbids: of open transactions, or of each other's records. */
+/**
+ * Finds reads that read_committed forbids in a *history*, the list of what clients have done and seen: reads
+ * of open transactions, and transactions that have read each other's records. A *line* is the position of an
+ * operation in the history.
+ */
 import type { Report } from './anomalies.ts';
 import { type End, type Poll, placeOf } from './operations.ts';
 
@@ -67,7 +71,10 @@ export class Transactions {
     for (const first of inCircle) if (inCircle.has(first)) this.#reportCircle(first, inCircle);
   }
 
-  /** Removes each transaction that has read from none of the others, until only circles are left. */
+  /**
+   * Returns the transactions that are in a circle of reads, or have read from one. It removes each
+   * transaction that has read from none of the remaining ones.
+   */
   #inCircles(): Set<string> {
     const readers = new Map<string, string[]>();
     const open = new Map<string, number>();

@@ -3,6 +3,9 @@
  * order, such as the acknowledgement of a record, a kill, and the Fetch that lacks the record. This file
  * chooses them, and prints them in at most 15 lines.
  *
+ * The *focus* is the partition or group that the failure is about, with its first two responses that
+ * contradict each other (`focus.ts`).
+ *
  * Units   milliseconds since the case began.
  */
 import type { Consequence } from '../../driver/checks/meaning.ts';
@@ -12,6 +15,10 @@ import type { Facts } from './facts.ts';
 import type { FaultEvent } from './fault-events.ts';
 import type { Focus } from './focus.ts';
 
+/**
+ * The part of an event in the failure: the earlier or the later of two contradicting responses, or the
+ * response at which the test has failed.
+ */
 export type Mark = 'contradicted' | 'contradiction' | 'noticed';
 
 export interface AccountLine {
@@ -46,6 +53,7 @@ export interface Account {
 
 export interface MarkedEvent extends FaultEvent {
   readonly mark?: Mark;
+  /** A later response that shows an absent record to be lost. */
   readonly isConfirmation?: boolean;
   /** It quotes the output of a node. */
   readonly isOutput?: boolean;
@@ -127,6 +135,7 @@ export function chosenEvents(events: readonly MarkedEvent[]): MarkedEvent[] {
   const lastBurst = events.findLast(
     ({ offsets = [], atMs }) => atMs <= toMs && offsets.some(([first, last]) => last - first >= leastInBurst),
   );
+  // A lower rank is more important. Events from `routineRank` on only fill the remaining lines.
   const rankOf = (event: MarkedEvent): number => {
     if (event.mark || event.isConfirmation || event.isBeforeExit) return -1;
     if (roles.includes(event) || event === lastFault || event.atMs === lastFault?.untilMs) return 0;

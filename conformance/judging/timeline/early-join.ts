@@ -7,8 +7,8 @@ import type { NodeStates } from './node-states.ts';
 
 /**
  * Returns a sentence about a follower that is in the ISR at this time, and has joined it too early. A
- * follower shows its log end offset only in a Fetch, so that is known only if the case has sent it in its
- * place.
+ * follower shows its log end offset only in a Fetch, so this works only if the case has sent that Fetch in
+ * the follower's place. A *view* is the leader, epoch and ISR that a node has described.
  */
 export function earlyJoin(scope: PartitionScope, atMs: number, nodes: NodeStates): string | undefined {
   const view = scope.roles.viewAt(atMs);

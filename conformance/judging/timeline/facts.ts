@@ -2,6 +2,9 @@
  * States the facts that help to find the bug behind a failure, such as "Node 2 became the leader from outside
  * the last known ISR". Each fact has a sentence that says only what was observed, and a name by which
  * `reports/suggestions/rules.ts` suggests a mechanism. A fact that does not hold is absent.
+ *
+ * A *scope* is the partition or group of the failure, and a *view* the leader, epoch and ISR that one node
+ * has described. `wrong` is a response (`event`) that contradicts an earlier one (`earlier`).
  */
 import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { View } from '../acknowledged/state/partition-roles.ts';
@@ -87,7 +90,8 @@ export function factsOf(
   const facts = clusterFacts(atMs, wrong, recorded);
   if (!wrong) Object.assign(facts, membershipFacts(atMs, recorded), formerControllerFacts(atMs, recorded));
 
-  // With one topic, a fault may also have taken the leaders and the ISRs of all others.
+  // A topic that is lost after a fault is reported even for another topic's failure, because that fault may
+  // have taken the leaders and the ISRs of all topics.
   const lostTopic =
     (scope && lostTopicIn(scope)) ??
     recorded.scopes.all.map(lostTopicIn).find((lost) => lost && nodes.nextFaultMs(lost.earlier.atMs) <= atMs);

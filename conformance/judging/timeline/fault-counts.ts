@@ -10,6 +10,7 @@ export type FaultsByKind = Readonly<Record<string, number>>;
 
 const togetherMs = 50;
 
+/** Whether the call changes another link in the same way as the call just before it. */
 const continues = (before: ControlCall | undefined, { operation, args, atMs }: ControlCall): boolean =>
   operation === 'link.set' &&
   before?.operation === operation &&

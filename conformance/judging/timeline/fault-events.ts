@@ -1,6 +1,6 @@
 /**
  * Describes the faults and repairs of a test as events of its timeline, such as "node 2 is killed". Cutting a
- * node off takes one call for each of its links, and such a row of calls becomes one event.
+ * node off takes one call for each of its links, and such a *row* of calls becomes one event.
  */
 
 import { boundaryFaults } from '../../driver/subject/boundary-faults.ts';

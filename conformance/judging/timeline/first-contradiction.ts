@@ -2,6 +2,9 @@
  * Chooses the two contradicting responses that a failure of one partition or group is about. A correct
  * replica may lag, and some faults permit a loss, so the earliest disagreement between two responses often
  * has nothing to do with the failure.
+ *
+ * In a `Contradiction`, `event` is the later response and `earlier` the one that it contradicts. An *absence*
+ * is a record that a response lacks, which a lag may explain.
  */
 import {
   type Conditions,
@@ -55,6 +58,7 @@ export function firstContradictionIn(scope: Scope, search: Search): Explanation 
     // A requirement of the case may forbid a loss that the general rules permit.
     .filter((each) => hasValue(each) || !isPermittedLoss(each, scope, conditions));
 
+  // The most telling contradiction comes first.
   const preferences: ((each: Contradiction) => unknown)[] = [
     (each) => isChecked(each) && each.violates,
     (each) => hasValue(each) && (isWrong(each) || isChecked(each)),

@@ -20,7 +20,7 @@ import { stallFacts } from './facts.ts';
 import { firstContradictionIn } from './first-contradiction.ts';
 import type { NodeStates } from './node-states.ts';
 
-/** What is known of a failure. A case that has passed has none of it. */
+/** What is known of the failure that is to be explained. A case that has passed has none of it. */
 export interface Suspicion {
   readonly requirement?: string | undefined;
   /** Tells it from the other failures of its requirement. */
@@ -59,7 +59,8 @@ export function focusOf(
   const isTelling = (each: DecodedExchange | undefined): boolean =>
     each?.api !== 'Metadata' ||
     each.events.some(({ scope }) => partition === undefined || scope.name === `partition ${partition}`);
-  // Cases ask for the brokers between two attempts at what they wait for.
+  // A case that waits for something sends Metadata requests in between. These are skipped, unless they are
+  // about its partition.
   const decoded = exchangesDecoded.find(isTelling) ?? exchangesDecoded[0];
   const named = likeliestFirst(
     [decoded, ...exchangesDecoded].find((each) => each?.events.length)?.events ?? [],

@@ -1,6 +1,7 @@
 /**
- * The data from which a report draws the timeline of a failure. It is stored as JSON, as evidence of the kind
- * `plot`.
+ * The data from which a report draws the timeline of a failure: one *lane* for each node, *points* for
+ * events, *bands* for the periods in which a node has a role or a fault, and a table of the values that nodes
+ * have returned. It is stored as JSON, as evidence of the kind `plot`.
  *
  * Units   milliseconds since the case began.
  */
@@ -19,7 +20,7 @@ export interface Point {
   readonly text: string;
 }
 
-/** A line of the account. */
+/** One of the few events that explain the failure, and that the report also lists as text (`account.ts`). */
 export interface Step extends Point {
   readonly caption: string;
   readonly mark?: Mark | undefined;

@@ -1,4 +1,7 @@
-/** States what was special about the write or the partition of a failure, as the journal has recorded it. */
+/**
+ * States facts that help to explain a failure, as sentences for the report: that its write was a retry or
+ * began a producer epoch, or that records or the topic had been deleted. `facts.ts` collects them.
+ */
 import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { PartitionScope } from '../acknowledged/state/partition-scope.ts';
 import type { NodeStates } from './node-states.ts';

@@ -2,6 +2,8 @@
  * Explains the failures of a test by the events before them. Each failure gets an *account*, which lists
  * these events, and a picture of them. Failures with the same contradiction share one, and a failure that a
  * single response explains gets none. The output of the nodes comes with them.
+ *
+ * The *focus* of a failure is the partition or group that it is about, with its first contradiction.
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
@@ -187,7 +189,10 @@ function withoutEarlierResponse(focus: Focus, request: TimelineEvent | undefined
   return isEarlier ? { ...focus, checked: undefined } : focus;
 }
 
-/** Whether it has a fault, an exit, a contradiction or a change of state, or events of several nodes. */
+/**
+ * Whether the events are worth showing: they have a fault, an exit, a contradiction or a change of state, or
+ * come from several nodes.
+ */
 const isTelling = (events: readonly MarkedEvent[]): boolean =>
   events.some(
     ({ kind, mark, node, isBeforeExit }) =>

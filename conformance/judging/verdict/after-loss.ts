@@ -3,6 +3,9 @@
  * meet. So these checks stay in the result, but do not count. Checks that show the loss itself still count,
  * and so does a request that was wrongly accepted.
  *
+ * The `Trace` is what the case has compared (`observations`) and how it has ended early (`ending`,
+ * `earlierEndings`).
+ *
  * Units   milliseconds of the journal.
  */
 
@@ -63,6 +66,7 @@ export function withoutConclusionsAfterLoss(
     isOfDamagedLog(each.after?.[0] ?? trace.after?.[0] ?? []);
 
   const { observations, wrongResponses = [], earlierEndings = [], ending } = trace;
+  // A case that got stuck at a damaged log becomes untestable instead of failed.
   const hasEndedSo = ending?.kind === 'unexpected' && endsAfterLoss(ending);
   const endings = hasEndedSo ? [...earlierEndings, ending] : earlierEndings;
   return {

@@ -21,7 +21,10 @@ export type { CoreFaultResult, FeatureResult, RunFacts };
 
 export interface Assessment extends Exit, Pick<Summary, 'requirements'> {
   readonly features: readonly FeatureResult[];
-  /** The results of the core faults. Only a run on a broker has them, and `npm start` has none. */
+  /**
+   * Whether the cluster has survived each of the main faults (`core-faults.ts`). Only a run on a broker has
+   * them, and `npm start` has none.
+   */
   readonly coreFaults: readonly CoreFaultResult[];
   /** The ids of the known bugs because of which tests have left something out. */
   readonly avoidedBugs: readonly string[];

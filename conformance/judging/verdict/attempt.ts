@@ -40,12 +40,10 @@ export interface Trace extends Observations {
   readonly error?: { readonly of: 'kit' | 'harness'; readonly message: string };
 }
 
-/** The verdict with its checks and reason. */
 export type Judgement = Pick<Trace, 'extent' | 'contradictions' | 'gaps'> &
   Pick<CaseResult, 'verdict' | 'checks' | 'held' | 'reason' | 'lacks'> &
   Pick<CaseResult, 'endedEarly' | 'ending' | 'exchange'>;
 
-/** Decides the verdict of one run of a case. */
 export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
   const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);
   const ending = enforcedEnding(trace, enforces);
@@ -107,6 +105,7 @@ function verdictOf(trace: CheckedTrace, checks: readonly CheckResult[]): Omit<Ju
     );
   }
 
+  // A vacuous check has held only because there was nothing to compare.
   const vacuous = trace.observations.find(({ requirement, isVacuous }) => isVacuous && enforces(requirement));
   if (worst === 'inapplicable' && vacuous)
     return untestable('declined', `the condition that ${vacuous.requirement} describes did not occur`);
@@ -155,8 +154,8 @@ function verdictOfEnding(
     }
     case 'gone': {
       const { how, cause = 'node-gone', message, exit } = ending;
-      // The least common request of the case is the most likely cause, unless the case is about lost nodes
-      // and has lost one.
+      // The trigger says what it takes to cause the crash. The least common kind of request in the case is
+      // the most likely one, unless the case is about lost nodes and has lost one.
       const own = definition.checks.map((id) => triggerIn(definition, id, isAfterFault));
       const isOfLoss =
         isAfterFault && definition.checks.some((id) => requirements[id].trigger === 'node-loss');

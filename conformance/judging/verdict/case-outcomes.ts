@@ -26,7 +26,10 @@ export interface CaseOutcome {
   readonly untested?: Readonly<Record<string, readonly Fault[]>>;
   /** It has not run with all parameters that apply, or only in a short form. */
   readonly isPartial?: boolean;
-  /** It is a first test, and shows that its feature does not work. */
+  /**
+   * It is the test that shows whether its feature exists at all (`first-tests.ts`), and the feature does not
+   * work.
+   */
   readonly breaksFeature?: boolean;
   /** It has failed, but only on one error code in place of another, and has made all its other checks. */
   readonly hasOnlyWrongCodes?: boolean;
@@ -67,7 +70,7 @@ export function checkedState(id: string, results: readonly CaseResult[], claims?
 
 /**
  * Whether the case has run in full, and each failed check is one error code in place of another. It is
- * `false` for a drawn case.
+ * `false` for a randomly generated case.
  */
 function failsOnlyOnCodes(result: CaseResult): boolean {
   const { endedEarly, isDrawn, vacuity } = result;
@@ -88,7 +91,7 @@ function outcomeOf(results: readonly CaseResult[], claims?: Claims): CaseOutcome
       requirements.includes(id) ? gapRules[cause].state : [],
     );
     if (byGaps.includes('disputed')) return 'disputed';
-    // One known client that lacks a version leaves a sentence about all of them open.
+    // If one known client lacks an API version, a requirement about all clients stays open.
     const isOpen = byGaps.length > 0 || results.some(({ lacks }) => lacks);
     return state === 'covered-pass' && isOpen ? 'untestable' : state;
   };

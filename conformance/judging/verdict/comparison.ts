@@ -4,6 +4,9 @@
  * `ktck diff` and baselines all decide here, so that they agree.
  *
  * A failure is one requirement in one test, or an outcome of the whole test. No text is compared.
+ *
+ * An *outcome* is a crash, unread data or an undecided test. A *row* is a known problem in a baseline. A
+ * *drawn* test is generated at random.
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
@@ -97,7 +100,8 @@ export function changeOfRow(
 }
 
 /**
- * Whether any attempt of the test has the problem of a row. Version 1 has listed wrong answers as undecided.
+ * Whether any attempt of the test has the problem of a row. Baselines of schema version 1 list wrong answers
+ * as `undecided`.
  */
 export const hasProblemOf = (row: BaselineRow, result: CaseResult): boolean =>
   findProblems(result).some(({ problem }) => records(row, problem)) ||
@@ -179,7 +183,8 @@ function hasChecked(id: string, { checks, reqs, readBack }: CaseResult): boolean
 }
 
 /**
- * Counts the checks that have held in a test that failed or skipped a part, or only those of one requirement.
+ * Counts the checks that have held, or only those of one requirement. Only a test that has failed or skipped
+ * a part has these counts.
  */
 const heldCount = ({ held = {} }: CaseResult, id?: string): number =>
   Object.entries(held).reduce((sum, [name, n]) => sum + (!id || requirementIn(name) === id ? n : 0), 0);
@@ -235,7 +240,7 @@ export const roundsBegun = ({ isDrawn, vacuity }: CaseResult): number =>
 /** The least number of passes after a failure that chance may hide. */
 export const fewestPasses = 3;
 const mostPasses = 10;
-/** How often an unchanged race may be called fixed. */
+/** The accepted probability that a race which is still there is called fixed. */
 const acceptedChance = 0.05;
 
 /**

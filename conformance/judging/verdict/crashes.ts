@@ -39,8 +39,8 @@ export interface LaterExit {
 const hasCrashed = ({ ending }: Trace): boolean => ending?.kind === 'gone' && ending.how === 'crash';
 
 /**
- * Gives the trace the ending for the exit of a node, unless there is none or the case has found a crash
- * itself. The exit explains any other early end.
+ * Makes the exit of a node the way in which the attempt has ended, unless the case has found a crash itself.
+ * The exit explains any other early end.
  */
 export function withExit(trace: Trace, ending: Ending | undefined): Trace {
   if (ending === undefined || hasCrashed(trace)) return trace;
@@ -62,7 +62,8 @@ export function withLaterExit(result: CaseResult, { reason, exit, evidence }: La
 export const isOutage = ({ ending }: CaseResult): boolean => ending?.cause === 'stopped-serving';
 
 /**
- * Rates a case as the cause: 2 for an unanswered invalid request, 1 for one of a new kind, and otherwise 0.
+ * Rates a case as the cause of a crash: 2 for an unanswered invalid request, 1 for an unanswered request of a
+ * kind that the subject had never answered, and otherwise 0.
  */
 export function suspicionOf({ askedNewKind, result }: Suspected): number {
   if (!askedNewKind) return 0;

@@ -1,6 +1,7 @@
 /**
- * Decides what remains of an attempt that the end of the run has cut off. It keeps its violations and its
- * completed rounds of faults, but meets no requirement. With neither of these it has no result.
+ * Decides what remains of an attempt that the end of the run has cut off. Such an attempt keeps its
+ * violations and its completed rounds of faults, but meets no requirement. With neither of these it has no
+ * result.
  */
 
 import { isUndecided } from '../../driver/gaps.ts';

@@ -29,9 +29,12 @@ export interface DataFacts {
   readonly whyUnread: string | undefined;
   /** Why no fault of a kind that the case has asked for could remove data. */
   readonly noEffect: string | undefined;
-  /** The address whose known bugs may explain a wrong answer in the journal. */
+  /**
+   * The release of Apache Kafka, as an address such as `apache-kafka@4.3.1`, whose known bugs may explain a
+   * wrong answer.
+   */
   readonly knownAs?: string;
-  /** Whether the user has named that address. */
+  /** Whether the user has named that release (`stated`), or ktck has only recognised it. */
   readonly basis?: Derivation['basis'] | undefined;
 }
 
@@ -132,7 +135,7 @@ export function withDataChecks(
 function verdictWith(result: CaseResult, checks: readonly CheckResult[]): CaseResult['verdict'] {
   const { verdict, reqs, reason } = result;
   if (checks.some(isFailed)) return isGone(result) ? verdict : 'fail';
-  // Such a case leaves all its checks to the checker.
+  // A case without checks of its own is `inapplicable` so far, and gets its verdict from these.
   const isOpen =
     verdict === 'inapplicable' &&
     reason === undefined &&

@@ -1,6 +1,6 @@
 /**
- * Only the user can accept a loss of data. This file says which checks show one, and gives the commands that
- * judge data without tests the same exit codes as a run.
+ * Says which checks show lost or changed data, which only the user can accept and no retry clears. It also
+ * gives the commands that judge data without tests the same exit codes as a run.
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';

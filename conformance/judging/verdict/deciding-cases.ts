@@ -1,7 +1,8 @@
 /**
  * A pass needs more evidence than a failure. Any case can violate a requirement, but only a case that is
- * known to fail on one of its mutants can meet it. That includes the case's form for ZooKeeper mode. `npm run
- * update` derives these *deciding cases*, and the feature of each case.
+ * known to fail on one of its mutants (the reference broker with a deliberate bug) can meet it. That includes
+ * the case's form for ZooKeeper mode. `npm run update` derives these *deciding cases*, and the feature of
+ * each case.
  */
 import table from './deciding-cases.json' with { type: 'json' };
 

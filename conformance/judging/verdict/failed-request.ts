@@ -1,7 +1,7 @@
 /**
  * A check may fail only because an earlier valid request has got an error, such as the Produce that was to
- * write its records. This finds that request. The failure then violates PIPE-011, and the case's own
- * requirement stays undecided, whether that is a MUST or a SHOULD.
+ * write its records. This finds that request. The failure then violates PIPE-011 (a valid request gets a
+ * usable response), and the case's own requirement stays undecided, whether that is a MUST or a SHOULD.
  *
  * Cases also provoke errors, and do without APIs that they have not declared. Neither explains a failure.
  */
@@ -44,7 +44,7 @@ export function failedRequest(state: CaseState, failure: Failure): Unexpected | 
 
   const earlier = refusalsBefore(refusals, after)
     .filter(({ api }) => api in (definition.apis ?? {}) || impliedApis.test(api))
-    // A drawn case starts again after a failure, so an older request may belong to another history.
+    // A random scenario starts again after a failure, so an older request may belong to an earlier run of it.
     .filter(({ api }) => !definition.isDrawn || after.some(([sent]) => sent?.api === api));
   const candidates = [checkedFrames(failure), ...earlier.map(({ frames }) => frames)];
   const frames = candidates.find((each) => isCause(state, failure, each));
@@ -63,7 +63,8 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
   const { requirement, difference, isEmpty, after, key } = failure;
   const error = wholeErrorOf(frames);
   if (error === undefined || ofAnswers.test(error)) return false;
-  // Known bugs refer to checks by their keys.
+  // A check with a key may be the signature of a known bug, so it keeps its requirement, except after the
+  // errors of `ofDefects`.
   if (key && !ofDefects.test(error)) return false;
 
   const isOfInvalid = (id: RequirementId): boolean => triggerIn(definition, id) === 'invalid';
@@ -74,8 +75,10 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
   if (difference?.kind === 'error' && difference.actual === error)
     return difference.errors?.join() === 'NONE' && !mayBeDecision(definition, requirement, error);
 
+  // The comparisons that the case has made since that response.
   const since = observations.filter((_, at) => positions[at]! > frames.at(-1)!.ordinal);
-  // No case expects a result from an invalid request. Any other −1 may be the error code itself.
+  // An empty result shows that the request was valid, because no case expects a result from an invalid one. A
+  // −1 that is no offset may be the error code itself.
   const lacksResult = isEmpty && (difference?.kind === 'offset' || difference?.actual !== '-1');
   const isOfValid = lacksResult || failure.trigger === 'ordinary';
   const accepting = [...since.filter(({ passed }) => passed), ...(isOfValid ? [] : [failure])];
@@ -90,8 +93,8 @@ function isCause(state: CaseState, failure: Failure, frames: readonly Transcript
 }
 
 /**
- * Whether a refusal can be the wrong decision that the requirement is about. Those for known clients are
- * about every error.
+ * Whether the refusal may itself be the wrong decision that the requirement is about. The requirements for
+ * known clients are about every error.
  */
 function mayBeDecision(definition: CaseDefinition, id: RequirementId, error: string): boolean {
   const { level, text } = requirements[id];

@@ -36,7 +36,8 @@ export const firstResultsOf = ({ firstTest }: Feature, results: readonly CaseRes
  */
 function isSideIssue(check: CheckResult, clause = check.clause): boolean {
   const { consequence, followUpOf = check.req, difference } = check;
-  // Under a requirement without harm, every difference is a detail.
+  // Under a requirement that names no particular harm, every difference counts as a detail, so a detail is no
+  // side issue there.
   const isDetail = consequence === 'code' || (consequence === 'detail' && harmOf(check) !== 'other');
   const hasOtherCause = followUpOf !== check.req || (check.clause ?? clause) !== clause;
   const { changed = 0, missing = 0, extra = 0 } = difference?.records ?? {};

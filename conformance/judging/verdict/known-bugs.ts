@@ -18,10 +18,10 @@ export const knownBugs: readonly KnownBug[] = recorded;
 type BugFields = Pick<CaseResult, 'knownFault' | 'shownFaults'>;
 
 /**
- * Returns the known bugs, of any release, whose signature is among the failed checks of a case. A bug is
- * recognised only in its `case` and in those of `alsoIn`. Anywhere else the same bug counts
- * as an ordinary failure. `alsoIn` has generated cases too, because these avoid no bug on a release that was
- * only recognised.
+ * Returns the known bugs, of any release, whose recorded failures are among the failed checks of a case. A
+ * bug is recognised only in its `case` and in those of `alsoIn`. Anywhere else it counts as an ordinary
+ * failure. `alsoIn` has generated cases too, because these avoid a bug only if the user has named the
+ * release.
  */
 export function bugsMatching({ caseId, checks }: Pick<CaseResult, 'caseId' | 'checks'>): KnownBug[] {
   // Any bug can harm acknowledged data, so those checks identify none.

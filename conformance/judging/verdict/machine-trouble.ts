@@ -42,7 +42,7 @@ export function resultDuring(trouble: Trouble | undefined, result: CaseResult): 
   if (!isExplained)
     return { ...result, reason: `${result.reason ?? failed[0]?.message}; meanwhile ${trouble.cause}` };
 
-  // The history does not show the trouble, so `ktck recheck` would blame the subject.
+  // The recorded history does not show the trouble, so `ktck recheck` would blame the subject.
   return {
     ...undecided(result, 'machine', trouble.cause),
     evidence: evidence.filter(({ kind }) => kind !== 'history'),

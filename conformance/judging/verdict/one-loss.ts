@@ -2,6 +2,9 @@
  * One loss of data fails several checks of a test, and a race loses data in another test each time. So
  * baselines, `diff` and `verify` count a loss once, under its requirement of acknowledged data, which all
  * tests share. This file finds the checks that only repeat it. Each keeps its verdict.
+ *
+ * The requirements of acknowledged data are ACK-001 for topics, ACK-002 for records and ACK-004 for committed
+ * offsets.
  */
 
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';

@@ -2,6 +2,8 @@
  * A case assumes things that may not be so, for example that the broker applies a topic setting. The checks
  * that depend on such a precondition then say nothing. They stay in the result as `untestable`, and
  * `excusedBy` names the precondition.
+ *
+ * The `Trace` is what the case has compared (`observations`), and how it has ended early (`ending`).
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { consequenceOfObservation, isAboutData } from '../../driver/checks/consequences.ts';
@@ -15,17 +17,26 @@ export interface UnmetPrecondition {
   readonly label: Excuse;
   /** How the case ends without it. */
   readonly ending: Ending;
-  /** Without it the log may have other records. The checker of acknowledged data still reads the log. */
+  /**
+   * Without the precondition the log may have other records, so checks of data are excused too. The checker
+   * of acknowledged data still reads the log.
+   */
   readonly changesLog?: boolean;
-  /** Whether the requirement says nothing without it, so that even a request that it forbids may be valid. */
+  /**
+   * Whether the requirement applies only under the precondition, so that even a request that it forbids may
+   * be valid.
+   */
   readonly isConditionOf?: (id: RequirementId) => boolean;
-  /** Whether the requirement holds without it too. */
+  /** Whether the requirement also holds without the precondition. */
   readonly spares?: (id: RequirementId) => boolean;
   /** The number of checks that were made while it was met. */
   readonly checksBefore?: number;
-  /** Set if it only makes the case stricter, so that the checks that hold keep their verdict. */
+  /**
+   * Set if the precondition only makes the case stricter, so that the checks that hold keep their verdict. It
+   * is the text of the gap.
+   */
   readonly leftOut?: string;
-  /** The case has not lost a node for the reason that it assumes. */
+  /** The unmet precondition also explains why a node is gone. */
   readonly explainsLostNode?: boolean;
   /** For the runner: the cluster may be unusable, or the case must run again without shortened waits. */
   readonly mayBeDown?: boolean;

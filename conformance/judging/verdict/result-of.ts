@@ -43,12 +43,15 @@ export interface AttemptFacts {
   readonly cutOff?: CutOffFacts | undefined;
   /** The subject ended during this attempt. */
   readonly sharedEnd?: SharedEnd | undefined;
-  /** It is the last attempt on a cluster that still runs, so it gets an exit that follows. */
+  /** It is the last attempt on a cluster that still runs, so it is charged with any later exit of a node. */
   readonly awaitsClusterEnd?: boolean;
   readonly laterExit?: LaterExit | undefined;
   /** The events on its cluster after its end that were excused. */
   readonly laterEvents?: readonly ExcusedEvent[];
-  /** A retry may go another way: the clock is real, and no full wait has failed these requirements before. */
+  /**
+   * A retry may have another result: the clock is real, and no full wait has failed these requirements
+   * before.
+   */
   readonly mayDiffer?: boolean;
   /** It has failed, and the baseline lists all its failures, so that no retry has to confirm them. */
   readonly isListed?: boolean;
@@ -84,7 +87,7 @@ const withLaterEvents = ({ own, laterEvents }: AttemptFacts): CaseResult =>
 /** Decides the result of a case from all its attempts, which are in the order in which they ran. */
 export function resultOf(attempts: readonly AttemptFacts[]): CaseResult {
   const results = attempts.map(resultOfAttempt);
-  // A part of a retry clears nothing.
+  // A retry that the end of the run has cut off clears nothing.
   const isPartial = results.length > 1 && attempts.at(-1)!.cutOff && !hasFailed(results.at(-1)!);
   const factsOf = (each: CaseResult): AttemptFacts => attempts[results.indexOf(each)]!;
   return withUndecidedGapsOf(results, combineAttempts(isPartial ? results.slice(0, -1) : results, factsOf));

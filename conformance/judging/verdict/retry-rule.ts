@@ -3,7 +3,8 @@
  * a second attempt that passes proves little. It clears only a response that a delay or an observed election
  * explains. Nothing clears a lost or changed record.
  *
- * The response decides, with what the check says that it compares. The lists of errors below are closed.
+ * The class of the response decides, together with the kind of value that the check has compared. No error
+ * outside the lists below is excused.
  */
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { isRetriableName } from '../../driver/client/retriable-errors.ts';
@@ -87,7 +88,7 @@ export function classifyResponse(failure: Failure): ResponseClass {
   const { diag, difference, consequence, exchange } = failure;
   const { kind, actual, errors = [], isAbove, records } = difference ?? {};
   if (isCorrupt(failure) || isWronglyAccepted(failure) || records?.extra) return 'wrong';
-  // A retry has another topic, so it says nothing about this one.
+  // The topic was not served. A retry has another topic, so its success says nothing about this one.
   if (diag === 'not-served') return 'cluster-state';
 
   // A case may compare the empty values of a response that has failed, so the response is asked for its

@@ -1,4 +1,7 @@
-/** A requirement about faults must hold under each of them. This finds the faults that no test had. */
+/**
+ * A requirement about faults, such as a kill or a restart, must hold under each of them. This finds those
+ * that no test has injected.
+ */
 import { type Fault, faultsOfRequirement } from '../../../spec/requirements/faults.ts';
 import type { CaseResult } from '../result.ts';
 

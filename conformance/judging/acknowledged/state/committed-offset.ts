@@ -35,6 +35,7 @@ export class CommittedOffset {
    * chance.
    */
   wasReturned = false;
+  /** Decides whether an old offset counts against a coordinator, which may have been replaced unawares. */
   readonly proof = new RoleProof();
   /** A transaction has committed it. Such a commit takes effect some time after its acknowledgement. */
   isTransactional = false;
@@ -117,7 +118,8 @@ export class CommittedOffset {
   }
 
   /**
-   * Compares an answer with the commit that its node must know, and keeps it until the node proves its role.
+   * Compares an offset that OffsetFetch has returned with the last commit that this node must know. A wrong
+   * one counts once the node acknowledges a commit, which shows that it is still the coordinator.
    */
   judge(decoded: DecodedExchange, offset: number, event: TimelineEvent): void {
     // Without RequireStable a new coordinator may answer from a high watermark that lags (AMB-GOF-2).

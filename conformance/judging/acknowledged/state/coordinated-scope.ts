@@ -1,6 +1,9 @@
 /**
  * Tracks what the responses of a test say about one group or transactional id: its coordinators, generations,
  * committed offsets, epochs and outcomes. It notes each response that contradicts an earlier one.
+ *
+ * This is the *scope* of that id (`scope.ts`). Its events make the timeline in the report of a failure, and
+ * its *sightings* the table of the values that nodes have returned.
  */
 import type { KeyType } from '../../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../../wire/tree.ts';
@@ -19,6 +22,7 @@ export class CoordinatedScope extends Scope {
   readonly transactions = new Transactions();
   /** The coordinators that have acknowledged a commit or returned the last one. */
   readonly holders = new Holders();
+  /** Whether a commit has let the offsets expire or stored them in ZooKeeper, so that none is required. */
   mayExpire = false;
   #openDeletions = 0;
   /** The values that were seen, by partition or under `generation`, `producer` and `outcome`. */

@@ -1,6 +1,7 @@
 /**
- * Remembers which nodes were seen to hold the committed offsets between two faults or repairs. If other nodes
- * took over while one was down, they had the commits, so a wipe of that node excuses no loss.
+ * Remembers which nodes were seen to hold the committed offsets, as coordinators or in the ISR of
+ * `__consumer_offsets`, between two faults or repairs. If other nodes took over while one was down, they had
+ * the commits, so a wipe of that node excuses no loss.
  */
 import type { DecodedExchange } from './scope.ts';
 

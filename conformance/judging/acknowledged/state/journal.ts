@@ -2,8 +2,10 @@
  * Records the requests and responses of one test, from which its acknowledged data and its timeline are
  * derived. Most tests never need them, so they are decoded only on demand, or when they exceed 4 MiB.
  *
- * The last 16 MiB that were asked for are kept. Other events keep their frames only if they show a
- * contradiction.
+ * Decoding adds each exchange to its *scope*: the partition, group or transactional id that it is about.
+ *
+ * Of the exchanges that were decoded on demand, the last 16 MiB keep their bytes. The others keep them only
+ * if they show a contradiction.
  */
 
 import type { ExchangeObserver, TranscriptFrame } from '../../../driver/client/transcript.ts';

@@ -21,7 +21,9 @@ export interface RequiredRecord extends ShortRecord {
   readAtMs?: number;
 }
 
-/** All that is known about one offset. */
+/**
+ * All that is known about one offset. A *sighting* is a value that a node has acknowledged or served there.
+ */
 interface Slot {
   readonly sightings: Sighting[];
   /** The first value that was durably acknowledged or served here. It never changes. */
@@ -99,9 +101,9 @@ export class PartitionLog {
   }
 
   /**
-   * Whether a follower with all records below `endOffset` can have this high watermark. It got one with the
-   * last of them, so it knows of every record that was acknowledged before that one was sent. And a high
-   * watermark is never within a batch.
+   * Whether a follower with all records below `endOffset` can have this high watermark when it becomes the
+   * leader. It got a high watermark together with the last of these records, so that one covers every record
+   * that was acknowledged before the last was sent. And a high watermark is never within a batch.
    */
   mayLagAt(highWatermark: number, endOffset: number): boolean {
     const unknown = [...this.#slots]

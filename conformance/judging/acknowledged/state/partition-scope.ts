@@ -1,6 +1,8 @@
 /**
  * Tracks what the responses of a test say about one partition: its leaders, writes, reads and offsets. It
  * notes each response that contradicts an earlier one. `partition-log.ts` compares the records.
+ *
+ * This is the *scope* of the partition (`scope.ts`). Its events make the timeline in the report of a failure.
  */
 import {
   NOT_LEADER_OR_FOLLOWER,
@@ -58,6 +60,7 @@ export class PartitionScope extends Scope {
   >();
   /** The leader, epoch and ISR that each node has named last. */
   readonly #views = new Map<number, string>();
+  /** Decides whether a latest offset that is too low counts against a node, which may no longer lead. */
   readonly #latestProof = new RoleProof();
   #hasOnlyDurableWrites = true;
   #eligibleIds = '';
@@ -133,6 +136,7 @@ export class PartitionScope extends Scope {
     const before = this.#newest;
     const isKnown = view === before?.view || view === this.#views.get(decoded.node);
     this.#views.set(decoded.node, view);
+    // The same view is a new event if the leader has restarted since, because it has then kept its role.
     const isStill = view === before?.view && decoded.hasRestarted(leader, before.event.atMs);
     if (isKnown && !isStill) return void this.mention(decoded, named);
     if (before && epoch < before.epoch && leader >= 0) return void this.add(decoded, named);
@@ -222,7 +226,10 @@ export class PartitionScope extends Scope {
       this.log.acknowledged({ ...record, event, sentMs: decoded.sentMs, transaction }, isRequired);
   }
 
-  /** Keeps the answer about the latest offset that counts because its node has acknowledged this batch. */
+  /**
+   * Keeps the node's last answer about the latest offset. By acknowledging this batch the node has shown that
+   * it still leads, so that answer counts.
+   */
   #keepLatestOffset(decoded: DecodedExchange, batch: ParsedBatch, baseOffset: number): void {
     const answer = this.#latestProof.acknowledged(decoded);
     const latest = answer?.contradiction?.latest;
@@ -287,8 +294,8 @@ export class PartitionScope extends Scope {
   }
 
   /**
-   * Judges a fetched record that should have the offset `next`. It needs no proof of a role, because an old
-   * state has neither other committed records nor gaps.
+   * Judges a fetched record that should have the offset `next`. A wrong one counts even from a replaced
+   * leader, because an outdated log has neither other committed records nor gaps.
    */
   #judgeRecord(
     { sentMs, request, lastFaultMs }: DecodedExchange,

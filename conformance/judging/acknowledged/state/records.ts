@@ -24,7 +24,8 @@ export interface ServedRecord extends ShortRecord {
 
 const longestValue = 32;
 /**
- * Secrets are hidden in so many bytes. Later ones only enter the checksum, and searching them would be slow.
+ * Secrets are masked only in so many bytes of a value. Later bytes only enter the checksum, and searching
+ * them would be slow.
  */
 const headBytes = 1_024;
 

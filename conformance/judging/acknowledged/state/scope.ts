@@ -59,7 +59,7 @@ const eventsBefore = 200;
 export abstract class Scope {
   /** A name such as `partition orders-0`. */
   readonly name: string;
-  /** The transactional ids that write to it. Their outcomes belong in its account. */
+  /** The transactional ids that write to it. The report of a failure shows their outcomes too. */
   readonly related = new Set<Scope>();
   contradictions: Contradiction[] = [];
   /** The first contradiction of each kind that violates a requirement, and the first that is a loss. */
@@ -68,7 +68,10 @@ export abstract class Scope {
   readonly answers: (JudgedAnswer & { readonly question: Question })[] = [];
   /** There were more wrong answers to one question than `answers` keeps. */
   hasDroppedAnswers = false;
-  /** It does not return a new write either, with no fault in between. */
+  /**
+   * The cluster does not return even a new write to it, with no fault in between. That is no loss, but
+   * another bug.
+   */
   isUnreadable = false;
   readonly #byEvent = new WeakMap<TimelineEvent, Contradiction>();
   #events: TimelineEvent[] = [];
@@ -125,7 +128,8 @@ export abstract class Scope {
     const coversIt = (each: Contradiction): boolean => each.violates === violates && (each.isLoss || !isLoss);
     if (violates && !this.violations.some(coversIt)) this.violations.push(contradiction);
     else if (violates && contradiction.isCopy) this.#preferCause(contradiction);
-    // It was reported before the log was read.
+    // The contradiction of a loss was already recorded, before the read of the whole log showed that it is
+    // one.
     if (isLoss) return;
 
     if (!this.#byEvent.has(event)) this.#byEvent.set(event, contradiction);

@@ -69,6 +69,7 @@ export class Scopes {
   listedMs = 0;
   /** The leaders and in-sync replicas of `__consumer_offsets`, whenever all its partitions had a leader. */
   readonly offsetsHolders = new Holders();
+  /** Whether the test has sent a request in place of a broker or controller, which may destroy any data. */
   hasFakeNode = false;
   readonly #coordinated = new Map<string, CoordinatedScope>();
   readonly #requests = new WeakMap<TranscriptFrame, Request>();

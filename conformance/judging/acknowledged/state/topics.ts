@@ -14,7 +14,7 @@ import { Removals, TopicState } from './topic-state.ts';
 
 const topicResource = 2;
 const uncleanElection = 1;
-/** After another response a deletion may still happen. */
+/** The error codes after which a deletion is over. After any other it may still happen. */
 const endsDeletion: readonly unknown[] = [NONE, NOT_CONTROLLER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION];
 
 export class Topics {

@@ -30,7 +30,7 @@ import { classifyResponse } from '../retry-rule.ts';
 /** A problem with the facts that show it. */
 export interface FoundProblem {
   readonly problem: Problem;
-  /** The first attempt that has it, beginning with the one that the result shows. */
+  /** The first attempt that has it. The attempt that stands for the test is searched first. */
   readonly attempt: Attempt;
   readonly checks: readonly CheckResult[];
 }
@@ -79,7 +79,8 @@ export const unconfirmedChecks = ({ checks, ending }: Attempt): CheckResult[] =>
 /** Lists the violations of an attempt, with each loss once. A warning is none unless it loses data. */
 function violationsOf(attempt: Attempt, result: CaseResult): FoundProblem[] {
   const kindOf = (check: CheckResult): ProblemKind => {
-    // The attempt that the result shows has every failure that another attempt has confirmed.
+    // A failure that a retry has confirmed is in the result itself. So a transient one that only another
+    // attempt has is unconfirmed.
     const isDoubtful = check.verdict === 'inconclusive' || (check.isTransient && attempt !== result);
     if (isDoubtful) return 'unconfirmed';
     return harmsData(check) ? 'data' : 'violation';
@@ -104,7 +105,7 @@ export function identityOf(check: CheckResult, result: CaseResult): Identity {
     ...clauseOf(requirement, clause),
     harm,
     ...(fault && { fault }),
-    // This requirement holds for every request, so only the request tells two bugs apart.
+    // PIPE-011 holds for every request, so only the request tells two bugs apart.
     ...(requirement === readableResponse && requestOf(exchange)),
   };
 }

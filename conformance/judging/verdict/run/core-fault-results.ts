@@ -1,4 +1,7 @@
-/** Says for each core fault, such as a killed broker, whether the cluster was shown to survive it. */
+/**
+ * Says for each *core fault*, such as a killed broker, whether the cluster was shown to survive it. These are
+ * the faults that expose the bugs of a broker's main mechanisms (`../core-faults.ts`).
+ */
 
 import { featureOf } from '../../../../spec/features/index.ts';
 import { failedChecks, hasRequiredGap, hasVerdict, isGone } from '../../attempts.ts';

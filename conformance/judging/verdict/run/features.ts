@@ -1,6 +1,9 @@
 /**
  * Says for each feature whether the subject conforms, fails, lacks it, or was tested only in part, and why.
  * The counts are of requirements, and a crash counts as one failure.
+ *
+ * The *first test* of a feature is a basic case that shows whether the subject has the feature at all. A
+ * *gap* is a part of a test that did not run. `npm start` is this project's short run on its own broker.
  */
 
 import { type Feature, featureOf, features } from '../../../../spec/features/index.ts';
@@ -169,7 +172,8 @@ function progressOf(feature: Feature | undefined, ran: readonly string[], run: R
 }
 
 /**
- * Returns the text of a gap that has kept one of these requirements from being met, and prevents the tick.
+ * Returns the text of a gap that has kept one of these requirements from being met, so that the feature
+ * cannot count as conforming.
  */
 function gapAgainstConforming(run: Run): string | undefined {
   const open = run.requirements.filter(

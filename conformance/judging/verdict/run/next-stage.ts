@@ -1,7 +1,10 @@
 /**
- * Tells the author of an unfinished broker what to build next: the first stage with a failed case, or for
- * which the broker lacks an API or a version. A stage without APIs also counts if its first tests cannot run,
- * unless the broker has gone on to a later stage.
+ * Tells the author of an unfinished broker what to build next. The *stages* are groups of features in the
+ * order in which a broker is built, and the *first test* of a feature shows whether a broker has it at all.
+ *
+ * The next stage is the first one with a failed case, or for which the broker lacks an API or a version. A
+ * stage without APIs also counts if its first tests cannot run, unless the broker has gone on to a later
+ * stage.
  */
 
 import { type Feature, features } from '../../../../spec/features/index.ts';

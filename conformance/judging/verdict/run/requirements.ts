@@ -1,7 +1,8 @@
 /**
  * Says for each requirement whether a run has met it, violated it or left it undecided. Any case can violate
- * a requirement, but only a case that fails on one of its mutants can meet it. A requirement about faults
- * must also have held under each of them, in any case.
+ * a requirement, but only a case that fails on one of its mutants (brokers with a deliberate bug against it)
+ * can meet it. These are its *deciding cases*. A requirement about faults must also have held under each of
+ * them, in any case.
  */
 
 import { featureOf } from '../../../../spec/features/index.ts';
@@ -29,6 +30,7 @@ function hasPassed(id: string, byMutant: readonly (readonly string[])[], outcome
   const hasEnded = (caseId: string, ...verdicts: string[]): boolean => {
     const outcome = outcomes.get(caseId);
     if (outcome === undefined || outcome.isPartial) return false;
+    // A case that has failed only on a wrong error code still counts for the requirements that held in it.
     const isSpared = outcome.hasOnlyWrongCodes && outcome.states[id] === 'covered-pass';
     return hasOnly(outcome, 'inapplicable', ...verdicts, ...(isSpared ? ['fail'] : []));
   };
@@ -60,7 +62,7 @@ export function requirementStates(
     return form && !hasOnly(form, 'inapplicable') ? [caseId, zooKeeperFormOf(caseId)] : [caseId];
   };
 
-  /** Why a broker without the mechanism would have passed too. */
+  /** Says why the passes of a requirement prove nothing: a broker without the mechanism would pass too. */
   const cancellationOf = (id: string): string | undefined => {
     const firstTest = featureOf(id)?.firstTest?.case ?? '';
     if (outcomes.get(firstTest)?.breaksFeature)
