@@ -142,7 +142,7 @@ export const smallBugs: Readonly<Record<string, MessageBug>> = {
   },
 };
 
-/** The more serious bugs, which no seed draws. */
+/** The more serious bugs, which are never part of a random combination of bugs. */
 export const seriousBugs: Readonly<Record<string, MessageBug>> = {
   'acks-early': inRequests('GUA-016', ['Produce', ''], ({ acks }) => (acks === -1 ? { acks: 1 } : {})),
   'reversed-responses': { violates: 'WIRE-005', reversesResponses: true },

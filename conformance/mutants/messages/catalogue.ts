@@ -1,7 +1,8 @@
 /**
- * Finds a limitation by the name that `builtin:limited/NAME` gives it, and draws combinations of names from a
- * seed. A limitation that has a state, or that only one test needs, has no name: the test builds it, often
- * with struct-changes.ts or wrong-data.ts.
+ * A *limitation* makes a correct broker wrong, unfinished or different on purpose. This finds one by the name
+ * that `builtin:limited/NAME` gives it, and draws combinations of names from a seed. A limitation that has a
+ * state, or that only one test needs, has no name: the test builds it, often with struct-changes.ts or
+ * wrong-data.ts.
  *
  * Shape   a name is `kind` or `kind:what`, or `kind:what:number`; see `limitationForms`. Where requests are
  *         not served, the API `others` stands for all except ApiVersions.
@@ -124,6 +125,7 @@ const settings = [
   ...['max.message.bytes', 'message.timestamp.type', 'min.insync.replicas', 'unclean.leader.election.enable'],
 ];
 
+/** Returns the names of all limitations that remove the lowest or the highest versions of this API. */
 function narrowed(api: string): string[] {
   const { min, max } = specifiedRange(api, release)!;
   return Array.from({ length: max - min }, (_, at) => [

@@ -1,6 +1,6 @@
 /**
- * Wraps a subject, so that a function can change the messages between the runner and its brokers. All other
- * operations pass unchanged.
+ * Wraps a subject, so that `limitations` (deliberate bugs or omissions) can change the messages between the
+ * runner and its brokers. All other operations pass unchanged.
  */
 import type { Subject } from '../../driver/subject/subject.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -57,6 +57,7 @@ export function withChangedMessages(
     return { ok: { frame: connection.toClient(payload).toBase64() } };
   };
 
+  /** Like `call`, but receives all outstanding responses first, and then returns them in reverse order. */
   const callReversing = async (name: string, args: Tree): Promise<Result> => {
     const { connection, overtaken } = connections.get(args.connection) ?? {};
     if (name !== 'wire.receive' || !overtaken) return await call(name, args);

@@ -1,5 +1,6 @@
 /**
- * Defects that were seen in products. Each is imitated by changing the messages of a correct broker.
+ * Defects that were seen in other brokers. Each is imitated by changing the messages of a correct broker, so
+ * that the runner's own tests can show how it is judged.
  */
 
 import { asList } from '../../driver/client/destinations.ts';
@@ -39,7 +40,7 @@ const inFetch = (change: BatchChange): Limitation => ({
 export const changesRecords = (change: (record: RecordSpec) => RecordSpec): Limitation =>
   inFetch((batch) => ({ ...specOf(batch), records: specOf(batch).records!.map(change) }));
 
-/** The first cleaning gives their batch a delete horizon. */
+/** Tombstones vanish at the first cleaning, which is when their batch gets a delete horizon. */
 export const dropsTombstones = inFetch((batch) => {
   if (deleteHorizonMs(batch) === undefined) return specOf(batch);
   const records = specOf(batch).records!.filter(({ value }) => value !== null);
@@ -108,6 +109,7 @@ export function looksUpBatchStarts(): Limitation {
   };
 }
 
+/** From version 5 on, CreateTopics creates nothing, and returns these fields for each topic. */
 export const fromCreateTopicsV5 = (fields: Tree): Limitation => ({
   apis: ['CreateTopics'],
   answer: ({ version, body }) =>
@@ -116,6 +118,7 @@ export const fromCreateTopicsV5 = (fields: Tree): Limitation => ({
       : { topics: (body.topics as Tree[]).map(({ name }) => ({ name: name!, ...fields })) },
 });
 
+/** ApiVersions v0 to v2 get a response in the format of version 3. */
 export const onlyFlexibleApiVersions: Limitation = {
   apis: ['ApiVersions'],
   frame(payload, { version }) {
@@ -125,7 +128,10 @@ export const onlyFlexibleApiVersions: Limitation = {
   },
 };
 
-/** A follower gets these bytes if its SyncGroup comes at this moment, relative to that of the leader. */
+/**
+ * A member that is not the group's leader gets four zero bytes as its assignment, if its SyncGroup arrives at
+ * this moment relative to the leader's.
+ */
 export function ownAssignment(moment: 'before' | 'after'): Limitation {
   const assigned = new Set<string>();
   return {

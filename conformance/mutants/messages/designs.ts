@@ -1,6 +1,6 @@
 /**
- * Designs that differ from Apache Kafka, and on which its clients work. None may violate a MUST of the
- * profile `protocol`.
+ * Broker designs that differ from Apache Kafka, and on which its clients work. Each is imitated by changing
+ * the messages of a correct broker. None may violate a MUST of the profile `protocol`.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';

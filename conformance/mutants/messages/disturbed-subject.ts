@@ -43,7 +43,10 @@ const notLeader = { errorCode: code.NOT_LEADER_OR_FOLLOWER };
 const loading = { errorCode: code.COORDINATOR_LOAD_IN_PROGRESS };
 const unavailable = { errorCode: code.COORDINATOR_NOT_AVAILABLE, nodeId: -1, host: '', port: -1 };
 
-/** A request that changes something gets an error after which it may have taken effect. */
+/**
+ * By API, how a response gets a retriable error. A request that changes something gets an error after which
+ * it may have taken effect.
+ */
 export const retriableErrors: Readonly<Record<string, (body: Tree) => Tree>> = {
   CreateTopics: inRows('topics', timedOut),
   Produce: inRows('responses.partitionResponses', { ...timedOut, baseOffset: -1n }),
@@ -102,6 +105,7 @@ export function withStall(inner: Subject, number: number, node: number, ms: numb
       (inner.virtualMs!() >= untilMs || /^(node\.(?!alive)|cluster\.)/.test(operation))
     )
       await resume();
+    // A long wait is cut into slices, so that the node can resume in the middle of it.
     const time = { 'wire.receive': 'timeoutMs', 'time.advance': 'ms' }[operation];
     if (untilMs === undefined || time === undefined || args[time]! <= sliceMs)
       return await inner.call(operation as never, args as never);
@@ -144,6 +148,7 @@ export function withLateRequests(inner: Subject, api: string, ms: number): Subje
       late.push({ args, atMs: inner.virtualMs!() + ms });
       return { ok: {} };
     }
+    // A wait is cut where the next late request is due, so that this request is sent in the middle of it.
     const time = { 'wire.receive': 'timeoutMs', 'time.advance': 'ms' }[operation];
     const untilNextMs = late[0] ? Math.ceil(late[0].atMs - inner.virtualMs!()) : Infinity;
     if (time === undefined || args[time]! <= untilNextMs)

@@ -1,6 +1,7 @@
 /**
- * Brokers that lack whole features: they end at a stage of the guide, or accept the requests of a feature and
- * ignore their meaning.
+ * Imitates brokers that lack whole features, by changing the messages of a correct one. They either have only
+ * the first stages of the guide to building a broker, or accept the requests of a feature and ignore their
+ * meaning.
  */
 import { type FeatureId, features } from '../../../spec/features/index.ts';
 import { stages } from '../../../spec/features/stages.ts';
@@ -61,6 +62,7 @@ const lonelyMembers = answering({
   Heartbeat: () => ({}),
 });
 
+/** By feature, a broker that accepts its requests without doing what they mean. */
 export const ignoredFeatures: Partial<Record<FeatureId, Limitation>> = {
   requests: smallBugs['ignores-max-wait']!,
   indexing: changing(['ListOffsets'], (body) =>

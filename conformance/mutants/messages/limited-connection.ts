@@ -1,5 +1,6 @@
 /**
- * Applies limitations to the bytes of one connection between a client and a complete broker.
+ * Applies limitations (deliberate bugs or omissions, see limitation.ts) to the bytes of one connection
+ * between a client and a complete broker.
  *
  * Errors  bytes that are no valid request pass unchanged, so that the broker reacts to them.
  */
@@ -19,14 +20,17 @@ import { sameValue, type Tree } from '../../wire/tree.ts';
 import { type Limitation, unlessInvalid } from './limitation.ts';
 
 const maxRequestBytes = 104_857_600;
+/** No broker knows this number as an API key or as a version. */
 const unknown = 32_767;
 
 interface Waiting {
   readonly correlationId: number;
   readonly bytes: Uint8Array;
+  /** The request as the client sent it. */
   readonly sent: Sent;
   /** The request that the broker got. */
   readonly passed: Sent;
+  /** The response that a limitation gives in place of the broker. */
   readonly answer?: Tree | undefined;
 }
 
@@ -118,7 +122,8 @@ export class LimitedConnection {
     if (sent.body.acks !== 0) {
       const answer = changing.map((each) => each.answer?.(sent)).find(Boolean);
       this.#waiting.push({ correlationId, bytes: payload, sent, passed: changed, answer });
-      // A request without an effect keeps the place of the response.
+      // The broker must not get this request. It gets a harmless ApiVersions instead, whose response is later
+      // replaced by `answer`, so that the responses stay in order.
       if (answer) return encodeRequest('ApiVersions', 0, {}, { correlationId, clientId });
     }
     if (changed.version === version && sameValue(changed.body, sent.body)) return payload;

@@ -1,5 +1,6 @@
 /**
- * Wraps a complete cluster so that clients see it with limitations. Requests between its nodes do not change.
+ * Wraps a complete cluster so that clients see it with limitations, which are deliberate bugs or omissions.
+ * Requests between its nodes do not change.
  *
  * Shape   it has only capabilities that a subject file can give: files, listeners and controllers would
  *         bypass the limitations.

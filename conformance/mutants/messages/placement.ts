@@ -1,11 +1,13 @@
 /**
- * Limitations that imitate brokers which place replicas, or number their nodes, in their own way.
+ * Imitates brokers that place replicas, or number their nodes, in their own way, by changing the messages of
+ * a correct broker.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Limitation, withNumbers, withRows } from './limitation.ts';
 
 const unknownBroker = 999;
+/** The resource types BROKER and BROKER_LOGGER, whose names are node ids. */
 const brokerResources: readonly unknown[] = [4, 8];
 
 const forNewTopics = (change: (topic: Tree, brokers: number) => Tree): Limitation => ({
@@ -16,6 +18,7 @@ const forNewTopics = (change: (topic: Tree, brokers: number) => Tree): Limitatio
   }),
 });
 
+/** Every manual assignment names an unknown broker, so that the real broker refuses it. */
 export const refusedAssignments: Limitation = forNewTopics((topic) =>
   withRows(topic, 'assignments', (row) => ({ ...row, brokerIds: [unknownBroker] })),
 );
@@ -47,6 +50,7 @@ const otherIds = [1_804_289_383, 0, 846_930_886, 1_681_692_777, 424_238_335];
 const nodeFields =
   /^((node|broker|leader|controller|replica)Id|brokerIds|(replica|isr)Nodes|replicas|.*Replicas?|lastKnownElr)$/;
 
+/** Translates in both directions: 1 to 5 become `otherIds`, and `otherIds` become 1 to 5. */
 const nodeId = (id: number): number => otherIds[id - 1] ?? (otherIds.indexOf(id) + 1 || id);
 
 function withOtherIds(body: Tree): Tree {

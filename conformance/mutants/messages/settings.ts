@@ -1,5 +1,6 @@
 /**
- * Limitations that imitate brokers which refuse a setting, ignore it, or raise it to a minimum.
+ * Imitates brokers that refuse a setting, ignore it, or raise it to a minimum, by changing the messages of a
+ * correct broker. A setting is refused by giving it a name that the broker does not know.
  */
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';

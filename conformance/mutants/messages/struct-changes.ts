@@ -1,4 +1,7 @@
-/** Builds a limitation from changes that apply to every struct of a message, in whichever version. */
+/**
+ * Builds a deliberate bug of a broker (a `Limitation`) from changes that apply to every struct of a request
+ * or response, in whichever version.
+ */
 import type { DecodedRequest } from '../../testkit/emulated-clients/forms.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { type Limitation, unlessInvalid, withBody } from './limitation.ts';

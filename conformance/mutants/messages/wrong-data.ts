@@ -65,6 +65,7 @@ const inResponses =
 export const skippedFirstBatch: Bug = inResponses('Fetch', 'responses.partitions', ({ records }) => {
   const bytes = Buffer.from(records as Uint8Array);
   const isFirst = bytes.length > 0 && bytes.readBigInt64BE() === 0n;
+  // A batch begins with its base offset (8 bytes) and the length of the rest (4 bytes).
   return { records: isFirst ? bytes.subarray(12 + bytes.readInt32BE(8)) : bytes };
 });
 
@@ -83,6 +84,7 @@ export const storedRetry: Bug = (isOn) => {
     const bytes = Buffer.from(row.records as Uint8Array);
     const isRetry = seen.has(bytes.toString('hex'));
     seen.add(bytes.toString('hex'));
+    // Bytes 43 to 56 are the producer id, epoch and base sequence, which become −1. The CRC is at byte 17.
     bytes.fill(0xff, 43, 57).writeUInt32BE(crc32c(bytes.subarray(21)) >>> 0, 17);
     return isRetry ? { ...row, records: bytes } : row;
   };

@@ -1,5 +1,5 @@
 /**
- * Builds a limitation with wrong responses to one API from its name in the catalogue.
+ * Builds a deliberate bug (a `Limitation`) that gives wrong responses to one API, from its name.
  *
  * Shape   `wrong:FIELD:VALUE` changes a field such as `Fetch.responses.partitions.highWatermark`, with
  *         `:empty` or `:failed` only in such responses. `rejects:API:ERROR` does nothing and returns the

@@ -1,5 +1,6 @@
 /**
- * Reads and updates the JSON files below this folder. The package has its mutants in compiled form instead.
+ * Reads and updates the JSON files below this folder, which list deliberate bugs (*mutants*) as replacements
+ * in the source code. The published package has its mutants in compiled form instead.
  *
  * Errors  a file that is not JSON throws with its name. `npm run check` compares the files with their schema.
  */

@@ -1,6 +1,6 @@
 /**
- * The format of a faulty broker with changed source. `spec/schemas/mutants.schema.json` describes the same
- * for the files.
+ * The format of a deliberate bug, which replaces a text in the source of the reference broker to show that
+ * some case fails on it. `spec/schemas/mutants.schema.json` describes the same for the files.
  */
 import type { VariantName } from '../../../spec/model-checker/replication/variants.ts';
 
@@ -22,8 +22,8 @@ export const origins = ['requirement', 'safety', 'public-fix', 'known', 'held-ou
 export type Origin = (typeof origins)[number];
 
 /**
- * The clusters on which a bug is searched, in the order in which they are tried. The last is the cluster of
- * the example, if it also claims the profile `apache`.
+ * The clusters on which the cases are run in search of one that fails on a bug, in the order in which they
+ * are tried. The last is the cluster of the example, if it also claims the profile `apache`.
  */
 export const clusters = ['equalNodes', 'exampleCluster', 'apacheProfile'] as const;
 export type Cluster = (typeof clusters)[number];

@@ -1,6 +1,6 @@
 /**
- * Names the cases that must pass for a requirement that has no mutant. For other requirements these are the
- * cases that fail on their mutants.
+ * Names the cases that must pass for a requirement that has no mutant (a deliberate bug that violates it).
+ * For other requirements these are the cases that fail on their mutants.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 

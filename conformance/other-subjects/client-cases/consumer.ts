@@ -90,8 +90,8 @@ export class Consumer {
   }
 
   /**
-   * Reports a wrong position under CLT-097, in a case that is about something else. If the case has replaced
-   * records, only the case can judge them.
+   * Reports a wrong position in a case that is about something else, under CLT-097 (a consumer continues at
+   * its position or committed offset). If the case has replaced records, only the case can judge them.
    */
   #checkPosition(): void {
     if (this.#hasFailed || this.#foreign || this.#misplaced.length === 0) return;
@@ -156,7 +156,8 @@ export class Consumer {
 
   /**
    * Checks the requirement, which holds if the consumer delivers the right records or reports an error. An
-   * error in place of the records violates CLT-001.
+   * error in place of the records violates CLT-001 instead: a consumer recovers by itself from a transient
+   * fault.
    */
   async continues(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;

@@ -1,4 +1,7 @@
-/** Lets any broker stand in for the coordinator of the case's group or transactional id. */
+/**
+ * Lets any broker stand in for the coordinator of the case's group or transactional id, so that a case can
+ * move the coordinator as the client sees it. The proxy passes the requests on to the real one.
+ */
 import type { ClientContext } from './client-case.ts';
 import { refusal, withRows } from './proxy/answers.ts';
 import type { Fault, FaultOptions } from './proxy/fault.ts';

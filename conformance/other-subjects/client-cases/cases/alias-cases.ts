@@ -1,5 +1,7 @@
 /**
- * Short cases that each inject one fault, which the long cases of `each-fault-cases.ts` also cover.
+ * Short cases for a client library. Each injects one fault through a proxy, and checks that the client
+ * continues. They are called *aliases*, because the long cases of `each-fault-cases.ts` cover the same
+ * faults.
  *
  * Shape   an alias gives that fault to one client with the usual settings, and checks its own requirement. So
  *         selections and baselines can name it, and a short run has it.
@@ -47,6 +49,7 @@ const move = (api: string): Change => ({
   },
 });
 
+/** Opens a client and applies the change, in the order that the case needs. */
 type Start = (context: ClientContext, topic: Topic, change: () => unknown) => Promise<Consumer | Producer>;
 
 /** Applies the change, writes three records, and opens a consumer of a new group. */

@@ -1,5 +1,6 @@
 /**
- * Cases on the bytes in the answers to Fetch. A broker returns one batch alone where its segment ends, or its
+ * Cases for a consumer library on the batches in Fetch responses, which a proxy changes. Most check that it
+ * delivers exactly `topic.records`. A real broker, too, returns one batch alone where its segment ends or its
  * limit is reached.
  */
 
@@ -25,8 +26,8 @@ function oneBatchAtATime({ proxy }: ClientContext, offset: number): void {
 }
 
 /**
- * Creates a topic with three batches of five records, of which compaction seems to have left only `kept` of
- * the second one.
+ * Creates a topic with three batches of five records. The proxy returns one batch at a time, and removes from
+ * the second one (offsets 5 to 9) all but the offsets `kept`, as compaction would.
  */
 async function compacted(context: ClientContext, kept: readonly number[]): Promise<Topic> {
   const topic = await Topic.create(context);
@@ -94,6 +95,7 @@ export const batchCases: readonly ClientCase[] = [
       proxy.on('Fetch', (call) =>
         withRecords(call, ([whole, next]) => {
           if (next === undefined) return undefined;
+          // How much of the next batch is kept: part of its length, part of its header, or all but its end.
           const bytes = [10, 30, next.bytes.length - 5][Number(whole!.baseOffset) / 3];
           return joinBytes([whole!.bytes, next.bytes.subarray(0, bytes)]);
         }),
@@ -195,6 +197,7 @@ export const batchCases: readonly ClientCase[] = [
       context.proxy.situation(batchAt(2));
       const consumer = await Consumer.open(context, topic);
       const { violations, instead } = await consumer.outcome();
+      // A library that lacks a codec may report an error, but must not skip the batch or stop silently.
       expectNone(expect, 'CLT-051', [
         ...violations,
         violation('stall', subject.errors.length === 0 && instead),

@@ -1,6 +1,7 @@
 /**
- * Cases in which one API of a client meets each of its faults in `fault-table.ts`, first briefly and then for
- * longer than its timeouts.
+ * Cases in which one API of a client library meets each of its faults in `fault-table.ts`, first briefly and
+ * then for longer than its timeouts. The client must recover each time. A *trial* is one such fault, and a
+ * *role* is a kind of client, such as a consumer.
  */
 import type { ClientCase } from '../client-case.ts';
 import { distinctFaults } from '../fuzz/fault-table.ts';

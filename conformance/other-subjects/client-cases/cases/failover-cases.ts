@@ -1,4 +1,7 @@
-/** Cases in which a leader or a coordinator stays down, and another broker takes over. */
+/**
+ * Cases for a client library in which a leader or a coordinator stays down, and another broker takes over. A
+ * proxy imitates the outage. The client (`subject`) must go on working with the successor.
+ */
 
 import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientCase, ClientContext } from '../client-case.ts';
@@ -47,6 +50,7 @@ function failoverCase(role: Role): ClientCase {
       const [first, , survivor] = topic.brokers;
       const isSilent = axis.connections === 'silent';
       subject.getsFullTime = isSilent;
+      // Only the role that is to fail, leader of partition 0 or coordinator, stays on the first broker.
       await topic.moveTo(survivor, 1);
       if (axis.down === 'coordinator') await topic.moveTo(survivor, 0);
       let coordinator = axis.down === 'coordinator' ? first : survivor;
@@ -73,6 +77,7 @@ function failoverCase(role: Role): ClientCase {
         await Promise.all([takeOver(), working]);
         const outcome = await application.recover(isSilent || name === 'long');
         if (!expectRecovery(context, checks, `no ${axis.down} (${name})`, outcome)) return;
+        // After an error, the transactional producer is not given the second failover.
         if (role.coordinator === 'transaction' && subject.allErrors.length > 0) return;
       }
     },

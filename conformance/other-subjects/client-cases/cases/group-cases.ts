@@ -1,5 +1,6 @@
 /**
- * Cases on a consumer in its group: errors of the coordinator, rebalances and commits.
+ * Cases for a consumer library in its group: errors of the coordinator, rebalances and commits. `subject` is
+ * the consumer under test, `proxy` changes or holds its requests, and `client` is the runner's own client.
  */
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import { TxnWriter } from '../../../testkit/producers/writers.ts';
@@ -76,6 +77,8 @@ export const groupCases: readonly ClientCase[] = [
     async run(context) {
       const { axis, client, proxy, subject } = context;
       const topic = await Topic.create(context);
+      // The first OffsetCommit is held. Then it and all heartbeats are refused until the consumer joins
+      // again, after which it must read and commit further records.
       const begun = proxy.gate('OffsetCommit');
       const consumer = await Consumer.reading(context, topic);
       await begun.reached(subject);
@@ -103,6 +106,8 @@ export const groupCases: readonly ClientCase[] = [
       const { proxy, subject } = context;
       const topic = await Topic.create(context);
       const consumer = new Consumer(context, topic);
+      // Through the proxy, another broker poses as the coordinator until the consumer has committed. Then
+      // that broker answers NOT_COORDINATOR, and the consumer must find the real one.
       const elsewhere = await coordinatorAt(
         context,
         'group',
@@ -151,6 +156,7 @@ export const groupCases: readonly ClientCase[] = [
       // in which to go wrong.
       if (await readsOwn()) {
         await topic.write(2, given);
+        // These two records are for the other member, so the consumer must not deliver them.
         topic.records.splice(-2);
         if (await readsOwn()) await topic.write(2, kept);
       }

@@ -1,5 +1,7 @@
 /**
- * Cases on the sequences and retries of an idempotent producer.
+ * Cases for a client library on the sequences and retries of an idempotent producer. A proxy injects the
+ * errors. `reportsTruly` checks that the result of each record agrees with the log, and `continues` also that
+ * none fails.
  */
 import { type ClientCase, producerCase } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
@@ -10,8 +12,8 @@ import { Topic } from '../topic.ts';
 
 const idempotent = { idempotent: true };
 /**
- * A client that sends a batch without waiting for the answer before has done so after this time. One that
- * waits never does.
+ * A client that pipelines its requests has sent the next batch after this time. One that waits for each
+ * response never sends it.
  */
 const pipelineMs = 300;
 
@@ -45,6 +47,8 @@ export const idempotenceCases: readonly ClientCase[] = [
       const { proxy } = context;
       const topic = await Topic.create(context);
       const producer = await Producer.writing(context, topic, idempotent);
+      // The producer gives up a batch that was in fact stored. If it reuses that sequence for the next
+      // record, the broker takes the record for a duplicate and acknowledges it without storing it.
       proxy.on('Produce', faultTable.Produce!['REQUEST_TIMED_OUT afterwards']!, { times: 1 });
       const denied = proxy.on('Produce', (call) => refusal(call, 'TOPIC_AUTHORIZATION_FAILED'), {
         isOptional: true,

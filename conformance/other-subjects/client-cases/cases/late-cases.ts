@@ -1,4 +1,7 @@
-/** Cases in which a request or a response is late while something else happens. */
+/**
+ * Cases for a client library in which a proxy holds one request or response while an *event* happens: a call
+ * of the application, or a change of the cluster or group. The client must then recover.
+ */
 
 import { CaseEnded } from '../../../driver/endings.ts';
 import type { ClientCase, ClientContext } from '../client-case.ts';
@@ -45,7 +48,9 @@ function lateCase(role: Role): ClientCase {
   });
 }
 
-/** Without prompts, the first request is held. */
+/**
+ * A consumer whose first request of an API is held, because `requests` names no way to provoke a later one.
+ */
 const newConsumer: Role = { ...roles.find(({ name }) => name === 'consumer')!, requests: {} };
 
 const seekAtStart: ClientCase = {

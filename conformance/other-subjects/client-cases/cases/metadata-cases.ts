@@ -1,5 +1,7 @@
 /**
- * Cases on how a client finds the brokers and leaders, and follows their changes.
+ * Cases for a client library on how it finds the brokers and leaders, and follows their changes. `subject` is
+ * the client under test, and `proxy` changes its responses. `continues` checks that it still delivers or
+ * stores the right records.
  */
 import { asList } from '../../../driver/client/destinations.ts';
 import type { Tree } from '../../../wire/tree.ts';

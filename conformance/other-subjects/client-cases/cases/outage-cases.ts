@@ -1,4 +1,7 @@
-/** Cases in which the topic or the whole cluster is gone, and comes back. */
+/**
+ * Cases for a client library (`subject`) in which the topic or the whole cluster is gone, and comes back. The
+ * client must then work again.
+ */
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { Producer } from '../producer.ts';
@@ -39,8 +42,10 @@ export const outageCases: readonly ClientCase[] = [
       // A consumer that sees the deletion may commit its old leader epoch to the new topic, so there the
       // epoch stays at 0.
       const topic = await (axis.deletion === 'unseen' ? movedTopic(context) : Topic.create(context));
+      // The new topic will end far below the position of the consumer.
       await topic.write(100);
       const consumer = await Consumer.reading(context, topic, soon);
+      // For an unseen deletion, the proxy holds the consumer's requests until the new topic exists.
       const gates = axis.deletion === 'unseen' ? [proxy.gate('Fetch'), proxy.gate('Metadata')] : [];
       await gates[0]?.reached(subject);
       const hasSeen = (): boolean =>

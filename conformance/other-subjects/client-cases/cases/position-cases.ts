@@ -1,4 +1,7 @@
-/** Cases in which the position of a consumer is not in the log any more, or means other records. */
+/**
+ * Cases for a consumer library (`subject`) whose position is not in the log any more, or means other records.
+ * `topic.records` are the records that it must deliver.
+ */
 import { CaseEnded } from '../../../driver/endings.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
@@ -111,6 +114,8 @@ export const positionCases: readonly ClientCase[] = [
       const { expect, proxy, subject } = context;
       const topic = await Topic.create(context);
       const consumer = await Consumer.reading(context, topic);
+      // The proxy adds offsets 4 and 5 to a response. While the next Fetch is held, a new leader stores other
+      // records there. The consumer should deliver those too, or report an error.
       const unreplicated = await readUnreplicated({ context, topic }, 0);
       const elected = proxy.gate('Fetch');
       await elected.reached(subject);

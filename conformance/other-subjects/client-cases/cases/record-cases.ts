@@ -1,4 +1,7 @@
-/** Cases on the parts of a record, from the log to the application and from the application to the log. */
+/**
+ * Cases for a client library on the parts of a record: key, value, headers and timestamp. They must pass
+ * unchanged from the log to the application, and from the application to the log.
+ */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
@@ -22,7 +25,7 @@ const dayMs = 86_400_000;
 const keptForEver = { 'retention.ms': '-1' };
 const logAppendTime = { 'message.timestamp.type': 'LogAppendTime' };
 
-/** The length of a text in bytes differs from that in characters, and a long one needs two bytes for it. */
+/** Texts whose length in bytes differs from that in characters, or needs a varint of two bytes. */
 const withKeys: readonly RecordContent[] = ['k', null, '', 'schlüssel-€', 'k'.repeat(200)].map((key, at) => ({
   key,
   value: `key-${at}`,
@@ -53,7 +56,7 @@ const withTimestamps = (): RecordContent[] =>
     timestamp: Date.now() - ageMs,
   }));
 
-/** It fills several blocks of snappy and lz4, and each codec makes it smaller. */
+/** A record that fills several blocks of snappy and lz4, and that each codec makes smaller. */
 const large: RecordContent = {
   value: Array.from({ length: 7_000 }, (_, at) => `part ${at} of a large value`).join(),
 };
@@ -316,6 +319,7 @@ export const recordCases: readonly ClientCase[] = [
     features: ['keys', 'headers'],
     async run(context) {
       const { producer } = await openProducer(context);
+      // Only a library that divides large values into batches must do the same for large headers and keys.
       await sendLarge(context, producer, 'values');
       if (!producer.isSettled || context.subject.named('failed').length > 0)
         throw new CaseEnded({

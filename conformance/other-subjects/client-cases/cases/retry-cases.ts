@@ -1,4 +1,8 @@
-/** Cases on what a producer does after an error, and what it reports. */
+/**
+ * Cases for a client library on what its producer does after an error, and what it reports. A proxy injects
+ * the errors. `reportsTruly` checks that the result of each record agrees with the log, and `continues` also
+ * that none fails.
+ */
 
 import { asList } from '../../../driver/client/destinations.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
@@ -50,6 +54,7 @@ export const retryCases: readonly ClientCase[] = [
       const producer = await Producer.open(context, topic, { retryBackoffMs });
       await producer.send();
       await subject.prepares('ask for Metadata', () => lost.count > 0);
+      // For the time of five backoffs, count the Metadata requests. Five in each backoff are allowed.
       const backoffs = 5;
       const before = lost.count;
       const endMs = performance.now() + backoffs * retryBackoffMs;
@@ -88,6 +93,8 @@ export const retryCases: readonly ClientCase[] = [
       const { proxy } = context;
       const topic = await Topic.create(context, 2);
       const producer = await Producer.writing(context, topic);
+      // The proxy passes partition 0 on to the broker, and adds INVALID_RECORD for partition 1 to the
+      // response.
       proxy.on('Produce', async (call) => {
         const [only] = asList(call.request.topicData);
         const others = asList(only!.partitionData).filter(({ index }) => index !== 1);

@@ -1,4 +1,4 @@
-/** Cases on fetch sessions, which the brokers grant here. */
+/** Cases for a consumer library on fetch sessions, which the proxy declines unless a case allows them. */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { CaseEnded } from '../../../driver/endings.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
@@ -76,6 +76,7 @@ export const sessionCases: readonly ClientCase[] = [
       const { proxy, subject } = context;
       const topic = await Topic.create(context, 2);
       const consumer = await withSessions(context, topic);
+      // Nothing is changed: the fault only records that the consumer has got an incremental response.
       proxy.on('Fetch', (call) => (isIncremental(call) ? call.forward() : undefined), { unless });
       for (const partition of [0, 1, 0]) {
         await topic.write(2, partition);

@@ -1,4 +1,7 @@
-/** Cases on the answers of a broker that enforces a quota. */
+/**
+ * A case for a producer library: after a response with a throttle time, which a proxy inserts, it should
+ * pause on that connection for at least half of that time.
+ */
 import { type ClientCase, producerCase } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';

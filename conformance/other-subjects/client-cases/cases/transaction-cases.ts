@@ -1,4 +1,7 @@
-/** Cases on a producer with a transactional id. */
+/**
+ * Cases for a client library's transactional producer. What it reports for each step must agree with what is
+ * committed in the log. A proxy injects the errors, and `expectNone` fails for each violation in its list.
+ */
 
 import { openProducer } from '../../../testkit/producers/transactions.ts';
 import { type ClientCase, type ClientContext, transactionCase } from '../client-case.ts';

@@ -1,4 +1,7 @@
-/** Cases on the versions that brokers advertise. */
+/**
+ * Cases for a client library in which a proxy makes brokers advertise the API versions of an older release.
+ * The client must send each broker only versions that this broker has advertised.
+ */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { asList } from '../../../driver/client/destinations.ts';
 import { apiNameOf, specifiedRange } from '../../../driver/subject/ranges.ts';

@@ -1,5 +1,6 @@
 /**
- * A connection of the example client to one broker, with the versions of this broker. One request at a time.
+ * A connection of the example client to one broker, with the API versions of this broker. It sends one
+ * request at a time. An id such as `CLT-005` names the requirement for clients that its line meets.
  */
 
 import { asList } from '../../../driver/client/destinations.ts';
@@ -32,6 +33,7 @@ export class Broker {
   readonly #socket: RawClient;
   readonly #timeoutMs: number;
   readonly #versions = new Map<string | undefined, number>(); // CLT-005
+  /** The time at which the broker's last throttle time ends. */
   #readyMs = 0;
 
   private constructor(socket: RawClient, timeoutMs: number) {

@@ -1,4 +1,7 @@
-/** What the example client knows of the cluster: brokers, the leaders of one topic, and one coordinator. */
+/**
+ * What the example client knows of the cluster: brokers, the leaders of one topic, and one coordinator. An id
+ * such as `CLT-014` names the requirement for clients that its line meets.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asList } from '../../../driver/client/destinations.ts';
 import type { Tree } from '../../../wire/tree.ts';
@@ -25,6 +28,7 @@ export class Cluster {
   leaders = new Map<number, Leader>();
   readonly #settings: ClusterSettings;
   readonly #connections = new Map<string, Broker>();
+  /** By node id. Until the first Metadata response it has the bootstrap addresses, with negative ids. */
   #addresses: Map<number, string>;
   #coordinator: string | undefined;
   #renewAtMs = 0;

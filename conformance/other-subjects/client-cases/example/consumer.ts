@@ -1,5 +1,6 @@
 /**
- * The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits.
+ * The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits. An
+ * id such as `CLT-098` names the requirement for clients that its line meets.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asList } from '../../../driver/client/destinations.ts';

@@ -1,5 +1,6 @@
 /**
- * How the example client treats an error code: it retries some, and reports the others to the application.
+ * How the example client treats an error code: it retries some, and reports the others to the application. An
+ * id such as `CLT-091` names a requirement for clients that the code meets.
  */
 import { errorName } from '../../../../spec/protocol/errors.ts';
 

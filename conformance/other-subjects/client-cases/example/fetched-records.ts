@@ -1,6 +1,6 @@
 /**
- * Takes the records for the application out of one partition of an answer to Fetch, and moves the position
- * past what was read.
+ * Takes the records for the application out of one partition of a Fetch response, and moves the position past
+ * what was read. An id such as `CLT-073` names the requirement for clients that its line meets.
  */
 
 import { asList } from '../../../driver/client/destinations.ts';

@@ -1,6 +1,6 @@
 /**
  * The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads
- * and commits offsets.
+ * and commits offsets. An id such as `CLT-066` names the requirement for clients that its line meets.
  */
 
 import { asList } from '../../../driver/client/destinations.ts';

@@ -1,4 +1,7 @@
-/** The producer id, the epoch, the sequences and the open transaction of the example client. */
+/**
+ * The producer id, the epoch, the sequences and the open transaction of the example client. An id such as
+ * `CLT-042` names the requirement for clients that its line meets.
+ */
 
 import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs } from '../../../driver/subject/client-adapter.ts';
@@ -11,7 +14,7 @@ export class ProducerIdentity {
   readonly #cluster: Cluster;
   readonly #isIdempotent: boolean;
   readonly #transactionalId: string | null;
-  /** By partition: that of the next batch. */
+  /** By partition, the base sequence of the next batch. */
   readonly #sequences = new Map<number, number>();
   readonly #added = new Set<number>();
   #id: { readonly producerId: bigint; readonly producerEpoch: number } | undefined;

@@ -1,4 +1,7 @@
-/** The producer of the example client: one request at a time, in the order of the calls. */
+/**
+ * The producer of the example client: one request at a time, in the order of the calls. An id such as
+ * `CLT-077` names the requirement for clients that its line meets.
+ */
 
 import { asList } from '../../../driver/client/destinations.ts';
 import type { ClientArgs, ClientEvent, NewRecord } from '../../../driver/subject/client-adapter.ts';
