@@ -7,7 +7,7 @@ import { type Consequence, consequences, type Meaning } from '../../driver/check
 import type { CheckedId } from './client-case.ts';
 import type { Focus } from './running-client.ts';
 
-/** The path of such a check. Its message is the sentence alone. */
+/** Stands in place of the name of the checked value, and tells reports to show only the sentence. */
 export const bugOfTheClient = 'the fault of the client';
 
 /** What a client has done wrong, and what that means for its application. */
@@ -17,7 +17,7 @@ export interface Violation {
   readonly focus?: Focus | undefined;
 }
 
-/** A sentence, or another value if nothing was wrong. */
+/** A sentence that says what was wrong, or `false` or `undefined` if nothing was. */
 type Sentence = string | false | undefined;
 
 /** Makes a violation for `expectNone`, or returns `undefined` if `message` is not a string. */

@@ -1,4 +1,7 @@
-/** Members that the runner adds to the group of the client. They have its subscription, and read nothing. */
+/**
+ * Members that the runner adds to the consumer group of the client under test, to cause a rebalance. They
+ * copy its subscription, and read nothing.
+ */
 
 import { asList } from '../../driver/client/destinations.ts';
 import { Member } from '../../testkit/groups/classic-member.ts';
@@ -18,7 +21,7 @@ export function assignedPartitions(assignment: Uint8Array): { topic: string; par
 }
 
 export class OtherMembers {
-  /** The first partition that the client, which leads the group, has given to one of them. */
+  /** The first partition that the client, as the leader of the group, has assigned to an added member. */
   given: number | undefined;
   readonly #context: ClientContext;
   readonly #members = new Set<Member>();
@@ -47,7 +50,7 @@ export class OtherMembers {
       await member.takeId();
       this.#members.add(member);
     }
-    // It ends with its connection if the client never joins.
+    // If the client never rejoins, these loops end when their connections close.
     for (const member of this.#members) this.#untilAssigned(member).catch(() => undefined);
   }
 
@@ -66,7 +69,7 @@ export class OtherMembers {
   async #untilAssigned(member: Member): Promise<void> {
     while (this.#members.has(member) && this.given === undefined) {
       if ((await member.join()).leader === member.id) {
-        // The runner does not have the assignor of the client.
+        // This member cannot lead the group, because the runner does not have the assignor of the client.
         await member.leave();
         this.#members.delete(member);
         return;

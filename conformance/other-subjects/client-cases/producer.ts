@@ -118,9 +118,7 @@ export class Producer {
     return `it had to report a result for ${shown(this.#open[0]!.value)}, but ${instead}`;
   }
 
-  /**
-   * Checks the requirement, which holds if each record gets a result, and the log agrees with the results.
-   */
+  /** Checks that each record gets a result, and that the log agrees with the results. */
   async reportsTruly(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await this.results();
@@ -133,8 +131,8 @@ export class Producer {
   }
 
   /**
-   * Checks `reportsTruly` after a transient fault, and also CLT-002: no record may fail, or none of these
-   * values.
+   * Checks `reportsTruly` after a transient fault, and also that the producer has not given up a record
+   * (CLT-002). With `values`, only the failures of these records count.
    */
   async continues(requirement: CheckedId, values?: readonly (string | null)[]): Promise<void> {
     const { expect, subject } = this.#context;

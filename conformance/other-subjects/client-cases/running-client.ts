@@ -64,7 +64,7 @@ export class RunningClient {
   /** What the application has done. */
   readonly calls: { readonly operation: ClientOperation; readonly args: object; readonly atMs: number }[] =
     [];
-  /** Where its failed checks have happened, as far as that is known. */
+  /** The requests at which its failed checks have happened, as far as they are known. */
   readonly foci: { readonly requirement: string; readonly consequence: string; readonly focus: Focus }[] = [];
   readonly process: AdapterProcess;
   readonly features: ReadonlySet<string>;
@@ -76,7 +76,7 @@ export class RunningClient {
   adapterFailure: 'silent' | 'crashed' | undefined;
   /** Its process has ended without being killed. */
   hasEnded = false;
-  /** A report leaves out what came before. */
+  /** The timeline in a report begins at this time. */
   shownFromMs = 0;
   /** A wait does not end sooner after an error, because the client may need several timeouts to recover. */
   getsFullTime = false;
@@ -171,8 +171,8 @@ export class RunningClient {
   }
 
   /**
-   * The errors that the client has reported after it received the situations of the case. Only they can meet
-   * a requirement.
+   * The errors that the client has reported after it received the *situations* of the case: the responses or
+   * lost connections that the case is about. Only these errors can meet a requirement.
    */
   get errors(): string[] {
     const sinceMs = this.#situationMs;

@@ -17,9 +17,9 @@ export class TestBed {
   readonly library: ClientSubject;
   /** The client whose requests and events a report shows, if it is not the first one with a request. */
   blamed: RunningClient | undefined;
-  /** By the key of a failed check, in a case with several clients. */
+  /** The client to show for each key of a failed check, in a case with several clients. */
   readonly blamedFor = new Map<string | undefined, RunningClient>();
-  /** They run after a case that has only one client. */
+  /** Checks that run at the end of a case, if it has only one client. */
   readonly finalChecks: (() => void)[] = [];
   /** The run has ended before all parts of a long case had run. */
   isCutShort = false;

@@ -1,6 +1,7 @@
 /**
  * Builds the timeline that a report shows for a failed client case: the client's requests, the calls and
- * events of its application, and the changes of the cluster, in one order.
+ * events of its application, and the changes of the cluster, in one order. A `Focus` names the partition and
+ * the requests that show the violation, the deciding request last.
  *
  * Units   milliseconds since the first line. An event has the time at which the runner collected it.
  */
@@ -19,9 +20,9 @@ export interface TimelineLine extends Pick<AccountLine, 'mark' | 'isFault'> {
   readonly atMs: number;
   readonly who: 'application' | 'client' | 'cluster';
   readonly text: string;
-  /** A short timeline leaves it out. */
+  /** A shortened timeline leaves this line out. */
   readonly isRoutine?: boolean;
-  /** A short timeline always has it. */
+  /** A shortened timeline always has this line. */
   readonly isKept?: boolean;
   /** It is later than the violation. */
   readonly isAfter?: boolean;
@@ -48,8 +49,9 @@ const namedFields: Readonly<Record<string, string>> = {
 };
 
 /**
- * The time from which a timeline begins. Invariants are checked at the end of a sweep, so the deciding
- * request may precede the last trial.
+ * The time from which a timeline begins: usually the last fault that the client was given. Invariants are
+ * checked only at the end of a case, so their deciding request may be earlier, and then the timeline has
+ * everything.
  */
 const startOf = ({ shownFromMs }: RunningClient, focus?: Focus): number =>
   (focus?.atMs ?? focus?.exchanges.at(-1)?.arrivedMs ?? shownFromMs) < shownFromMs ? 0 : shownFromMs;
@@ -121,7 +123,8 @@ function exchangeLines(exchange: Exchange, isSilent: boolean, focus: Focus | und
   const answered = typeof outcome === 'object' ? fieldsOf(outcome, partition).join(', ') : '';
   const response = typeof outcome === 'object' ? errors || answered || 'no error' : lacking;
   const result = isChanged ? `${response} (by the proxy)` : response;
-  // A producer may have repeated a batch very often.
+  // Keep only the first and the last three requests of the focus: a producer may have repeated a batch very
+  // often.
   const isKept = [focus?.exchanges[0], ...(focus?.exchanges.slice(-3) ?? [])].includes(exchange);
   const indexes = partitionsIn(request).map(({ index }) => index);
   const isElsewhere = partition !== undefined && indexes.length > 0 && !indexes.includes(partition);

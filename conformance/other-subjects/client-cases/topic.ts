@@ -1,6 +1,6 @@
 /**
- * The topic of a case, as the runner writes, reads and moves it behind the proxy. At first one broker leads
- * all partitions.
+ * The topic of a client case. The runner writes, reads and moves it directly, without the proxy that the
+ * client under test uses. At first one broker leads all partitions.
  */
 
 import { CaseEnded } from '../../driver/endings.ts';
@@ -21,14 +21,13 @@ const EARLIEST = -2n;
 const notReached = (reason: string): CaseEnded =>
   new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason });
 
-/** The topic of a client case, which the runner writes, reads and moves without the proxy. */
 export class Topic {
   readonly name: string;
   /** The first leader of all partitions, and the other brokers. The client starts with the last one. */
   readonly brokers: readonly [leader: number, second: number, bootstrap: number];
   /** What the runner has written, and a consumer has to deliver. */
   records: TopicRecord[] = [];
-  /** What only a former leader had. */
+  /** The records that only a former leader had. */
   readonly truncated: TopicRecord[] = [];
   id = '';
   partitions: number;

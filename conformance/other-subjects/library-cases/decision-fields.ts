@@ -1,7 +1,7 @@
 /**
  * A library's decision is compared with that of Apache Kafka, but a correct one may differ where no
  * requirement decides. These tables say which requirement determines each field of an answer, and when a
- * field is free.
+ * field is free. A *vector* is one recorded example, with the answer of Apache Kafka.
  *
  * Shape   a field is its path without the indexes of lists, such as `state.brokers.epoch`. An entry also
  *         covers the fields below it. The `checks` of a vector come before both tables.
@@ -20,7 +20,10 @@ const refusals: readonly number[] = [INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED
 
 type Requirements = Readonly<Record<string, RequirementId>>;
 
-/** The leader comes first, because the other fields depend on it. */
+/**
+ * The requirement for each field of a partition's state. The leader comes first, because the other fields
+ * depend on it.
+ */
 const ofPartition: Requirements = {
   'state.partition.leader': 'ELE-003',
   'state.partition.isr': 'ISR-008',

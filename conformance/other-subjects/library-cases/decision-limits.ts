@@ -1,5 +1,7 @@
 /**
- * Finds out whether an adapter accepts large offsets and broker ids in the decisions of replicas.
+ * Finds out whether a library's adapter accepts large offsets and broker ids in the decisions of replicas. It
+ * *probes* with recorded examples (vectors) whose numbers it has raised. Numbers that the adapter cannot take
+ * are left out of the cases, so that a shortcut of the adapter does not count as a bug of the library.
  *
  * Shape   an adapter that does not name the feature may rely on a log that begins at offset 0, or on the
  *         brokers 1 to 3. The probes cross no boundary, so a narrow type or a comparison as text passes them,
@@ -20,6 +22,7 @@ import type { Kind } from './example-numbers.ts';
 import type { ModelContext } from './library-case.ts';
 import { type Limits, movedBy } from './magnitudes.ts';
 
+/** A kind of number that an adapter may assume to be small, unless it declares the feature. */
 interface Assumption {
   readonly kind: Kind;
   readonly feature: LibraryFeature;
@@ -84,6 +87,10 @@ async function fillsFromZero(context: ModelContext, vector: DecisionVector): Pro
   );
 }
 
+/**
+ * Returns the limit for numbers of this kind, and a text on what it leaves out. Returns `undefined` if no
+ * limit is needed.
+ */
 async function probe(
   context: ModelContext,
   operation: LibraryOperationName,
@@ -123,7 +130,7 @@ async function probe(
   return { limit: safeAmount, leftOut: `offsets above 2^53 in ${operation}, which fails with them` };
 }
 
-/** The result of the case names the numbers that are left out. */
+/** Returns the limits for the numbers in an operation, and notes what they leave out as a gap of the case. */
 export async function limitsOf(context: ModelContext, operation: LibraryOperationName): Promise<Limits> {
   const assumption = assumptions[operation];
   if (assumption === undefined || context.hasFeature(assumption.feature)) return {};

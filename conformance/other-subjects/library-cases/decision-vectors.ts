@@ -120,6 +120,7 @@ const covers = (name: string, path: string): boolean =>
 /** The place of a response in a list of responses. Other fields come after all of them. */
 const stepOf = (path: string): number => Number(/^\/response\/(\d+)/.exec(path)?.[1] ?? Number.MAX_VALUE);
 
+/** Whether the library's value of this field is allowed, although it differs from that of Apache Kafka. */
 function isFree(vector: DecisionVector, actual: unknown, path: string): boolean {
   const comparison = { ...vector, actual, index: stepOf(path) } as never;
   return freeDecisionFields

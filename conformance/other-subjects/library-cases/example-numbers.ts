@@ -6,7 +6,7 @@ import { batchFields, type LibraryOperationName } from '../../driver/library/ope
 import { lastOffset, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import { crc32, crc32c } from '../../wire/crc32c.ts';
 
-/** An operation compares only numbers of the same kind. */
+/** The integer type of each kind of number. An operation compares only numbers of the same kind. */
 export const typesOfKinds = {
   offset: 'int64',
   time: 'int64',
@@ -19,7 +19,7 @@ export const typesOfKinds = {
 
 export type Kind = keyof typeof typesOfKinds;
 
-/** All entries of a list have the same path. */
+/** Maps one number to another. `path` names its field, and is the same for all entries of a list. */
 type Change = (number: bigint, kind: Kind, path: string) => bigint;
 
 const idFields =
@@ -36,8 +36,9 @@ function kindOf(operation: LibraryOperationName, field: string, value: unknown):
 }
 
 /**
- * The records follow the header, because they hold differences from it. Those in a compressed message of
- * format 0 or 1 would not.
+ * Rewrites the numbers in the header of a batch, at their byte positions, and renews its checksum. The
+ * records move with it, because they hold deltas from the header. Those in a compressed message of format 0
+ * or 1 would not.
  */
 function changedBatch(batch: ParsedBatch, change: Change): Buffer {
   const bytes = Buffer.from(batch.bytes);
@@ -59,6 +60,7 @@ function changedBatch(batch: ParsedBatch, change: Change): Buffer {
   return bytes;
 }
 
+/** Copies an example, and applies `change` to each of its offsets, epochs, ids and timestamps. */
 export function withNumbers<Example>(
   operation: LibraryOperationName,
   example: Example,

@@ -1,12 +1,16 @@
-/** Lets a case with fixed examples use the checks of a model. */
+/**
+ * Lets a library case with fixed examples reuse the checks that were written for random scenarios. These call
+ * `check`, which stops the case at a difference, and `advise`, which lets it go on.
+ */
 import type { Expect, Outcome } from '../../driver/checks/expect.ts';
 import { meaningOf } from '../../driver/checks/meaning.ts';
 import { type Comparisons, comparisonsOf } from '../../faults/workload/comparisons.ts';
 import type { Checks } from '../../faults/workload/context.ts';
 
 /**
- * Returns the checks. `where` ends each label. A requirement whose situation is `false` can fail, but is not
- * met.
+ * Builds `check` and `advise` on the `expect` of a case. `where` is appended to each label. `situations` says
+ * for a requirement whether the example exercises it. If not, its check can fail, but does not count as a
+ * pass.
  */
 export function fixedChecks(
   expect: Expect,

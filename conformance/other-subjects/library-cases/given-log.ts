@@ -42,7 +42,10 @@ export const logContextOf = (context: ModelContext, checks: Comparisons): LogCon
   directoryWith: async (batch) => await directoryWith(context, batch),
 });
 
-/** Throws at the first wrong answer. The size of a read says nothing about the log start offset. */
+/**
+ * Makes the context of a probe, which throws at the first wrong answer. It ignores FET-005, because the size
+ * of a read says nothing about the log start offset.
+ */
 function probingStage(context: ModelContext): LogContext {
   const check: Checks['check'] = (id, _what, actual, expected) => {
     if (id !== 'FET-005') deepStrictEqual(actual, expected);
@@ -60,7 +63,10 @@ async function firstFile(context: ModelContext): Promise<string | undefined> {
   return relative(log.context.directory, path);
 }
 
-/** A file that is named as Kafka's segments are gets the offset of the batch. */
+/**
+ * Writes a batch as the only file of a new directory, and returns the directory. A file that is named as
+ * Kafka's segments are gets the offset of the batch in its name.
+ */
 function write(context: ModelContext, file: string, { baseOffset, bytes }: ParsedBatch): string {
   const directory = mkdtempSync(join(context.directory, 'given-'));
   const path = join(directory, file.replace(/0{20}/, String(baseOffset).padStart(20, '0')));
@@ -82,8 +88,9 @@ async function useLogAt(context: ModelContext, file: string, startOffset: bigint
 }
 
 /**
- * Probes whether the library opens a log that ktck has written, and returns `undefined` if not. No log that
- * begins at offset 0 outgrows floating-point numbers, so these are allowed.
+ * Probes whether the library opens a log that ktck has written, and returns `undefined` if not. `hasInt64`
+ * says whether offsets above 2⁵³ work too. They need not, because no log that begins at offset 0 reaches
+ * them.
  */
 export const givenLogOf = async (
   context: ModelContext,

@@ -1,6 +1,7 @@
 /**
  * Repeats an example with larger numbers. With small ones a library passes even if it uses too narrow a type,
- * or compares numbers as text. A *boundary* is a number at which such a bug shows, such as 2³¹.
+ * or compares numbers as text. A *boundary* is a number at which such a bug shows, such as 2³¹. For example,
+ * the offsets 3 and 5 become 2³¹ − 2 and 2³¹.
  *
  * Shape   all numbers of one kind, in the request and in the expected answer, move by the same amount, which
  *         changes no decision. The amount puts a boundary between two neighbouring numbers of the example.
@@ -21,8 +22,10 @@ const largest = magnitudes['2^62'];
 const maxima = { int64: 2n ** 63n - 1n, int32: 2n ** 31n - 1n, int16: 2n ** 15n - 1n };
 
 type Boundary = (typeof boundaries)[number];
+/** By kind of number, such as offset or epoch: what is added to all numbers of that kind. */
 export type Amounts = ReadonlyMap<Kind, bigint>;
 
+/** The numbers of one kind in an example: the distinct ones in order, and those of each field. */
 interface Numbers {
   readonly kind: Kind;
   readonly ascending: readonly bigint[];
@@ -44,7 +47,9 @@ export function numbersIn(operation: LibraryOperationName, example: object): Num
   }));
 }
 
-/** The numbers of a kind stay if one of them would leave its type. */
+/**
+ * Computes the amount for each kind. It is 0 if a number would become negative, or too large for its type.
+ */
 const amountsOf = (all: readonly Numbers[], amountOf: (numbers: Numbers) => bigint): Amounts =>
   new Map(
     all.map((numbers) => {
@@ -106,8 +111,8 @@ function lowestOf(operation: LibraryOperationName, kind: Kind): bigint | undefin
 interface Choice {
   readonly limits?: Limits;
   /**
-   * The pairs of fields that earlier examples have separated. Only the middle place, and those that add a
-   * pair, are then used.
+   * The pairs of fields that earlier examples have put on different sides of a boundary. With it, only the
+   * middle gap and the gaps that separate a new pair are used.
    */
   readonly separated?: Set<string>;
 }

@@ -35,6 +35,10 @@ export async function recordedExamples(cases: readonly LibraryCase[]): Promise<R
   return examples;
 }
 
+/**
+ * Makes a context without a library. A case that runs in it only adds its requests and expected answers to
+ * `examples`.
+ */
 function recorder(definition: LibraryCase, codec: string, examples: RecordedExample[]): LibraryContext {
   const passed = { passed: true, orStop: () => undefined };
   const expectation = new Proxy({} as Expectation, { get: () => () => passed });
@@ -51,7 +55,7 @@ function recorder(definition: LibraryCase, codec: string, examples: RecordedExam
       return undefined;
     },
     noteDamage: () => undefined,
-    // Its answer is compared in parts: there is more than one correct one.
+    // Cases use `call` where several answers are correct, so such a request is not recorded.
     call: async () => ({ batches: [] }) as never,
     expect: (requirement) => {
       if (failing) examples.push({ ...failing, requirement: requirement as RequirementId });

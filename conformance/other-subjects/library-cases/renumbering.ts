@@ -1,6 +1,7 @@
 /**
- * Shifts the numbers in a model's requests to another magnitude, and shifts those in the answers back. So a
- * model with small numbers also finds types that are too narrow (`magnitudes.ts`).
+ * Adds large amounts to the offsets, epochs, ids and timestamps in a model's requests to a library, and
+ * subtracts them from the answers. So a model with small numbers also finds integer types that are too
+ * narrow. A *boundary* is a number at which that shows, such as 2³¹ (`magnitudes.ts`).
  *
  * Shape   each request stands alone, so each gets the amounts that put the boundary between two of its own
  *         numbers.
@@ -24,7 +25,10 @@ const names: Readonly<Record<Kind, string>> = {
   producerEpoch: 'producer epochs',
 };
 
-/** The log of a replica begins at offset 0 while it has no epoch. */
+/**
+ * Whether a request has a replica without any epoch. Its log begins at offset 0, so its offsets cannot be
+ * moved.
+ */
 function hasEmptyLog(operation: LibraryOperationName, args: object): boolean {
   if (operation !== 'leader.replicate' && operation !== 'follower.applyFetch') return false;
   const { config, input } = args as LibraryArgs<typeof operation>;
@@ -34,8 +38,8 @@ function hasEmptyLog(operation: LibraryOperationName, args: object): boolean {
 }
 
 /**
- * Apache Kafka keeps eligible leader replicas in the order of a hash table, and takes another order for a
- * change.
+ * Whether other broker ids could change the answer. Apache Kafka keeps eligible leader replicas in the order
+ * of a hash table, and takes another order for a change.
  */
 const dependsOnIds = ({ state }: { state?: { partition?: Partition } }): boolean =>
   (state?.partition?.eligibleLeaderReplicas.length ?? 0) > 1;
@@ -51,7 +55,10 @@ export class Renumbering {
     this.#context = context;
   }
 
-  /** A check has the numbers of the model, and the request beside it in a report has those of the library. */
+  /**
+   * Adds the amounts to the label of a check. A report shows the model's small numbers in the check, and the
+   * large ones in the request beside it.
+   */
   labelOf(what: string): string {
     const moves = [...this.#amounts].map(([kind, amount]) => `${names[kind]} by ${amount}`);
     return moves.length === 0 ? what : `${what} (the request moved ${moves.join(', ')})`;
@@ -75,7 +82,10 @@ export class Renumbering {
     }
   }
 
-  /** A number below the amount is the library's own, such as the first epoch of a new broker. */
+  /**
+   * Subtracts the amounts from an answer. A number below its amount is the library's own, such as the first
+   * epoch of a new broker, and stays.
+   */
   #movedBack<Answer>(operation: LibraryOperationName, answer: Answer): Answer {
     return withNumbers(operation, answer, (number, kind) => {
       const amount = this.#amounts.get(kind) ?? 0n;

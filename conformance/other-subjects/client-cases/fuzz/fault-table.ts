@@ -39,7 +39,7 @@ const changed =
   async ({ forward }) =>
     change(await forward());
 
-const ofAnyApi: Faults = {
+const commonFaults: Faults = {
   closed: () => 'close',
   'closed afterwards': ({ forward }) => forward().then(() => 'close' as const),
   late: ({ forward }) => sleep(lateMs).then(() => forward()),
@@ -56,17 +56,17 @@ const namesTopicById = ({ api, version }: Call): boolean =>
 const hasLeaderEpoch = ({ request }: Call): boolean =>
   Number(asList(asList(request.topics)[0]?.partitions)[0]?.currentLeaderEpoch ?? -1) >= 0;
 
-const ofLeader: Faults = {
+const leaderErrors: Faults = {
   ...errors(['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR']),
   'unknown topic': (call) =>
     refusal(call, namesTopicById(call) ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'),
 };
-const ofEpoch = errors(['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'], hasLeaderEpoch);
-const moved: readonly ErrorName[] = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'];
-const unready: readonly ErrorName[] = [...moved, 'COORDINATOR_LOAD_IN_PROGRESS'];
-const ofGeneration = errors(['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID']);
-const ofTransaction = errors(
-  [...unready, 'CONCURRENT_TRANSACTIONS'],
+const leaderEpochErrors = errors(['FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'], hasLeaderEpoch);
+const coordinatorMoved: readonly ErrorName[] = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'];
+const coordinatorNotReady: readonly ErrorName[] = [...coordinatorMoved, 'COORDINATOR_LOAD_IN_PROGRESS'];
+const generationErrors = errors(['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID']);
+const transactionErrors = errors(
+  [...coordinatorNotReady, 'CONCURRENT_TRANSACTIONS'],
   ({ request }) => request.transactionalId !== null,
 );
 
@@ -80,7 +80,7 @@ const noRecords = new Uint8Array(0);
 /** The name of the fault that drops a fetch session. It needs a proxy that grants them. */
 export const lostSession = 'session lost';
 
-const ofFetch: Faults = {
+const fetchFaults: Faults = {
   ...errors(['REPLICA_NOT_AVAILABLE']),
   [lostSession]: ({ request }) =>
     Number(request.sessionEpoch) > 0 ? { errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND } : undefined,
@@ -97,7 +97,7 @@ const ofFetch: Faults = {
   ),
 };
 
-const ofProduce: Faults = {
+const produceFaults: Faults = {
   ...errors(['NOT_ENOUGH_REPLICAS', 'CORRUPT_MESSAGE']),
   ...errorsAfterwards('REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'NOT_LEADER_OR_FOLLOWER'),
   'error of one partition': changed((answer) =>
@@ -120,7 +120,7 @@ export const leaderless = (row: Tree): Tree => ({
   leaderId: -1,
 });
 
-const ofMetadata: Faults = {
+const metadataFaults: Faults = {
   LEADER_NOT_AVAILABLE: changed((answer) => withTopicError(answer, 'LEADER_NOT_AVAILABLE')),
   'unknown topic': changed((answer) => withTopicError(answer, 'UNKNOWN_TOPIC_OR_PARTITION')),
   'no brokers': changed((answer) => ({
@@ -155,37 +155,37 @@ const unstable = committed((row) => ({
 
 const byApi: Readonly<Record<string, Faults>> = {
   ApiVersions: {},
-  Metadata: ofMetadata,
-  Produce: { ...ofLeader, ...ofProduce },
-  Fetch: { ...ofLeader, ...ofEpoch, ...ofFetch },
+  Metadata: metadataFaults,
+  Produce: { ...leaderErrors, ...produceFaults },
+  Fetch: { ...leaderErrors, ...leaderEpochErrors, ...fetchFaults },
   ListOffsets: {
-    ...ofLeader,
-    ...ofEpoch,
+    ...leaderErrors,
+    ...leaderEpochErrors,
     ...errors(['LEADER_NOT_AVAILABLE']),
     ...errors(['OFFSET_NOT_AVAILABLE'], ({ version }) => version >= 5),
   },
-  OffsetForLeaderEpoch: { ...ofLeader, ...ofEpoch },
+  OffsetForLeaderEpoch: { ...leaderErrors, ...leaderEpochErrors },
   FindCoordinator: errors(['COORDINATOR_NOT_AVAILABLE']),
   JoinGroup: {
-    ...errors([...unready, 'REBALANCE_IN_PROGRESS']),
+    ...errors([...coordinatorNotReady, 'REBALANCE_IN_PROGRESS']),
     ...errors(['UNKNOWN_MEMBER_ID'], ({ request }) => request.memberId !== ''),
   },
-  SyncGroup: { ...errors(moved), ...ofGeneration },
-  Heartbeat: { ...errors(moved), ...ofGeneration },
-  LeaveGroup: errors(unready),
+  SyncGroup: { ...errors(coordinatorMoved), ...generationErrors },
+  Heartbeat: { ...errors(coordinatorMoved), ...generationErrors },
+  LeaveGroup: errors(coordinatorNotReady),
   OffsetCommit: {
-    ...errors([...unready, 'UNKNOWN_TOPIC_OR_PARTITION']),
-    ...ofGeneration,
+    ...errors([...coordinatorNotReady, 'UNKNOWN_TOPIC_OR_PARTITION']),
+    ...generationErrors,
     ...errorsAfterwards('COORDINATOR_NOT_AVAILABLE'),
   },
   OffsetFetch: {
-    ...errors(unready, ({ version }) => version >= 2),
+    ...errors(coordinatorNotReady, ({ version }) => version >= 2),
     UNSTABLE_OFFSET_COMMIT: (call) => (call.request.requireStable === true ? unstable(call) : undefined),
     'null metadata': committed((row) => ({ ...row, metadata: null })),
   },
-  InitProducerId: { ...ofTransaction, ...errors(['COORDINATOR_LOAD_IN_PROGRESS']) },
-  AddPartitionsToTxn: ofTransaction,
-  EndTxn: ofTransaction,
+  InitProducerId: { ...transactionErrors, ...errors(['COORDINATOR_LOAD_IN_PROGRESS']) },
+  AddPartitionsToTxn: transactionErrors,
+  EndTxn: transactionErrors,
 };
 
 /**
@@ -193,10 +193,10 @@ const byApi: Readonly<Record<string, Faults>> = {
  * `proxy.on`.
  */
 export const faultTable: Readonly<Record<string, Faults>> = Object.fromEntries(
-  Object.entries(byApi).map(([api, faults]) => [api, { ...ofAnyApi, ...faults }]),
+  Object.entries(byApi).map(([api, faults]) => [api, { ...commonFaults, ...faults }]),
 );
 
-const successes: readonly string[] = [
+const unusualSuccesses: readonly string[] = [
   'throttled',
   'throttled without topics',
   'no records',
@@ -212,7 +212,7 @@ const successes: readonly string[] = [
  * Whether a fault is an error or an outage. The other faults are unusual responses to a request that has
  * succeeded.
  */
-export const isErrorOrOutage = (name: string): boolean => !successes.includes(name);
+export const isErrorOrOutage = (name: string): boolean => !unusualSuccesses.includes(name);
 
 const readOnlyApis: readonly string[] = [
   'ApiVersions',
@@ -225,8 +225,9 @@ const readOnlyApis: readonly string[] = [
 ];
 
 /**
- * The faults of an API that a client can tell apart. The lost session is last, because a Fetch in a session
- * names no partitions that could be refused.
+ * Lists the faults of an API, with the unusual responses before the errors. For an API that only reads, a
+ * client cannot tell `closed afterwards` from `closed`, so it is left out. The lost session is last, because
+ * a Fetch in a session names no partitions that could be refused.
  */
 export function distinctFaults(api: string): string[] {
   const rank = (name: string): number => (name === lostSession ? 2 : Number(isErrorOrOutage(name)));

@@ -15,7 +15,7 @@ import { shortestFailures, violationIn } from './shortest-failure.ts';
 import { drawSteps, type Step, scenarioModel, stepText } from './steps.ts';
 
 const shrinkingMs = 300_000;
-/** More steps are left to the saved file. */
+/** A failure message lists at most this many steps. Longer scenarios are only in the saved file. */
 const shownSteps = 6;
 
 const facts = {
@@ -30,6 +30,7 @@ const mixedFaults: ClientCase = {
   id: 'clients/mixed-faults',
   why: 'Producers and a group with drawn settings work under a seeded mix of calls, errors, unusual responses, moves, rebalances and lost connections.',
   async run(context) {
+    // Run random steps. If a client violates a MUST, shorten them where the run asks for that, and save them.
     const first = await runScenario(context, await drawSteps(context));
     const kept = violationIn(first) && context.shrinks ? await shrunk(context, first) : [first];
     for (const result of kept) {

@@ -1,6 +1,6 @@
 /**
- * Injects the faults of a scenario. A step only plans its fault, which then waits for the next request of its
- * API.
+ * Injects the faults of a random scenario for a client library. A step such as `Produce: NOT_ENOUGH_REPLICAS`
+ * only plans its fault, which the proxy then applies to the next request of that API.
  */
 import type { Call, Reaction } from '../proxy/fault.ts';
 import type { BrokerProxy } from '../proxy/proxy.ts';
@@ -11,8 +11,8 @@ import type { Step } from './steps.ts';
 type FaultStep = Extract<Step, { do: 'fault' }>;
 
 /**
- * A member that is killed, or has lost its id, holds up its group for this long, whatever the library has
- * asked for.
+ * The proxy writes these timeouts into each JoinGroup. So a member that is killed, or has lost its id, holds
+ * up its group only this long, whatever the library has asked for.
  */
 const groupTimeouts = { sessionTimeoutMs: 4_000, rebalanceTimeoutMs: 6_000 };
 
@@ -23,6 +23,7 @@ export class PlannedFaults {
   count = 0;
   /** While it is set, each OffsetCommit loses its connection. */
   dropsCommits = false;
+  /** Records that the client has met a fault. Otherwise the case has no verdict. */
   readonly #situation: Situation;
   #waiting: { readonly step: FaultStep; readonly api: string; readonly name: string; left: number }[] = [];
 

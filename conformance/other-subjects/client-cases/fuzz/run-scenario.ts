@@ -81,8 +81,8 @@ export async function runScenario(context: ClientContext, steps: readonly Step[]
 }
 
 /**
- * Holds the next such message for a short time. A record makes the clients send the messages of ordinary
- * work.
+ * Lets the proxy delay the next request or response of this kind for a short time. It also sends a record, so
+ * that the clients have a reason to produce, fetch and commit.
  */
 async function hold(
   { context: { client, proxy }, workload }: ScenarioState,
@@ -162,14 +162,14 @@ async function finish(state: ScenarioState): Promise<ClientViolation[]> {
   if (workload.members.length === 0) await workload.startMember();
   await workload.endOpenWork();
   const recoveries = await recoveryOfProducers(state);
-  // A new producer with the same id ends what is open.
+  // A new producer with the same transactional id ends a transaction that is still open.
   if (workload.transactions.length > 0) await openProducer(context, { name: 'transaction' });
   for (const partition of allPartitions) await topic.write(1, partition);
   const last = topic.records.slice(-partitionCount);
-  const instead = await groupReads(state, last);
-  const silent = instead.length === 0 ? await silentMember(workload.running) : [];
+  const groupViolations = await groupReads(state, last);
+  const silent = groupViolations.length === 0 ? await silentMember(workload.running) : [];
   topic.records = await topic.stored('read_committed');
-  return [...(await historyViolations(topic, workload)), ...instead, ...recoveries, ...silent];
+  return [...(await historyViolations(topic, workload)), ...groupViolations, ...recoveries, ...silent];
 }
 
 /** Checks that each record gets a result, and that one which is sent after the faults is stored. */
@@ -196,7 +196,8 @@ async function recoveryOfProducers({ faults, workload }: ScenarioState): Promise
 }
 
 /**
- * Checks that the group comes to deliver these records. The application replaces a member that has given up.
+ * Checks that the group delivers `last`, the last record of each partition. As an application would, it
+ * replaces a member that has given up.
  */
 async function groupReads(
   { faults, workload }: ScenarioState,

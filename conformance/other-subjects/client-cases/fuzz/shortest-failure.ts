@@ -17,8 +17,8 @@ export const violationIn = ({ violations }: ScenarioResult): ClientViolation | u
   violations.filter(({ requirement }) => requirements[requirement].level === 'MUST').sort(worstFirst)[0];
 
 /**
- * Shrinks a failing scenario. Returns the shortest attempt with the worst violation, then one attempt for
- * each other consequence that counts at once.
+ * Shrinks a failing scenario. Returns the shortest attempt with the worst violation. If other attempts have
+ * shown a crash or another kind of wrong data, one attempt for each of these follows.
  */
 export async function shortestFailures(
   first: ScenarioResult,

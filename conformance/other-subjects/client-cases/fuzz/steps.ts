@@ -1,4 +1,8 @@
-/** The steps of a scenario for a client: how they are drawn, saved and shown. */
+/**
+ * The steps of a random scenario for a client library: how they are drawn, saved and shown. A step changes a
+ * setting, plans a fault of the proxy, lets an application produce or call its consumer, or changes the
+ * cluster or the group.
+ */
 import type { Arbitrary } from 'fast-check';
 import {
   anyOf,
@@ -26,7 +30,7 @@ const partition = whole(0, partitionCount - 1);
 const producer = oneOf('plain', 'idempotent');
 /** Libraries accept a million bytes by default, and brokers a mebibyte. */
 const mostBytes = { send: 990_000, write: 1_048_000 };
-/** `pause` also resumes. */
+/** The calls of a consumer's application. `pause` resumes after a moment, and `stay-paused` does not. */
 const calls = ['seek', 'pause', 'commit', 'stay-paused', 'resume', 'subscribe'] as const;
 
 const step = anyOf(
@@ -63,7 +67,10 @@ export const clientScenario = object({ model: oneOf(scenarioModel), steps: list(
 /** Whether a step only changes what later steps do. */
 export const isPreparation = (each: Step): boolean => /^(set|metadata-age|most-members|fault)$/.test(each.do);
 
-/** Most rules are about these APIs, and each step uses them. */
+/**
+ * The APIs that get faults more often, because most rules are about them and clients send them all the time.
+ * A repeated name is drawn more often.
+ */
 const busyApis = ['Produce', 'Produce', 'Produce', 'Fetch', 'Fetch', 'Metadata', 'OffsetCommit'];
 
 /** Returns the fast-check arbitraries of the four kinds of steps. */

@@ -8,8 +8,8 @@ import type { RunningClient } from '../running-client.ts';
 import type { Topic, TopicRecord } from '../topic.ts';
 import type { Transaction, Workload, Writer } from './workload.ts';
 
-/** Assigns violations to CLT-091, and names their client. */
-const of = (client: RunningClient, who: string, found: readonly Violation[]): ClientViolation[] =>
+/** Attributes violations to a client, and to CLT-091, the requirement on the results of a random scenario. */
+const blame = (client: RunningClient, who: string, found: readonly Violation[]): ClientViolation[] =>
   found.map((each) => ({ ...each, requirement: 'CLT-091', client, message: `${who}: ${each.message}` }));
 
 /**
@@ -19,7 +19,7 @@ const of = (client: RunningClient, who: string, found: readonly Violation[]): Cl
 export async function writerViolations(topic: Topic, { writers }: Workload): Promise<ClientViolation[]> {
   const stored = await topic.stored('read_uncommitted');
   return writers.flatMap((writer) =>
-    of(writer.client, `the ${writer.kind} producer`, checkWriter(writer, stored)),
+    blame(writer.client, `the ${writer.kind} producer`, checkWriter(writer, stored)),
   );
 }
 
@@ -32,11 +32,11 @@ export async function historyViolations(topic: Topic, workload: Workload): Promi
   const found = [
     ...(await writerViolations(topic, workload)),
     ...transactions.flatMap((each) =>
-      of(each.client, 'the transactional producer', checkTransaction(each, topic.records)),
+      blame(each.client, 'the transactional producer', checkTransaction(each, topic.records)),
     ),
   ];
-  for (const member of members) found.push(...of(member, 'a consumer', await checkMember(topic, member)));
-  return [...found, ...of(members[0]!, 'the group', checkGroup(topic, members))];
+  for (const member of members) found.push(...blame(member, 'a consumer', await checkMember(topic, member)));
+  return [...found, ...blame(members[0]!, 'the group', checkGroup(topic, members))];
 }
 
 /** Finds the violations of one producer by comparing its results with the stored records. */

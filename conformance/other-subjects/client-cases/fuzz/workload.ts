@@ -37,7 +37,7 @@ export class Stalled extends Error {
   }
 }
 
-const operationsOf = {
+const adapterOperationsOf = {
   seek: ['consumer.seek'],
   pause: ['consumer.pause', 'consumer.resume'],
   'stay-paused': ['consumer.pause'],
@@ -137,7 +137,7 @@ export class Workload {
    */
   async call(name: CallName): Promise<void> {
     const { client, noteGap, testBed, topicName } = this.#context;
-    const needed = name === 'stay-paused' ? operationsOf.pause : operationsOf[name];
+    const needed = name === 'stay-paused' ? adapterOperationsOf.pause : adapterOperationsOf[name];
     const lacking = needed.find((operation) => !testBed.library.operations.has(operation));
     if (lacking !== undefined)
       return noteGap('not-offered', `${lacking}, which the adapter does not offer`, []);
@@ -147,7 +147,7 @@ export class Workload {
     if (member === undefined || (name === 'seek' && target === undefined)) return;
     const topics = [this.#topic.name, topicName('second')];
     if (name === 'subscribe') this.#secondTopic ??= await client.createTopic(topics[1]!);
-    for (const operation of operationsOf[name]) {
+    for (const operation of adapterOperationsOf[name]) {
       const offsets = target && [{ partition: target.partition, offset: target.offset }];
       await member.call(operation, name === 'seek' ? { offsets } : name === 'subscribe' ? { topics } : {});
       await client.sleep(momentMs);
@@ -160,7 +160,7 @@ export class Workload {
     if (this.#values) await this.transact('commit', []);
     for (const member of this.running) {
       const last = member.calls.findLast(({ operation }) =>
-        operationsOf.pause.some((each) => each === operation),
+        adapterOperationsOf.pause.some((each) => each === operation),
       );
       if (last?.operation === 'consumer.pause') await member.call('consumer.resume', {});
     }
@@ -186,7 +186,8 @@ export class Workload {
 
   /**
    * Sends one record to each partition, and returns the values. The first record has a call of its own, so
-   * that the second batch follows one that is on its way. It waits only for the sends of earlier steps.
+   * that the second batch follows one that is in flight. It waits for the results of earlier steps, but not
+   * for its own.
    */
   async send(kind: Kind, partitions: readonly number[], bytes = 0): Promise<string[]> {
     const writer = await this.#writer(kind);
@@ -234,7 +235,9 @@ export class Workload {
     this.#current.delete('transactional');
   }
 
-  /** Waits as long as the client goes on to meet faults. */
+  /**
+   * Waits until `isDone` holds, or throws `Stalled`. Each fault that a client meets restarts the time limit.
+   */
   async until(client: RunningClient, what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
     while (!(await isDone())) {
       const { count } = this.#faults;

@@ -18,6 +18,7 @@ interface Attempt {
   readonly exchange: Exchange;
 }
 
+/** The results of a Produce after which its batch may be in the log. */
 const afterAppend = [
   'NONE',
   'REQUEST_TIMED_OUT',
@@ -108,6 +109,7 @@ export function batchRule(all: readonly Exchange[]): Rule {
   return function* (seen) {
     const { exchange, told } = seen;
     if (exchange.api !== 'Produce') return;
+    // A new topic id may belong to a recreated topic, in which the sequences begin anew.
     if (told.topicNames.size > topicIds) mayBeStored.clear();
     topicIds = told.topicNames.size;
     const results = typeof exchange.outcome === 'object' ? partitionsIn(exchange.outcome) : [];

@@ -23,13 +23,21 @@ export interface ClientViolation extends Violation {
   readonly client: RunningClient;
 }
 
+/** The consequence of breaking each invariant for the application. */
 const invariants = {
+  // Requests have the right destination, epochs and ids.
   'CLT-102': 'detail',
+  // Fetches and commits have the right offsets and isolation level.
   'CLT-103': 'offset',
+  // No partition is assigned twice.
   'CLT-104': 'records',
+  // Batches have the right form, producer id and sequences.
   'CLT-105': 'records',
+  // Transactional requests agree with the calls of the application.
   'CLT-106': 'records',
+  // Heartbeats go on.
   'CLT-107': 'stall',
+  // No error is reported without a cause.
   'CLT-108': 'error',
 } as const satisfies Partial<Record<RequirementId, Consequence>>;
 
@@ -40,7 +48,10 @@ function violationOf(requirement: Invariant, message: string, focus: Focus): Cli
   return { requirement, consequence: invariants[requirement], client: focus.client, message, focus };
 }
 
-/** The first violation of each requirement by the clients of one proxy. */
+/**
+ * Returns the first violation of each requirement by the clients of one proxy. It replays their messages in
+ * the order of time: a response adds to what the clients were told, and a request is checked against that.
+ */
 export function brokenInvariants(clients: readonly RunningClient[]): ClientViolation[] {
   const allCalls = clients.flatMap(({ calls }) => calls);
   const messages = clients[0]!.proxy.exchanges.flatMap((exchange) => {
@@ -109,11 +120,11 @@ export async function silentMember(consumers: readonly RunningClient[]): Promise
   const members = (): RunningClient[] => consumers.filter((each) => each.isRunning && !each.errors.length);
   const [client] = members();
   if (client === undefined) return [];
-  const isSign = ({ api, arrivedMs, outcome }: Exchange): boolean =>
+  const isSignOfLife = ({ api, arrivedMs, outcome }: Exchange): boolean =>
     /^(Heartbeat|(Join|Sync)Group)$/.test(api) && (arrivedMs > sinceMs || (!outcome && api !== 'Heartbeat'));
   const instead = await client.until(async () => {
     for (const other of members().slice(1)) await other.collect();
-    const ids = client.proxy.exchanges.filter(isSign).map(({ request }) => request.memberId);
+    const ids = client.proxy.exchanges.filter(isSignOfLife).map(({ request }) => request.memberId);
     return new Set(ids).size >= members().length;
   });
   if (instead === undefined || client.errors.length > 0) return [];

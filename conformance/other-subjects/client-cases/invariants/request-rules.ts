@@ -13,6 +13,7 @@ import { partitionsIn } from '../proxy/answers.ts';
 import type { Exchange } from '../proxy/proxy-connection.ts';
 import type { Told } from './told.ts';
 
+/** One request, with all that its client could know when it sent it. */
 export interface Seen {
   readonly exchange: Exchange;
   readonly told: Told;
@@ -22,7 +23,7 @@ export interface Seen {
 
 export interface Broken {
   readonly requirement: RequirementId;
-  /** It completes "its Fetch …". */
+  /** It completes a sentence such as "its Fetch …". */
   readonly what: string;
   readonly partition?: number;
   /** The request with which this one disagrees. */

@@ -22,9 +22,13 @@ export interface ToldPartition {
   /** Its leaders, and the replicas that a leader has offered for reading. */
   readonly brokers: Set<unknown>;
   highestEpoch: number;
-  /** The highest offset at which a consumer was given reason to continue. */
+  /**
+   * The highest offset at which a consumer may continue, such as the end of a fetched batch, a committed
+   * offset or a result of ListOffsets.
+   */
   reach: number;
   highWatermark: number;
+  /** The batches that Fetch responses have returned. */
   readonly spans: Map<string, Span>;
   /** By producer id and epoch: when it was last added to a transaction. */
   readonly addedMs: Map<string, number>;
@@ -44,15 +48,15 @@ export class Told {
   readonly coordinators = new Set<unknown>();
   /** By broker and session id: the highest epoch that has had a response. */
   readonly sessions = new Map<string, number>();
-  /** By member id. */
+  /** By member id: the generations that it has joined. */
   readonly generations = new Map<unknown, Set<unknown>>();
-  /** By producer id. */
+  /** By producer id: the epochs that responses have given it. */
   readonly producerEpochs = new Map<unknown, number[]>();
   /** By producer id: when the last EndTxn that succeeded was sent. */
   readonly endedMs = new Map<unknown, number>();
   /** A position was outside the log, records that were read are gone, or a topic was replaced. */
   hasLoss = false;
-  /** A library may lack a codec, and say so. */
+  /** A compressed batch was fetched. That explains an error, because a library may lack the codec. */
   hasCompressedBatch = false;
   readonly #partitions = new Map<string, ToldPartition>();
 

@@ -1,6 +1,7 @@
 /**
  * Models the position of a consumer in one partition, to find a record that it has skipped or repeated. The
- * chapter on clients defines when the position may move.
+ * next record must be the one after the last delivery, the target of a seek, or the one at the group's
+ * committed offset after a rebalance. The chapter on clients defines when the position may move.
  *
  * Shape   pure. The steps are in the order of the adapter's events. An event is seen later than it happens,
  *         so a committed offset stays possible until the consumer has gone to it or to a later one, or has
@@ -15,7 +16,7 @@ export type PositionStep =
 /** The committed offset of the group after a rebalance; −1 for none. */
 export interface Committed {
   readonly offset: number;
-  /** It grows with each rebalance. */
+  /** The number of the rebalance. */
   readonly rebalance: number;
   readonly sinceMs: number;
 }
@@ -42,7 +43,7 @@ export class Position {
   readonly #history: PartitionHistory;
   #committed: readonly Committed[];
   #highest = -1;
-  /** A seek of several partitions may fail after it has moved some. */
+  /** The targets of seeks that have failed. A seek of several partitions may fail after it has moved some. */
   #refusedSeeks: number[] = [];
   #isAfterSeek = false;
 
@@ -71,20 +72,22 @@ export class Position {
    */
   #deliver(offset: number, seenMs: number): void {
     const isAtPosition = [this.offset, ...this.#refusedSeeks].some((from) => this.#leadsTo(from, offset));
+    // A consumer that is alone in its group cannot have committed beyond the highest position that it has
+    // had.
     const isInReach = this.#history.isShared || offset <= this.#nextFrom(this.#highest);
     const known = this.#committed.filter(({ sinceMs }) => sinceMs <= seenMs);
-    const taken = isInReach ? known.find((each) => this.#leadsTo(each.offset, offset)) : undefined;
-    if (!isAtPosition && !taken) this.violation = this.#violationBy(offset);
-    if (taken && (!isAtPosition || this.offset < 0))
-      this.#committed = this.#committed.filter(({ rebalance }) => rebalance > taken.rebalance);
+    const resumedCommit = isInReach ? known.find((each) => this.#leadsTo(each.offset, offset)) : undefined;
+    if (!isAtPosition && !resumedCommit) this.violation = this.#violationBy(offset);
+    if (resumedCommit && (!isAtPosition || this.offset < 0))
+      this.#committed = this.#committed.filter(({ rebalance }) => rebalance > resumedCommit.rebalance);
     this.offset = offset + 1;
     this.seenMs = seenMs;
     this.#isAfterSeek = false;
   }
 
   /**
-   * Whether a consumer at position `from` may deliver this offset next. A position behind a truncated record
-   * has really been out of range.
+   * Whether a consumer at position `from` may deliver this offset next. If the record before `from` was
+   * truncated, the position was out of range, and the consumer may go back.
    */
   #leadsTo(from: number, offset: number): boolean {
     return offset === this.#nextFrom(from) || (offset < from && this.#history.truncated.includes(from - 1));

@@ -28,8 +28,8 @@ export interface FaultOptions {
   /** By default it lasts until `end`. */
   readonly times?: number;
   /**
-   * What a correct client may do that never meets the fault. The case is inapplicable then, and otherwise
-   * inconclusive.
+   * Why a correct client may never meet the fault. With this reason such a case is inapplicable, and without
+   * one it is inconclusive.
    */
   readonly unless?: string;
   /** It only keeps the answers consistent with another fault, so the client need not meet it. */
@@ -42,6 +42,7 @@ export interface FaultOptions {
 export class Fault {
   readonly api: string;
   readonly react: (call: Call) => Reaction | Promise<Reaction>;
+  /** Records whether the client has met the fault, which the case needs for a verdict. */
   readonly situation: Situation;
   readonly isFallback: boolean;
   /** How often the client has met it. */

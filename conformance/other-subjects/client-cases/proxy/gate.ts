@@ -1,5 +1,6 @@
 /**
- * Holds requests of one API until the case opens it. Then they go on to the other faults, or to the broker.
+ * A gate holds a client's requests of one API in the proxy until the case opens it. Then they go on to the
+ * other faults, or to the broker.
  */
 export class Gate {
   readonly #api: string;

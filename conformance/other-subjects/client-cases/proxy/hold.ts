@@ -1,6 +1,6 @@
 /**
- * Delays the requests of one API before they reach the broker, or their responses after the broker has made
- * them.
+ * A hold makes the proxy delay a client's requests of one API before they reach the broker, or their
+ * responses after the broker has made them.
  */
 import { asList } from '../../../driver/client/destinations.ts';
 import type { Reaction } from './fault.ts';
@@ -29,7 +29,10 @@ export class Hold {
     this.#gate = new Gate(apiOf(message));
   }
 
-  /** Whether this message is to be held. A Fetch response without records cannot move a position. */
+  /**
+   * Whether this message is to be held. A Fetch response without records is not, because it cannot move the
+   * consumer's position.
+   */
   applies(message: Message, response: Reaction): boolean {
     return (
       !this.#isReleased && message === this.#message && (message !== 'Fetch-response' || hasRecords(response))

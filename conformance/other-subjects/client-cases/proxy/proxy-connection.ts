@@ -61,6 +61,7 @@ export interface ProxyState {
   readonly delay: RunnerDelay;
   readonly ports: ReadonlyMap<number, number>;
   readonly faults: readonly Fault[];
+  /** What the client must have received before the case has a verdict. */
   readonly situations: readonly Situation[];
   readonly exchanges: Exchange[];
   /** Requests on a silent connection. They reach neither a fault nor a broker. */
@@ -80,6 +81,7 @@ export class ProxyConnection {
   readonly #number: number;
   readonly #socket: Socket;
   readonly #brokers = new Map<number, RawClient>();
+  /** The end of the queue of requests, which are handled one at a time. */
   #turn: Promise<void> = Promise.resolve();
   /** The API of a request that gets no answer. */
   #unanswered: string | undefined;
@@ -101,7 +103,7 @@ export class ProxyConnection {
     });
     this.#socket.on('data', (bytes: Buffer) => {
       const arrivedMs = performance.now();
-      // A machine that is back knows nothing of the connection, and resets it.
+      // After a silent outage, act as a rebooted host does: it does not know the connection, and resets it.
       if (this.#isSilent && this.#proxy.outageOf(this.node) === undefined) this.#socket.destroy();
       for (const frame of frames.take(bytes))
         this.#turn = this.#turn
@@ -179,8 +181,8 @@ export class ProxyConnection {
    */
   #ignore(exchange: Exchange): void {
     this.#proxy.ignored.push(exchange);
-    // The client has given up waiting and repeats its request. Now the machine is back, and knows nothing of
-    // the connection.
+    // The client has given up waiting and repeats its request. Act as a rebooted host does, which resets the
+    // connection.
     if (!this.#isSilent && exchange.api === this.#unanswered) this.#socket.destroy();
   }
 

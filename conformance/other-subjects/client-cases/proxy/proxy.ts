@@ -38,10 +38,12 @@ export class BrokerProxy implements ProxyState {
   outage: Outage | undefined;
   /** The brokers that stay down. */
   readonly #down = new Map<number, Outage>();
+  /** Connections that keep the ports of stopped listeners taken. */
   readonly #portHolders: Socket[] = [];
   readonly #servers: Server[] = [];
   readonly #open = new Set<ProxyConnection>();
   #connections = 0;
+  /** Records that the client has tried an address from `closingAddress`. */
   #closing: Situation | undefined;
 
   private constructor(nodes: readonly NodeAddress[], delay: RunnerDelay) {

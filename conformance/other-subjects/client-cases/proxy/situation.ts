@@ -19,11 +19,11 @@ export interface Answered {
 export interface SituationFacts {
   /** It completes "the client never got …". */
   readonly what: string;
-  /** The answers that are the situation. Without it, the proxy calls `receive` itself. */
+  /** Whether an answer is this situation. Without this function, the proxy calls `receive` itself. */
   readonly isIn?: (answered: Answered) => boolean;
   /**
-   * What a correct client may do that never receives it. The case is inapplicable then, and otherwise
-   * inconclusive.
+   * Why a correct client may never receive it. With this reason such a case is inapplicable, and without one
+   * it is inconclusive.
    */
   readonly unless?: string | undefined;
 }

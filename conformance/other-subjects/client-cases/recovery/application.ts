@@ -15,18 +15,19 @@ export const longFaultMs = 4_500;
 
 export const noFault = 'without a fault';
 
+/** The requirement that wrong data or a stall violates, and the one that giving up violates. */
 export type Checks = readonly [must: CheckedId, should: CheckedId];
 
 export interface Outcome {
   /** Records or offsets that are lost, repeated, changed or wrongly visible. */
   readonly wrong: readonly Violation[];
-  /** They were wrong before the first fault. */
+  /** The data in `wrong` was already wrong before the first fault. */
   readonly isFromWarmUp?: boolean;
   /** The client has neither done its work nor reported an error. */
   readonly stalled?: string | undefined;
-  /** It has left the fault to the application. */
+  /** The client has reported an error, and so left the fault to the application. */
   readonly gaveUp?: string | undefined;
-  /** It has done its work, and then broken an invariant. */
+  /** The client has done its work, and then broken an invariant. */
   readonly broken?: readonly ClientViolation[];
 }
 
@@ -63,6 +64,7 @@ export function expectRecovery(
   if (outcome.isFromWarmUp) subject.shownFromMs = 0;
   const named = (found: Violation | undefined): Violation | undefined =>
     found && { ...found, message: `${fault}: ${found.message}` };
+  // Choose the client whose requests the report shows. A violated MUST takes precedence.
   const isViolated = wrong.length > 0 || stalled !== undefined;
   if (isViolated) testBed.blamed = subject;
   else if (gaveUp !== undefined) testBed.blamed ??= subject;

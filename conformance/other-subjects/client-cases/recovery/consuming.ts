@@ -1,6 +1,6 @@
 /**
- * A consumer that has to deliver the records of two partitions, and to commit them. A third one may have
- * transactions.
+ * The application of a consumer under faults. The runner writes to two partitions, and the consumer has to
+ * deliver and commit the records. A third partition may have transactions.
  */
 
 import type { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
@@ -13,7 +13,7 @@ import type { Topic } from '../topic.ts';
 import { type Application, type Outcome, timeouts } from './application.ts';
 
 const writeIntervalMs = 1_000;
-const ofTransactions = 2;
+const transactionPartition = 2;
 
 export class Consuming implements Application {
   readonly #context: ClientContext;
@@ -53,7 +53,7 @@ export class Consuming implements Application {
 
   /** Writes a record to partitions 0 and 1, and a transaction if the topic has a partition for it. */
   async work(): Promise<void> {
-    if (this.#topic.partitions > ofTransactions) await this.#nextTransaction();
+    if (this.#topic.partitions > transactionPartition) await this.#nextTransaction();
     for (const partition of [1, 0]) await this.#topic.write(1, partition);
   }
 
@@ -65,14 +65,14 @@ export class Consuming implements Application {
     this.#writer ??= await openProducer(this.#context, { timeoutMs: 600_000 });
     const writer = this.#writer;
     await this.#endTransaction?.();
-    await writer.add(topic.name, ofTransactions);
+    await writer.add(topic.name, transactionPartition);
     const values = topic.newValues(1);
     const record = { value: values[0]!, timestamp: BigInt(Date.now()) };
-    const { baseOffset } = await writer.write(topic.name, [record], { partition: ofTransactions });
+    const { baseOffset } = await writer.write(topic.name, [record], { partition: transactionPartition });
     const isVisible = this.#context.variation?.transactions === 'read_uncommitted';
-    if (isVisible) topic.note(values, baseOffset, ofTransactions);
+    if (isVisible) topic.note(values, baseOffset, transactionPartition);
     this.#endTransaction = async () => {
-      if (!isVisible) topic.note(values, baseOffset, ofTransactions);
+      if (!isVisible) topic.note(values, baseOffset, transactionPartition);
       await writer.finish(true);
     };
   }
@@ -80,6 +80,7 @@ export class Consuming implements Application {
   /** Writes further records, and returns whether the consumer delivers and commits them. */
   async recover(): Promise<Outcome> {
     const { subject } = this.#context;
+    // Each wait returns `undefined` on success, and otherwise a sentence on what the consumer did instead.
     const blocked = await subject.until(() => subject.openCall === undefined);
     if (blocked) return this.#failure([], `it had to finish ${subject.openCall}, but ${blocked}`);
     await this.work();

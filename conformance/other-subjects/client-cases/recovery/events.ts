@@ -1,6 +1,6 @@
 /**
- * What can happen while a message is late: calls of the application, and changes of the cluster and the
- * group.
+ * What can happen while the proxy holds back a request or a response of the client under test: calls of the
+ * application, and changes of the cluster and the group.
  *
  * Units   real milliseconds.
  */
@@ -105,7 +105,10 @@ const reassignment: Event = {
   }),
 };
 
-/** Truncates partition 1, because the prompts write to partition 0. */
+/**
+ * The consumer reads two records that only the leader has, and then a follower is elected. It uses partition
+ * 1, because other steps of the trial write to partition 0.
+ */
 const truncation: Event = {
   name: 'an unclean election truncates the log',
   async prepare(setup) {
@@ -139,8 +142,8 @@ const rebalance: Event = {
 };
 
 /**
- * Lists the events during which a message of this role is held. The coordinator is last, because it moves
- * back when its trial ends.
+ * Lists the events for this kind of client. The move of the coordinator is last, because the coordinator
+ * moves back when that trial ends.
  */
 export function eventsOf({ name, coordinator }: Role): Event[] {
   const events =

@@ -1,6 +1,7 @@
 /**
  * Runs trials one after another on the same client, and checks after each that the client has recovered. A
- * trial is one fault or one late message (`trial.ts`).
+ * trial is one fault or one late message (`trial.ts`). It needs a request of one API, which a *prompt*
+ * causes: closing the connections, for example, makes the client send ApiVersions again.
  *
  * Shape   starting a process costs more than a fault does, so a client is replaced only when it has failed,
  *         or does not send the request again.
@@ -34,6 +35,7 @@ export class FaultSeries {
         break;
       }
       const { isAsked, isMet } = await this.#give(trial);
+      // The client has not sent this API in any trial, so further trials are useless.
       if (!isAsked && !situation.isReceived) break;
       if (isMet && trial.next) await this.#give(trial.next);
     }
@@ -41,8 +43,8 @@ export class FaultSeries {
   }
 
   /**
-   * Gives one trial to the working client. If its prompt brings no request of the API, it uses the start of a
-   * new client.
+   * Gives one trial to the working client. If the prompt brings no request of the API, it gives the trial to
+   * a new client, which may send the request when it starts.
    */
   async #give(trial: Trial): Promise<Reached> {
     await this.prepare();
@@ -72,6 +74,7 @@ export class FaultSeries {
     // An error that the client has reported for this fault must not excuse a stall after the next one.
     if (hasFailed || context.subject.allErrors.length > 0) await this.#stop();
 
+    // Find out whether a part of the trial, such as the prompt alone, already makes a client fail.
     const cause =
       hasFailed && !outcome.isFromWarmUp ? await this.#sweep.simplerCause(trial, prompt) : undefined;
     if (reached.isMet) context.evidence(trial.label);

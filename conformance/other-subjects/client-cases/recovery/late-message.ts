@@ -9,7 +9,10 @@ import type { Event } from './events.ts';
 import type { Role } from './roles.ts';
 import { type Trial, untilMet } from './trial.ts';
 
-/** The client gets this long to act on the event, and again on the late message. Neither needs to show. */
+/**
+ * The client gets this long to act on the event, and again on the late message. It need not react visibly to
+ * either.
+ */
 const reactionMs = 300;
 
 /** Defines the trial with only the event, which shows whether a failure needs the late message. */
@@ -46,7 +49,8 @@ export const lateTrial = (role: Role, message: Message, event: Event): Trial => 
       hold.release();
       return isHeld && hasHappened;
     };
-    // The work of a producer ends only after the release.
+    // A producer's work waits for the held message, so it runs alongside the event. A consumer only needs
+    // records.
     if (role.name === 'consumer') await setup.topic.write(3);
     const [isMet] = await Promise.all([happen(), role.name !== 'consumer' && setup.application.work()]);
     await client.sleep(reactionMs);

@@ -1,5 +1,6 @@
 /**
- * A producer that writes to two partitions in rounds. With a transactional id, each round is a transaction.
+ * The application of a producer under faults. It writes to two partitions in rounds, and compares the
+ * reported results with the log. With a transactional id, each round is a transaction.
  */
 
 import { CaseEnded } from '../../../driver/endings.ts';
@@ -67,7 +68,10 @@ export class Producing implements Application {
       : this.#send(streamRecords));
   }
 
-  /** Sends further records after the fault, and returns whether all results are right. */
+  /**
+   * Sends further records after the fault, and returns the outcome. With `mayExpire`, the records sent during
+   * the fault may have timed out.
+   */
   async recover(mayExpire: boolean): Promise<Outcome> {
     if (this.#wrongInWarmUp.length > 0) return { wrong: this.#wrongInWarmUp, isFromWarmUp: true };
     const during = this.#last;

@@ -24,9 +24,11 @@ export class Sweep {
   readonly context: ClientContext;
   readonly setting: SweepSetting;
   readonly situation: Situation;
-  /** Without one, each trial starts a new client. */
+  /**
+   * The action that makes a running client send the API again. Without one, each trial starts a new client.
+   */
   prompt: Prompt | null;
-  /** By name: the step at which the client fails it. */
+  /** By the name of a step: the result of `#control`, so that each step is tried alone only once. */
   readonly #controls = new Map<string, Promise<string | undefined>>();
   #clients = 0;
 
@@ -38,8 +40,9 @@ export class Sweep {
   }
 
   /**
-   * Runs the trials with `give`. The case does not apply if the client never sends the API. A repetition is
-   * short if the same trials fail again. If not, they may fail only after the others.
+   * Runs the trials with `give`. The case does not apply if the client never sends the API. A repetition of a
+   * failed case begins with the trials that failed, and ends there if they all fail again. Otherwise the rest
+   * run too, because a trial may fail only after others.
    */
   async run(
     trials: readonly Trial[],
@@ -76,7 +79,10 @@ export class Sweep {
     return setup;
   }
 
-  /** The name of a step of the trial that another client fails alone. That failure is recorded. */
+  /**
+   * Tries the prompt alone, and then the simpler form of the trial, each on a new client. Records the first
+   * of them that fails, and returns its name.
+   */
   async simplerCause({ simpler }: Trial, prompt: Prompt | null): Promise<string | undefined> {
     const ofPrompt =
       prompt && (await this.#control(prompt.name, (setup) => this.#promptAlone(setup, prompt)));

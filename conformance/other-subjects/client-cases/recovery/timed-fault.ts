@@ -1,6 +1,6 @@
 /**
- * A trial that injects one fault of `fault-table.ts`: briefly, for two requests, or for longer than the
- * timeouts of the client.
+ * A trial, which is one test of a client's recovery, that injects one fault of `fault-table.ts`. A brief
+ * fault affects two requests, and a long one outlasts the timeouts of the client.
  *
  * Units   real milliseconds.
  */
@@ -61,6 +61,7 @@ export const faultTrial = (api: string, name: string, duration: Duration = 'brie
   async run({ context: { client, proxy, subject }, application }, prompt) {
     const fault = new TimedFault(name, duration);
     proxy.grantsSessions = name === lostSession;
+    // Hold the requests until the prompt, which makes the client send the API, is complete.
     const prompted = proxy.gate(api);
     proxy.on(api, (call) => fault.react(call), { isOptional: true });
     await prompt();

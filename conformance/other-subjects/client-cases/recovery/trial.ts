@@ -10,18 +10,22 @@ import type { ClientSetup } from './application.ts';
 export interface Reached {
   /** The client has sent the request. The fault need not apply to it. */
   readonly isAsked: boolean;
+  /** The fault or the delay has applied to a message. */
   readonly isMet: boolean;
 }
 
 export interface Trial {
-  /** Its name in `failedParts`. */
+  /** Its name in `TestBed.failedParts`, by which a repetition of the case selects it. */
   readonly part: string;
   readonly label: string;
   /** Records may time out during it. */
   readonly mayExpire: boolean;
-  /** A client that also fails this trial does not need the whole fault to fail. */
+  /**
+   * A part of this trial, such as the election without the late message. If a client fails that too, the
+   * report names it as the cause.
+   */
   readonly simpler?: Trial;
-  /** It follows if the client has met this one. */
+  /** The trial that follows if the client has met this one, such as the same fault for longer. */
   readonly next?: Trial | undefined;
   /** `prompt` makes the client send the request, or starts the client. */
   run(setup: ClientSetup, prompt: () => unknown): Promise<Reached>;

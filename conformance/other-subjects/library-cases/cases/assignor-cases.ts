@@ -7,7 +7,10 @@ import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.
 import { specJson } from '../../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 
-/** Partitions are written as `topic-number`. */
+/**
+ * One recorded rebalance: the group, and in `result` the assignment by Apache Kafka. Partitions are written
+ * as `topic-number`.
+ */
 interface Row {
   readonly assignor: string;
   readonly case: number | string;
@@ -53,7 +56,10 @@ export const assignmentRows = (): Row[] => [
   ...specJson<{ rows: ServerRow[] }>('vectors/hashes/server-assignors.json').rows.map(fromServer),
 ];
 
-/** Racks change the answers of newer releases. */
+/**
+ * The examples of one assignor. Those with racks are left out, because racks change the answers of newer
+ * releases.
+ */
 const assignorVectors = (assignor: Assignor): Row[] =>
   assignmentRows().filter((row) => row.assignor === assignor && row.replicaRacks === undefined);
 
@@ -73,7 +79,7 @@ function argsOf({ partitions, members }: Row, assignor: Assignor): LibraryArgs<'
   };
 }
 
-/** Members without partitions may be missing, and the order does not matter. */
+/** Normalizes an assignment: members without partitions may be missing, and the order does not matter. */
 const sorted = (members: readonly (readonly [string, readonly string[]])[]): Assignment =>
   new Map(
     members
@@ -103,6 +109,7 @@ const forEachRow =
       );
   };
 
+/** Defines the case of an assignor whose result must equal that of Apache Kafka. */
 function exact(assignor: 'range' | 'roundrobin', requirement: RequirementId, why: string): LibraryCase {
   return defineLibraryCase({
     id: `groups/assignor-${assignor}`,
@@ -131,6 +138,11 @@ function imbalance({ members }: Row, assignment: Assignment): number {
   return Math.max(...counts) - Math.min(...counts);
 }
 
+/**
+ * Defines the case of an assignor with several correct results. It must assign the same partitions as Kafka,
+ * only to subscribers, and evenly if all subscriptions are equal. Unless its balance is worse than Kafka's,
+ * it must leave at least as many partitions with their owner.
+ */
 const balanced = (assignor: 'sticky' | 'uniform', requirement: RequirementId): LibraryCase => ({
   id: `groups/assignor-${assignor}`,
   why: 'A partition that moves loses the state that its consumer has built up.',
@@ -145,8 +157,9 @@ const balanced = (assignor: 'sticky' | 'uniform', requirement: RequirementId): L
       (found.get(id) ?? []).filter((each) => !topics.includes(each.slice(0, each.lastIndexOf('-')))),
     );
     expect(requirement, unsubscribed, `the partitions without a subscription ${at}`).equals([]);
-    const isAlike = new Set(row.members.map(({ topics }) => [...topics].sort().join())).size === 1;
-    if (isAlike) expect(requirement, imbalance(row, found), `the imbalance ${at}`).atMost(1);
+    const hasEqualSubscriptions =
+      new Set(row.members.map(({ topics }) => [...topics].sort().join())).size === 1;
+    if (hasEqualSubscriptions) expect(requirement, imbalance(row, found), `the imbalance ${at}`).atMost(1);
     if (imbalance(row, found) <= imbalance(row, kafkas))
       expect(requirement, kept(row, found), `the number of partitions that stay ${at}`).atLeast(
         kept(row, kafkas),

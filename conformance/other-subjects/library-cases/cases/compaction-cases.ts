@@ -1,5 +1,6 @@
 /**
  * Cases that run a library's log cleaner on logs that Apache Kafka has written, and test its offset map.
+ * `forAllMagnitudes` repeats the examples with large offsets and timestamps.
  */
 
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
@@ -32,6 +33,7 @@ interface Round {
   readonly before: readonly SegmentFile[];
 }
 
+/** The size of an entry in Kafka's offset map: a hash of 16 bytes and an offset of 8. */
 const slotBytes = 24;
 const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
 const rounds = (): Round[] => specJson<{ rows: Round[] }>('vectors/storage/compaction.json').rows;
@@ -47,8 +49,8 @@ export const argsOf = (round: Round): LibraryArgs<'log.compact'> => ({
 });
 
 /**
- * An empty value shares its batch with an expired tombstone, and two keys are equal if they are read as
- * UTF-8.
+ * Builds a log with records that a careless cleaner removes. An empty value shares its batch with an expired
+ * tombstone, and two different binary keys are equal if they are read as UTF-8.
  */
 function confusableRecords(): LibraryArgs<'log.compact'> {
   const timestamp = 1_600_000_000_000n;
@@ -137,7 +139,9 @@ export const truncatedOffsetMap = defineLibraryCase({
   checks: ['CMP-035'],
   operations: ['log.truncateWhileCompacting'],
   async run({ call, expect, example }) {
-    // With the smaller limit each segment is replaced on its own, and with the larger one both together.
+    // The second segment supersedes all keys of the first, and is truncated during the cleaning. So the
+    // records of the first must stay. With the smaller limit each segment is replaced on its own, and with
+    // the larger one both together.
     const examples = [1_024, 4_096].map((segmentBytes) => ({
       segments: supersededSegment(),
       segmentBytes,

@@ -24,6 +24,10 @@ function firstReleaseOf({ config, input }: DecisionVector): string | undefined {
   return input.preVote ? '4.0' : undefined;
 }
 
+/**
+ * Defines the case `decisions/<name>`. It gives the library each vector of `file` that has this operation, in
+ * all its variants, and compares the answers. The variants of a vector end at the first that fails.
+ */
 function decisions(file: string, name: string, operation: DecisionName, facts: Facts): LibraryCase {
   const vectors = (): DecisionVector[] =>
     decisionVectors(file).filter(

@@ -1,5 +1,6 @@
 /**
- * Cases on how a library builds an offset index and a time index, and looks up entries in them.
+ * Cases on how a library builds an offset index and a time index, and looks up entries in them. The examples
+ * come from Apache Kafka, and the helpers `…AllMagnitudes` repeat them with large offsets and timestamps.
  */
 
 import { inspectIndexes } from '../../../properties/library/indexes.ts';

@@ -45,12 +45,18 @@ const valueBytes = [40, 700, 0, 150, 90, 1_300, 20];
 const checksOf = ({ expect }: ModelContext, when: string): Comparisons =>
   fixedChecks(expect, when, { 'LOG-012': when === 'after reopening' });
 
-/** Appends batches. Their sizes differ, so that an index entry of a removed batch points into another one. */
+/**
+ * Appends batches. Their sizes differ, so that a stale index entry of a removed batch points into the middle
+ * of another one.
+ */
 async function fill(log: State, batches: number): Promise<void> {
   for (let left = batches; left > 0; left--)
     await append(log, 1 + (log.written % 3), valueBytes[log.written % valueBytes.length]);
 }
 
+/**
+ * Reopens the log with a large segment size and appends, so that the last segment spans many index intervals.
+ */
 async function fillLastSegment(log: State): Promise<void> {
   await flush(log);
   log.segmentBytes = 1_000_000;
@@ -68,6 +74,10 @@ async function readAndContinue(log: State, requirement: RequirementId = 'PRD-009
   await readEveryOffset(log, 'PRD-009');
 }
 
+/**
+ * Defines a case that appends 80 batches to a new log, and then does `work`. `when` completes the messages of
+ * its checks.
+ */
 function largeLog(
   name: string,
   when: string,
@@ -234,6 +244,7 @@ const damaged = largeLog(
     // A flush may move the recovery point, so only a log that buffers gets one.
     if (fileEndingWith(log.context.directory, log.batches.at(-1)!) === undefined) await flush(log);
     await crash(log);
+    // Damage the 44th batch from the end. Recovery must remove it and all later ones.
     const batch = log.batches.splice(-44)[0]!;
     const flip = flipBitOf(log.context.directory, batch) ?? notStored();
     log.context.noteDamage(`a bit of the batch at offset ${batch.baseOffset} is flipped`);
@@ -246,7 +257,9 @@ const damaged = largeLog(
   },
 );
 
-/** The boundaries between magnitudes of numbers. They ascend, because a log restarts only beyond its end. */
+/**
+ * The values at which numbers outgrow a narrow type. They ascend, because a log restarts only beyond its end.
+ */
 const boundaries = Object.values(magnitudes);
 
 /** The first segment crosses the boundary, and the second begins above it. */

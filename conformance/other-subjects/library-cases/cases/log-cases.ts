@@ -135,6 +135,7 @@ const killed = defineLibraryCase({
   },
 });
 
+/** How many bytes are cut off the end of the last write. */
 const lostBytes: Readonly<Record<string, number>> = { 'one-byte': 1, half: 40, 'nearly-all': Infinity };
 
 const tornWrite = defineLibraryCase({
@@ -150,6 +151,8 @@ const tornWrite = defineLibraryCase({
       await readAll(context, (await call('log.open', { directory, segmentBytes })).logEndOffset);
     await filledLog(context);
     await call('log.flush', {});
+    // Append one more batch, kill the library, and cut off the end of that write. The flushed records must
+    // survive, and so must a batch that is appended after the recovery.
     const write = new LastWrite(directory);
     await call('log.append', { batch: batchOf('torn') });
     if (!write.hasBegun) await call('log.flush', {});
@@ -212,6 +215,7 @@ const torn = defineLibraryCase({
   operations: ['log.open', 'log.append', 'log.flush'],
   kills: true,
   async run(context) {
+    // Cut five bytes off the last batch, which has the offsets 4 and 5. The log must continue at offset 4.
     const found = await afterDamage(context, (path, bytes) => truncateSync(path, bytes.length - 5));
     context
       .expect('RCV-002', found, 'the log end offset and the next offset after the last batch was cut')
@@ -227,6 +231,8 @@ const flipped = defineLibraryCase({
   kills: true,
   async run(context) {
     const found = await afterDamage(context, (path, bytes) => {
+      // Flip a bit behind the 61 bytes of the header of the second batch. Only the first batch, with offset
+      // 0, may stay.
       const second = parseBatches(bytes)[1]!.position;
       writeFileSync(path, bytes.with(second + 65, bytes[second + 65]! ^ 1));
     });

@@ -1,6 +1,6 @@
 /**
- * Makes cases of the models for libraries: with drawn steps, with drawn steps and kills, and with the steps
- * of a saved scenario.
+ * Makes cases of the models for libraries. A model draws random steps, performs them on the library, and
+ * predicts each result. Its cases run drawn steps, drawn steps with kills, or the steps of a saved scenario.
  *
  * Units   real milliseconds.
  */
@@ -30,6 +30,10 @@ const mostAttempts = 2_000;
 /** After each kill a process has to start, which may compile its program. */
 const shrinkingMs = { withoutKills: 5_000, withKills: 45_000 };
 
+/**
+ * Makes `ask`, which calls an optional operation. If the library lacks it, `ask` notes a gap and returns
+ * `undefined`.
+ */
 const asking =
   ({ call, offers, noteGap }: ModelContext): LibraryScenarioContext['ask'] =>
   async (operation, args) => {
@@ -41,6 +45,10 @@ const asking =
     });
   };
 
+/**
+ * Makes the part of a model's context with which it tests large numbers. The model keeps counting with small
+ * ones, and `renumbering` translates each call and answer.
+ */
 function withLargeNumbers(
   context: ModelContext,
   renumbering: Renumbering,
@@ -59,7 +67,10 @@ function withLargeNumbers(
   };
 }
 
-/** `coverages` learn which steps are performed. */
+/**
+ * Connects a model and a library to the code that runs and shrinks scenarios. Each run gets a new directory,
+ * and tells `coverages` which steps it has performed.
+ */
 function targetOf(
   context: ModelContext,
   model: LibraryModel,
@@ -96,6 +107,8 @@ function targetOf(
         hasAnswered = true;
         return 'state' in answer ? (sorted(answer) as typeof answer) : answer;
       };
+      // Some requirements are tested only if their situation occurs. Until it does, they do not count as
+      // held.
       const unproven = new Set(model.conditional);
       const occurred: LibraryScenarioContext['occurred'] = (situations) => {
         for (const id of unproven) if (situations[id]) unproven.delete(id);
@@ -144,8 +157,9 @@ const subsetsOf = <Item>(items: readonly Item[]): Item[][] =>
   );
 
 /**
- * Leaves out as few optional parts as the library needs, and says in the result which kinds of steps were
- * never performed. `overall` learns the same.
+ * Draws a scenario and runs it. If the library answers `unsupported`, it tries again without optional parts
+ * of the model, as few as possible. The result names the kinds of steps that were never performed, and
+ * `overall` collects them across runs.
  */
 async function drawAndRun(
   context: ModelContext,
@@ -188,7 +202,10 @@ const shrinkLimitsOf =
     return { attempts: mostAttempts, isTimeUp: async () => performance.now() > endMs };
   };
 
-/** Each history is another scenario. `coverage` learns which steps all its runs perform. */
+/**
+ * Defines the case that draws a scenario from a model. Without faults it has three tests, each with another
+ * scenario. `coverage` learns which steps all its runs perform.
+ */
 export const drawnLibraryCase = (
   model: LibraryModel,
   withFaults: boolean,

@@ -1,5 +1,7 @@
 /**
  * Cases on a library's checksums, varints and record batches, with the bytes that Apache Kafka wrote.
+ * `answers` calls an operation and expects the given result. `answersAtAllMagnitudes` also repeats the
+ * examples with large numbers.
  */
 
 import type { RequirementId } from '../../../../spec/requirements/index.ts';

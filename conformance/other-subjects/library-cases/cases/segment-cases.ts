@@ -1,5 +1,7 @@
 /**
- * Cases that compare a library's decisions about segments and leader epochs with those of Apache Kafka.
+ * Cases that compare a library's decisions about segments and leader epochs with those of Apache Kafka. Each
+ * reads recorded examples, and chooses the requirement that an example tests. `answersAtAllMagnitudes`
+ * expects the recorded answer, also with large offsets and timestamps.
  */
 
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
@@ -28,7 +30,10 @@ interface RollRow {
 
 const largestSpan = 2n ** 31n - 1n;
 
-/** The reason for which the segment rolls. If it does not, no limit is reached. */
+/**
+ * The requirement for the limit at which the segment rolls: a full index, the span of offsets, the size or
+ * the age. If it does not roll, that of the size is used.
+ */
 function rollRequirement({ segment, config, incoming, rolls }: RollRow): RequirementId {
   if (segment.indexesAreFull) return 'LOG-013';
   if (BigInt(incoming.lastOffset) - BigInt(segment.baseOffset) > largestSpan) return 'LOG-006';
@@ -62,6 +67,10 @@ interface RetentionRow
   readonly expected: { readonly gone: number; readonly logStartOffset: string };
 }
 
+/**
+ * The requirement that an example tests: no deletion without the policy `delete`, retention by time, or
+ * retention by size if that has a limit.
+ */
 function retentionRequirement({ config }: RetentionRow): RequirementId {
   if (!config['cleanup.policy'].includes('delete')) return 'RET-011';
   if (config['retention.ms'] !== '-1') return 'RET-001';
@@ -100,6 +109,10 @@ interface EndRow {
   readonly expected: { readonly leaderEpoch: number; readonly endOffset: string };
 }
 
+/**
+ * The requirement for the requested epoch: unknown, the latest, older than all known epochs, or an earlier
+ * known one.
+ */
 function endRequirement({ epochs, requested }: EndRow): RequirementId {
   const known = epochs.map(([epoch]) => epoch);
   if (requested === -1 || requested > (known.at(-1) ?? Number.NEGATIVE_INFINITY)) return 'OLE-008';
