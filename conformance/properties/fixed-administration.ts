@@ -1,10 +1,14 @@
 /**
  * A short, fixed scenario of the model `administration`, so that a run has these steps whatever its seed is.
+ * It only validates a change of a topic setting, lowers a cluster-wide default, commits an offset of the
+ * second topic and deletes that topic with an open transaction, and then shrinks and grows the replicas of
+ * the first. The model checks that nothing else changes.
  */
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { administration } from './models/administration/administration.ts';
 import { savedCase } from './scenarios/model-case.ts';
 
+/** In both changes, `value` is the index of one of the two values that the model has for the setting. */
 const appendTime = [{ name: 'message.timestamp.type', value: 1 }];
 const smallBatches = [{ name: 'message.max.bytes', value: 0 }];
 

@@ -1,5 +1,6 @@
 /**
- * The case that draws any pair of situations. A default run has only the few pairs of `situation-table.ts`.
+ * The case that injects two random faults together, and then checks partitions in many states. Each fault is
+ * a *situation* of `situation-table.ts`. A default run has only the few fixed pairs of that table.
  */
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { runNamedSituations, situationFacts } from '../faults/situation-cases.ts';

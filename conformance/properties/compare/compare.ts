@@ -41,7 +41,7 @@ const mostReplays = 3;
 const leastComparedShare = 0.25;
 
 export class Comparison {
-  /** What has become of each request in the last run of each sequence. */
+  /** For each request in the last run of each sequence, whether its responses were compared. */
   readonly fates: Fate[] = [];
   /** The causes of the accepted differences. */
   readonly accepted = new Set<string>();
@@ -71,7 +71,7 @@ export class Comparison {
     return [...this.#seen.keys()].filter((cause) => !this.#differences.has(cause));
   }
 
-  /** Whether one of those is in the records of a Fetch. A loss often shows only once. */
+  /** Whether an unrepeated difference is in the records of a Fetch. A loss often shows only once. */
   get hasUnrepeatedRecords(): boolean {
     return this.unrepeated.some((cause) => /^Fetch\..*\.records\b/.test(this.#seen.get(cause)!));
   }
@@ -94,6 +94,10 @@ export class Comparison {
     });
   }
 
+  /**
+   * Compares one sequence of steps. An accepted difference can leave the subjects in different states, so
+   * that later requests are not compared. The sequence then runs again without the step that caused it.
+   */
   async add(drawn: Steps): Promise<void> {
     let steps = drawn.filter((step) => !this.#hangingApis.has(step.do));
     for (let replays = 0; ; replays++) {
@@ -109,6 +113,10 @@ export class Comparison {
     return this.isOver || this.#options.interruption?.aborted === true;
   }
 
+  /**
+   * Runs the steps again if they have shown a new cause, and keeps the differences that recur at the same
+   * step.
+   */
   async #confirm(steps: Steps, found: ReadonlyMap<string, ReportedDifference>): Promise<void> {
     const fresh = [...found.values()].filter(({ cause }) => !this.#differences.has(cause));
     const length = Math.max(...fresh.map((each) => each.steps.length));

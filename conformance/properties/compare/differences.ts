@@ -1,6 +1,8 @@
 /**
  * Finds the fields in which two subjects have answered the same steps differently, and says how much harm
- * each difference does.
+ * each difference does. This is the core of `ktck compare`. A *description* is a request that reads the state
+ * after a step, and an *edge value* is an unusual or invalid value in a request. Names such as `@topic-plain`
+ * are those of the generated requests.
  *
  * Once the subjects have different states of a topic, group or transaction, later requests that name it are
  * not compared. A different value that the user has accepted does not count as another state.
@@ -67,6 +69,7 @@ export interface Compared {
 
 const turnedOff = /SECURITY_DISABLED|DELEGATION_TOKEN_(AUTH_DISABLED|REQUEST_NOT_ALLOWED)|^declined$/;
 
+/** Compares two recordings request by request. */
 export function differencesOf(
   first: Recording,
   second: Recording,
@@ -74,6 +77,7 @@ export function differencesOf(
 ): Compared {
   const exchanges = withEpochChanges(first.exchanges);
   const others = new Map(withEpochChanges(second.exchanges).map((each) => [each.key, each]));
+  // The topics, groups and transactions whose states differ between the subjects.
   const diverged = new Set<string>();
   const result: Compared = { differences: [], accepted: [], fates: [], divergingSteps: new Set() };
   let trigger: Recorded;
@@ -141,6 +145,7 @@ function messageIn(value: Value, error: string): string | undefined {
 const isAbout = ({ entries }: Unequal, name: string): boolean =>
   entries.some((entry) => entry.includes(name.slice(1)));
 
+/** The edge values of the earlier requests that may have changed what this difference is about. */
 const edgesBefore = (exchange: Recorded, unequal: Unequal, { exchanges }: Recording): string[] =>
   exchanges
     .slice(0, exchanges.indexOf(exchange))
@@ -161,11 +166,17 @@ function isAboutForm({ entries, values }: Unequal, edges: readonly string[]): bo
   );
 }
 
-/** If both refuse a request with an edge, either error may apply. */
+/**
+ * Whether both responses are equally right. If both subjects refuse a request with an edge value, either
+ * error may apply.
+ */
 const isFree = (unequal: Unequal, edges: readonly string[]): boolean =>
   (unequal.harm === 'error' && edges.length > 0) || isAboutForm(unequal, edges);
 
-/** Requests to a coordinator name topics without changing them. */
+/**
+ * The names whose state a request may change. Fetch and requests to a coordinator name topics without
+ * changing them.
+ */
 const changedBy = ({ api, names }: Recorded): readonly string[] =>
   /Offset(Commit|Delete)|Group|ToTxn|^Fetch/.test(api)
     ? names.filter((name) => !name.startsWith('@topic'))
@@ -175,6 +186,7 @@ const changedBy = ({ api, names }: Recorded): readonly string[] =>
 const ofState =
   /\.(baseOffset|lowWatermark|highWatermark|lastStableOffset|offset|committedOffset|generationId|memberEpoch|producerEpoch|sessionId|groupState|transactionState)$|^Describe.*\.value$/;
 
+/** Whether a difference means that the subjects have different states from now on. */
 function showsOtherState(
   { field, harm, values }: Unequal,
   isDescription: boolean,
@@ -205,6 +217,7 @@ function errorOf(form: Normal): string {
   return inner.includes('NONE') ? 'NONE' : (inner[0] ?? 'NONE');
 }
 
+/** Walks two responses in their normal form, and yields each field that differs. */
 function* unequal(
   a: Normal,
   b: Normal,

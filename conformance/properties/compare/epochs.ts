@@ -1,6 +1,7 @@
 /**
- * Replaces the epochs in the responses of a recording by their changes, so that one unequal epoch does not
- * make all later ones differ.
+ * Prepares the recorded responses of a subject for `ktck compare`. It replaces the epochs of groups and
+ * producers by their changes, such as "raised by 1", so that one unequal epoch does not make all later ones
+ * differ.
  *
  * The first epoch of a group or a producer id stays a number. So do the negative ones, which are no epochs.
  */

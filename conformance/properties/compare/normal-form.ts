@@ -21,7 +21,10 @@ export interface Struct {
   readonly [field: string]: Normal;
 }
 
-/** How one subject names things in one sequence. */
+/**
+ * What is particular to one subject in one sequence of requests: the prefix of names, its broker ids, a label
+ * for each id that it has chosen, its addresses, and the time from which record timestamps count.
+ */
 export interface Naming {
   readonly prefix: string;
   readonly brokers: readonly number[];
@@ -37,6 +40,10 @@ const whetherSet: Rule = (value) =>
 const labelled: Rule = (value, naming) =>
   naming.labels.get(value) ?? (value === zeroTopicId ? 'the zero id' : plain(value, naming));
 
+/**
+ * Shows a record's timestamp as its distance from the base time, and a time of the broker's clock in whole
+ * hours from now.
+ */
 const time: Rule = (value, { baseTimeMs }) => {
   const afterMs = Number(value) - baseTimeMs;
   if (Number(value) <= 0) return String(value);
@@ -117,7 +124,10 @@ export function normalForm(value: Value, path: string, naming: Naming): Normal {
   );
 }
 
-/** The first row that an entry has a field of names it. Other entries are told apart by their order. */
+/**
+ * The fields that identify an entry of a list. The first row of which the entry has a field is used. Other
+ * entries are told apart by their order.
+ */
 const namingFields: readonly (readonly string[])[] = [
   ['resourceType', 'resourceName', 'patternType', 'principal', 'operation', 'permissionType'],
   ['entityType'],

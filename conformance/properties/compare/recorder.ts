@@ -66,6 +66,7 @@ export class Recorder {
   readonly #terms: Terms;
   readonly #brokers: readonly number[];
   readonly #client: KafkaClient;
+  /** Waits until all brokers have applied a change of metadata. It uses the topic `spare` for that. */
   readonly #barrier: MetadataBarrier;
   #administrator: string | undefined;
   #count = 0;
@@ -103,6 +104,10 @@ export class Recorder {
     return described ?? { topic: [], group: [], broker: [] };
   }
 
+  /**
+   * Runs one sequence, and returns its requests and responses. If the subject fails, the recording says why
+   * it ended.
+   */
   async record(steps: readonly RequestStep[]): Promise<Recording> {
     const prefix = `${this.#terms.prefix}${String(this.#count++).padStart(6, '0')}-`;
     const client = new KafkaClient(this.#session, new Transcript());

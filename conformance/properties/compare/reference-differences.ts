@@ -1,5 +1,6 @@
 /**
- * Where the reference answers otherwise than Apache Kafka, and why it may.
+ * Where the reference broker of this project answers differently from Apache Kafka, and why it may. An *edge
+ * value* is an unusual or invalid value in a generated request, such as `topics=0` for an empty list.
  *
  * A comparison with the reference accepts these, so that a broker that answers as Apache Kafka shows no
  * difference.

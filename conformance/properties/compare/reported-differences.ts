@@ -1,4 +1,8 @@
-/** A difference with the steps that show it, and the order in which a person should read them. */
+/**
+ * A difference that `ktck compare` has found between two subjects, with the steps that show it, and the order
+ * in which a person should read them. A *fixture* is a prepared topic, group or transaction, and an *edge
+ * value* is an unusual or invalid value in a request.
+ */
 import { fixtures } from '../requests/fixtures.ts';
 import type { RequestStep } from '../requests/templates.ts';
 import { type Difference, harms } from './differences.ts';
@@ -18,6 +22,7 @@ export interface ReportedDifference
   readonly sequences: number;
 }
 
+/** Adds to a difference the steps and requests that have led to it. */
 export function withSteps(
   { exchange, trigger, ...difference }: Difference,
   steps: readonly RequestStep[],
@@ -74,8 +79,9 @@ const apisOfApplications =
 const ofMalformedRequest = /^(INVALID_REQUEST|UNSUPPORTED_\w+)$/;
 
 /**
- * Ordinary requests come before those with edges, and producers and consumers before tools. The second
- * subject is the standard: a client notices a wrong refusal sooner than a missing one.
+ * The sort key of a difference, lowest first. Crashes lead. Ordinary requests come before those with edge
+ * values, and the APIs of producers and consumers before those of tools. The second subject is the standard:
+ * a client notices a wrong refusal sooner than a missing one.
  */
 const rankOf = ({ harm, edges, field, values, sequences, steps }: ReportedDifference): number[] => [
   Number(harm !== 'ended'),
@@ -101,8 +107,8 @@ const byRank = (differences: readonly ReportedDifference[]): ReportedDifference[
   });
 
 /**
- * Sorts the differences by their harm. Versions of an API can have one field at different paths. Only the
- * first of those keeps its rank, and only the first wrong setting.
+ * Sorts the differences by their harm, and moves near duplicates to the end: the same field at another path,
+ * as in another version of the API, and each wrong setting after the first.
  */
 export function byHarm(differences: readonly ReportedDifference[]): ReportedDifference[] {
   const ranked = byRank(differences);

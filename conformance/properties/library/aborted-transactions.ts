@@ -22,6 +22,11 @@ const nameOf = ({ producerId, baseOffset }: ParsedBatch): string => `${producerI
 /** Names a transaction by its first batch. */
 const nameOfFirst = ({ batches }: { batches: ParsedBatch[] }): string => nameOf(batches[0]!);
 
+/**
+ * The step that asks for the aborted transactions in a range, which begins `back` records before the last
+ * one. Each with records in the range must be listed, and any other whose marker is not before the range may
+ * be.
+ */
 const list = stepKind(
   40,
   { back: between(0, 60), length: oneOf(1, 2, 5, 100) },

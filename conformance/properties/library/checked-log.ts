@@ -19,7 +19,10 @@ export interface State<Context extends LogContext = LogContext> {
   /** The number of batches so far, also those that were lost. It makes each value unique. */
   written: number;
   segmentBytes: number;
-  /** The rule for opening the log again: that of a crash, once the library was killed. */
+  /**
+   * The requirement that a loss at `open` violates: that of a clean restart, or after a kill that of
+   * recovery.
+   */
   onOpen: 'LOG-012' | 'RCV-001';
 }
 
@@ -48,6 +51,7 @@ function recordOf(label: string, length: number): RecordSpec {
  * segment. The batch has no timestamps or producer of its own; the fixed examples test those.
  */
 export async function append(state: State, count = 1, valueBytes = 0): Promise<void> {
+  // Leave 80 bytes for the header of the batch, and 12 for that of each record.
   const length = Math.min(valueBytes, Math.floor((state.segmentBytes - 80) / count) - 12);
   const records = Array.from({ length: count }, (_, at) => recordOf(`${state.written}.${at}`, length));
   await appendBatch(state, { records });
@@ -158,8 +162,8 @@ export async function truncate(state: State, count: number): Promise<void> {
 }
 
 /**
- * Reads at every offset of the log, and checks each result. The limits end at, and one byte before, the end
- * of the second batch.
+ * Reads at every offset of the log, and checks each result. The byte limit varies with the record: 0, one
+ * byte less than two batches, exactly two batches, and then 1.
  */
 export async function readEveryOffset(state: State, requirement: RequirementId): Promise<void> {
   const { batches } = state;

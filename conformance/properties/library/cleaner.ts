@@ -25,6 +25,10 @@ class CleanedLog extends DrawnLog {
   }
 }
 
+/**
+ * The step that lets the library clean the log, checks the result, and continues with it. `mostKeys` is the
+ * capacity of the offset map.
+ */
 const clean = stepKind(
   36,
   { mostKeys: oneOf(allKeys, allKeys, 2, 4), lagMs: oneOf(0, 0, 1_000) },
@@ -43,6 +47,7 @@ const clean = stepKind(
     const cleaning = cleaningOf(args, await context.call('log.compact', args));
     const { after, reachedOffset, cleanedOffset } = cleaning;
     cleanings.push({ nowMs, reachedOffset });
+    // A tombstone may be gone once `delete.retention.ms` has passed since a cleaning that could reach it.
     expectCleaning(context, cleaning, ({ offset }) =>
       cleanings.some((each) => offset < each.reachedOffset && each.nowMs + deleteRetentionMs <= nowMs),
     );

@@ -1,5 +1,6 @@
 /**
- * What the requirements demand of one cleaning, for fixed examples and for generated ones.
+ * Checks one run of a library's log cleaner, by comparing the batches before and after it. `check` stops at a
+ * difference, and `advise` goes on. A *row* is a record with a key that is neither a marker nor aborted.
  *
  * A cleaner chooses where a full offset map ends the cleaning, the base timestamp of a batch without a delete
  * horizon, and what happens exactly at a horizon.

@@ -1,6 +1,7 @@
 /**
- * The segments that the models of indexes, compaction, transactions and retention give to a library, and the
- * steps that write them.
+ * A log of random batches in memory, which the models of indexes, compaction, transactions and retention give
+ * to a library, and the steps that write it. `int64Boundary` draws a value such as 2³¹, at which a narrow
+ * type fails.
  *
  * Offsets and milliseconds are numbers here, and strings in operations. So they stay below 2⁵³, and only the
  * fixed examples have larger ones.
@@ -145,6 +146,7 @@ export const writing = (count: number, producer: Field<number>): StepKind<DrawnL
     ),
   );
 
+/** The steps that these models share. Their count is 0 here, and `logSteps` sets it. */
 const kinds = {
   'new-log': stepKind(0, { near: int64Boundary }, async (log: DrawnLog, { near }) => log.restart(near - 10)),
   'new-clock': stepKind(0, { near: int64Boundary }, async (log: DrawnLog, { near }) => {
@@ -176,6 +178,7 @@ const withRows = (step: Step, change: (row: { readonly key: string | null }) => 
   Array.isArray(step.rows) ? { ...step, rows: step.rows.map(change) } : step,
 ];
 
+/** For each feature that a library may lack, how a step is rewritten to do without it. */
 export const optionalParts: OptionalParts = {
   transactions(step) {
     if (step.do === 'end') return [];

@@ -44,6 +44,10 @@ const add = stepKind(
   },
 );
 
+/**
+ * Looks up the offset and the time of one entry plus `beside`, and expects the last entry that is not above
+ * them.
+ */
 const lookUp = stepKind(
   24,
   {
@@ -128,6 +132,10 @@ function entriesOfApache(
   return { positions, times: [...times] };
 }
 
+/**
+ * Lets the library index the last segment that has batches. The index interval is the size of its first few
+ * batches, or one byte less.
+ */
 const build = stepKind(
   16,
   { batchesInInterval: between(0, 3), beside: oneOf(0, -1) },

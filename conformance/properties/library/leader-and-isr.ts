@@ -71,28 +71,28 @@ async function receive({ context }: State, broker: Broker, input: Args['input'])
     const find = <Item extends { partition: number }>(of: {
       partitions: readonly Item[];
     }): Item | undefined => of.partitions.find((each) => each.partition === partition);
-    const [known, wanted, now = 'none'] = [find(before), find(input), find(state)];
+    const [stored, requested, now = 'none'] = [find(before), find(input), find(state)];
     const where = `partition ${partition} in ${what}`;
     const isKnownTopic = input.topicId === topicId;
     const rejected =
-      wanted &&
+      requested &&
       expectRefusal(context, where, find(response)!.errorCode, [
         ['CTL-013', code.INCONSISTENT_TOPIC_ID, !isKnownTopic],
         [
           'CTL-012',
           code.STALE_CONTROLLER_EPOCH,
-          isKnownTopic && wanted.leaderEpoch <= (known?.leaderEpoch ?? -1),
+          isKnownTopic && requested.leaderEpoch <= (stored?.leaderEpoch ?? -1),
         ],
-        ['CTL-014', code.UNKNOWN_TOPIC_OR_PARTITION, !wanted.replicas.includes(broker.id)],
+        ['CTL-014', code.UNKNOWN_TOPIC_OR_PARTITION, !requested.replicas.includes(broker.id)],
       ]);
-    if (wanted && !rejected) {
-      const { leader, leaderEpoch } = wanted;
+    if (requested && !rejected) {
+      const { leader, leaderEpoch } = requested;
       context.check.errorCode('CTL-015', where, find(response)!.errorCode);
-      const isIgnored = leader < 0 && isDeepStrictEqual(now, known);
+      const isIgnored = leader < 0 && isDeepStrictEqual(now, stored);
       if (!isIgnored)
         context.check('CTL-015', `the state of ${where}`, now, { partition, leader, leaderEpoch });
     } else if (rejected !== 'CTL-014')
-      context.check(rejected ?? 'CTL-016', `the state of ${where}`, now, known ?? 'none');
+      context.check(rejected ?? 'CTL-016', `the state of ${where}`, now, stored ?? 'none');
   }
   broker.state = state;
 }
@@ -115,6 +115,7 @@ async function broadcast(
   }
 }
 
+/** For each broker, whether its request is sent, delayed, repeated or dropped. */
 const requests = listOf(riskyFate, ids.length, ids.length);
 
 const elect = stepKind(
@@ -148,7 +149,10 @@ const restart = stepKind(2, { broker: oneOf(...ids) }, async ({ brokers }: State
   brokers[broker - 1]!.epoch += 1;
 });
 
-/** Raises the epochs, as in an old cluster, so that the next ones cross a boundary. */
+/**
+ * Raises the epochs, as in an old cluster, so that the next ones cross a value such as 2³¹, at which a narrow
+ * type fails.
+ */
 const age = stepKind(3, { brokerEpoch: int64Boundary, epoch: int32Boundary }, async (state: State, step) => {
   for (const broker of state.brokers) broker.epoch = Math.max(broker.epoch, step.brokerEpoch - 1);
   state.controllerEpoch = Math.max(state.controllerEpoch, step.epoch - 1);

@@ -19,8 +19,9 @@ import {
 } from '../scenarios/model.ts';
 
 /**
- * The sets in a decision are in ascending order. The run ends if `call` gets an `error`. After `unsupported`
- * the steps are run again without `optional` parts.
+ * What the steps of a model use to call the library and check its answers. Sets in an answer, such as the
+ * ISR, are sorted. The run ends if `call` gets an `error`. After `unsupported` the steps are run again
+ * without `optional` parts.
  */
 export interface LibraryScenarioContext
   extends Comparisons,
@@ -35,11 +36,12 @@ export interface LibraryScenarioContext
     args: LibraryArgs<Name>,
   ): Promise<LibraryOk<Name> | undefined>;
   offers(operation: LibraryOperationName): boolean;
-  /**
-   * For `conditional` requirements: whether the library has just met the condition of each.
-   */
+  /** Tells the run which `conditional` requirements the library has just exercised. */
   occurred(conditions: Partial<Record<RequirementId, boolean>>): void;
-  /** Moves the numbers in later requests near this boundary. The model keeps its own. */
+  /**
+   * Shifts the offsets, epochs and ids in later requests near this magnitude. The model keeps its own small
+   * numbers.
+   */
   renumber(target: { readonly near: Magnitude; readonly place: number }): void;
   /**
    * Returns a new directory whose log has only this batch, if the library can open one. This may close the
@@ -70,8 +72,8 @@ export interface LibraryModel<State = unknown>
 export type OptionalParts = Readonly<Record<string, (step: Step) => Step[]>>;
 
 /**
- * Numbers on both sides of these have the wrong order in a narrower signed type, an unsigned one, as text,
- * and as floating-point numbers.
+ * The *boundaries*, for each integer type. Numbers on both sides of one have the wrong order in a narrower
+ * signed type, an unsigned one, as text, or as floating-point numbers.
  */
 export const magnitudes = {
   '2^31': { int64: 2n ** 31n, int32: 2n ** 15n, int16: 2n ** 7n },

@@ -1,6 +1,8 @@
 /** Helpers for the lists of ids, batches and records in the models. */
 
-/** Counts round the list, so that a drawn number fits any list but an empty one. */
+/**
+ * Returns the item at this index modulo the length, so that a drawn number fits any list but an empty one.
+ */
 export const nth = <Item>(items: readonly Item[], number: number): Item | undefined =>
   items[number % items.length];
 

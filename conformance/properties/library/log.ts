@@ -27,7 +27,10 @@ import { damageFile, damages, fileEndingWith, isSegment } from './log-damage.ts'
 
 type State = LogState<LibraryScenarioContext>;
 
-/** With the first nearly every batch rolls; the others exceed a usual interval of the offset index. */
+/**
+ * With the first size nearly every batch rolls the segment. The larger ones exceed a usual interval of the
+ * offset index.
+ */
 const segmentSizes = [200, 1_000, 20_000, 1_000_000] as const;
 
 const write = stepKind(
@@ -68,6 +71,7 @@ const cutBack = stepKind(2, { batches: between(1, 6) }, async (state: State, ste
   if (batches.length === count) context.skipStep('the library does not support this truncation');
 });
 
+/** Begins a new log just below a value such as 2³¹, so that its offsets soon outgrow a narrow type. */
 const restart = stepKind(1, { near: magnitude, below: between(1, 12) }, async (state: State, step) => {
   const startOffset = magnitudes[step.near].int64 - BigInt(step.below);
   const { skipStep } = state.context;
@@ -97,7 +101,7 @@ const kill = stepKind(2, { flushes }, async (state: State, step) => {
   await append(state);
 });
 
-/** The steps to which one with a damage amounts if the damage is left out. */
+/** The steps that a saved scenario has in place of a damage that could not be done. */
 const withoutDamage = (flushes: boolean): Step[] => [
   { do: 'flush' },
   { do: 'append', records: 2, valueBytes: 0 },

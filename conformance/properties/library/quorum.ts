@@ -174,6 +174,10 @@ function lead(state: State, voter: Voter): void {
 
 const fates = listOf(fate, 4, 4);
 
+/**
+ * Lets a voter ask all others for their votes. With a majority it becomes the leader, unless this was a
+ * pre-vote.
+ */
 const campaign = stepKind(
   16,
   { node: between(0, 4), requests: fates, responses: fates, preVote: oneOf(false, false, false, true) },
@@ -221,6 +225,7 @@ async function commit(
   const voters = state.voters.map(({ id }) => id);
   const ends = voters.map((id) => (id === leader.id ? leader.log.length : (fetched.get(id) ?? 0)));
   const replicated = ends.sort((a, b) => b - a)[majorityOf(state) - 1]!;
+  // The high watermark stays unknown until a majority has a record of the leader's own epoch.
   const expected = replicated > startOffset ? replicated : -1;
   const answer = await context.ask('quorum.commit', {
     config: {
@@ -272,6 +277,7 @@ const fetch = stepKind(
   },
 );
 
+/** Lets an observer fetch at the end of the log, which must not move the high watermark. */
 const observe = stepKind(4, {}, async (state: State) => {
   const [leader] = leadersOf(state);
   if (leader) await commit(state, leader, leader.leadership!, observerId, leader.log.length);
@@ -282,7 +288,10 @@ const append = stepKind(16, { leader: whichLeader }, async (state: State, step) 
   leader?.log.push(leader.state.epoch);
 });
 
-/** A node that was cut off has lost many elections, so that the next epochs cross a boundary. */
+/**
+ * Raises a voter's epoch, as after many lost elections, so that the next epochs cross a value such as 2¹⁵, at
+ * which a narrow type fails.
+ */
 const age = stepKind(2, { node: between(0, 4), epoch: int32Boundary }, async (state: State, step) => {
   const voter = nth(state.voters, step.node)!;
   if (voter.state.epoch < step.epoch - 2)

@@ -23,7 +23,10 @@ const largestTimestampOf = ({ batches }: Segment): number =>
 const ageOf = ({ largestTimestamp }: Args['segments'][number], now: number | string): number =>
   Number(now) - Number(largestTimestamp);
 
-/** For each rule, whether it deletes a segment once all earlier ones are gone. */
+/**
+ * The three reasons to delete a segment: the log start offset, the size and the age. Each says whether it
+ * deletes a segment once all earlier ones are gone.
+ */
 function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean])[] {
   const { segments } = args;
   const [retentionMs, retentionBytes] = [Number(args.retentionMs), Number(args.retentionBytes)];
@@ -71,6 +74,10 @@ function expectDeleted({ context: { check, occurred } }: DrawnLog, args: Args, d
 /** The number of the segment at whose age or size a limit lies; −1 for no limit. */
 const limitAt = oneOf(-1, -1, 0, 0, 1, 2, 3);
 
+/**
+ * The step that runs retention. `retention.ms` is the age of segment `ageOf`, and `retention.bytes` the size
+ * from segment `sizeFrom` on, each plus `beside`.
+ */
 const apply = stepKind(
   20,
   {

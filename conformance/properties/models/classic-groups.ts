@@ -1,7 +1,7 @@
 /**
  * The model `classic-groups`. In its random steps, three members of a group with the classic protocol join,
  * sync, send heartbeats, commit and leave, also in the middle of a rebalance. The third is a static member
- * where the subject has them.
+ * where the subject has them. A *flaw* is a wrong generation or member id in a request.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -19,6 +19,7 @@ const staticMember = 2;
 const member = between(0, staticMember);
 const joinVersion = between(0, 9);
 const flaw = oneOf<Flaw>('none', 'none', 'generation', 'member');
+/** The error for each flaw: ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID. */
 const refusals = { none: 0, generation: 22, member: 25 } as const;
 
 interface State {
@@ -55,6 +56,7 @@ async function joinAsNew(
   });
   if (group.common(protocols).length > 0) return await group.admit(at, one, version);
   let answer = await context.client.request(...one.joinRequest(version));
+  // The first error may be MEMBER_ID_REQUIRED (79). The final one must be INCONSISTENT_GROUP_PROTOCOL (23).
   if (answer.errorCode === 79) {
     one.id = answer.memberId as string;
     answer = await context.client.request(...one.joinRequest(version));
@@ -179,7 +181,10 @@ const leave = stepKind(3, { member, version: between(0, 5) }, async (state: Stat
   );
 });
 
-/** A new process of the static member takes its place, and the others see nothing of it. */
+/**
+ * A new process of the static member takes its place. The others see nothing of it, and the former process
+ * gets FENCED_INSTANCE_ID (82).
+ */
 const replace = stepKind(2, { version: joinVersion }, async (state: State, step) => {
   const { context, group } = state;
   await group.settle();
@@ -224,6 +229,10 @@ async function verifyDescription({ context, group }: State, step?: { version: nu
   );
 }
 
+/**
+ * Kills, stops or pauses the coordinator during heartbeats. The offset, the assignments and the members must
+ * survive.
+ */
 const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, fault) => {
   const { context, group, topic } = state;
   await group.settle();

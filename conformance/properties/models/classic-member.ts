@@ -1,6 +1,7 @@
 /**
- * A member of a group with the classic protocol in a model, which chooses the version of each request and may
- * falsify it.
+ * A member of a group with the classic protocol, for the model `classic-groups`. `wanted` is a drawn version
+ * of a request, and the nearest one that the broker has is used. A request may get a wrong generation or
+ * member id.
  */
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { ClassicRequests, subscription } from '../../testkit/groups/classic-requests.ts';

@@ -133,7 +133,10 @@ async function fetchOffsets(
   return new Map([...partitionsIn(state, answer)].map(([key, row]) => [key, stored(row)]));
 }
 
-/** Compares all offsets of the group with the model. A `requirement` names the step that is to blame. */
+/**
+ * Compares all offsets of the group with the model. `requirement` is that of the step before, such as a
+ * deletion, which a wrong offset then violates.
+ */
 async function verify(
   state: State,
   at: number,
@@ -279,8 +282,8 @@ async function newTopic({ client }: ScenarioContext, name: string): Promise<Stat
 }
 
 /**
- * Coordinators learn of a deletion with a delay. Each group has an offset of the topic, so that this can be
- * seen.
+ * Deletes a topic and creates it again, and checks that its offsets are gone. Coordinators learn of a
+ * deletion with a delay, so each group first commits an offset whose removal can be awaited.
  */
 const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { topic }) => {
   const { context, topics, groups } = state;

@@ -1,6 +1,6 @@
 /**
- * What the models of compaction share: drawn rows, and the checks of a log that the cleaner may be working
- * on.
+ * What the models of compaction share: random keyed records (rows), and the checks of a log that the cleaner
+ * may be working on. `table` is the compacted topic, which remembers all records that were sent.
  */
 
 import type { Content } from '../../testkit/records/batches.ts';

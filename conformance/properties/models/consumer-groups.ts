@@ -23,6 +23,10 @@ import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.t
 const member = between(0, 2);
 const subscriptions = { both: [0, 1], first: [0], second: [1] } as const;
 const subscription = oneOf('both', 'both', 'first', 'second');
+/**
+ * What a heartbeat reports: no partitions, the owned ones, or the owned ones after giving up those that were
+ * revoked.
+ */
 const says = oneOf('nothing', 'nothing', 'its-partitions', 'gave-up');
 
 interface Member {
@@ -80,15 +84,15 @@ const requestOf = ({ groupId }: State, one: Member, fields: Tree): Request => [
 ];
 
 /** Checks the response to a heartbeat, and applies its epoch and assignment to the member. */
-function take(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
+function applyResponse(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
   const { check } = state.context;
   check.errorCode(requirement, 'a heartbeat', answer.errorCode);
   one.epoch = answer.memberEpoch as number;
   if (!answer.assignment) return;
   one.assigned = partitionsIn(state, answer.assignment);
-  const ofOthers = [...state.members.values()].flatMap((other) => (other === one ? [] : other.owned));
+  const ownedByOthers = [...state.members.values()].flatMap((other) => (other === one ? [] : other.owned));
   check.none('CGP-002', 'assigned partitions that another member has', one.assigned, (each) =>
-    ofOthers.includes(each),
+    ownedByOthers.includes(each),
   );
   one.owned = [...new Set([...one.owned, ...one.assigned])];
 }
@@ -100,7 +104,12 @@ async function heartbeat(
   fields: Tree,
   requirement: RequirementId = 'CGP-003',
 ): Promise<void> {
-  take(state, one, await state.context.client.request(...requestOf(state, one, fields)), requirement);
+  applyResponse(
+    state,
+    one,
+    await state.context.client.request(...requestOf(state, one, fields)),
+    requirement,
+  );
 }
 
 /**
@@ -175,7 +184,7 @@ const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State
   );
   const answers = await askAtOnce(context, await context.client.coordinatorOf('group', groupId), requests);
   for (const [at, answer] of answers.entries())
-    if (!coordinatorErrors.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
+    if (!coordinatorErrors.has(answer.errorCode)) applyResponse(state, all[at]!, answer, 'CGP-003');
 });
 
 /**
@@ -200,6 +209,7 @@ const commit = stepKind(
       generationIdOrMemberEpoch: one.epoch + (step.flaw === 'later-epoch' ? 1 : 0),
       topics: offsetsOf(topics[topic!]!.name, partition!, 0n),
     });
+    // STALE_MEMBER_EPOCH and UNKNOWN_MEMBER_ID.
     const expected = { none: 0, 'later-epoch': 113, 'unknown-member': 25 }[step.flaw];
     check.errorCode('CGP-010.1', 'OffsetCommit', onlyRow(answer.topics)?.errorCode, expected);
   },
@@ -280,7 +290,7 @@ const duringHeartbeat = interruptions('heartbeat', { member, says }, async (stat
     requests,
   );
   for (const { name } of topics) await context.client.leaderOf(name);
-  if (one && answer?.errorCode === 0) take(state, one, answer, 'CGP-003');
+  if (one && answer?.errorCode === 0) applyResponse(state, one, answer, 'CGP-003');
   else await leaveGroup(state, step.member);
   for (const each of members.values()) await heartbeat(state, each, {}, 'CGP-014');
 });

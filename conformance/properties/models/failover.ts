@@ -59,8 +59,8 @@ export class Failover {
   }
 
   /**
-   * Makes this replica the preferred one, calls `meanwhile`, and asks for its election. Does nothing while a
-   * broker is lost.
+   * Moves the leadership to the replica that `replica` chooses: makes it the preferred one, calls
+   * `meanwhile`, and asks for its election. Does nothing while a broker is lost.
    */
   async move(
     partition: Partition,

@@ -1,6 +1,8 @@
 /**
  * The rounds of `faults/rounds` as models, so that they are saved, replayed and shrunk like other scenarios.
- * Elections are races, so the replay of a failure may pass.
+ * A round is one quick fault while clients work. The step `round` takes nodes out, `boundary` injects a fault
+ * of a connection, a service or a disk, and `situation` runs a fault of `situations/*`. Elections are races,
+ * so the replay of a failure may pass.
  */
 import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -20,11 +22,23 @@ const fields = Object.fromEntries(
   Object.entries(possibleValues).map(([name, values]) => [name, oneOf<unknown>(...values)]),
 ) as { readonly [Name in keyof Round]: Field<Round[Name]> };
 
-const ofFailover = ['GUA-011', 'GUA-015', 'GUA-022', 'GUA-030', 'GUA-094', 'GUA-010', 'TOP-006'] as const;
+const failoverRequirements = [
+  'GUA-011',
+  'GUA-015',
+  'GUA-022',
+  'GUA-030',
+  'GUA-094',
+  'GUA-010',
+  'TOP-006',
+] as const;
 
 /** Defines the model of the rounds of faults on this number of nodes. */
 function modelOf(name: string, nodes: number, steps: StepKinds<RoundSeries>): Model<RoundSeries> {
-  const checks: RequirementId[] = [...ofAcknowledgedData, 'GUA-097', ...(nodes > 1 ? ofFailover : [])];
+  const checks: RequirementId[] = [
+    ...ofAcknowledgedData,
+    'GUA-097',
+    ...(nodes > 1 ? failoverRequirements : []),
+  ];
   const compared = [
     ...beforeFaults,
     ...afterFailover,

@@ -29,7 +29,10 @@ const plentyBytes = 1_000_000;
 interface InSession {
   readonly offset: number;
   readonly partitionMaxBytes: number;
-  /** What the consumer was told last. */
+  /**
+   * What the last response has said about the partition: its log start offset and high watermark, or an
+   * error.
+   */
   told?: string | undefined;
 }
 
@@ -182,7 +185,10 @@ const deleteBehind = stepKind(2, { partition, place }, async (state: State, step
   await fetchNext(state, { list: [], forget: null });
 });
 
-/** Clients begin a new session after a wrong epoch, as after a lost response. */
+/**
+ * Begins a new session. Before that it may send a wrong epoch, as after a lost response, which must get
+ * INVALID_FETCH_SESSION_EPOCH (71).
+ */
 const reopen = stepKind(
   2,
   { version: fetchVersion, epochOff: oneOf(0, -1, 1) },
@@ -205,7 +211,10 @@ const reopen = stepKind(
 /** The wait of a Fetch, which is far longer than the runner waits for an answer. */
 const maxWaitMs = 600_000;
 
-/** Another consumer waits at the end of all partitions for as many bytes as the writes bring together. */
+/**
+ * Another consumer waits at the end of all partitions. The writes together reach its `min_bytes`, so it must
+ * get a response.
+ */
 const wait = stepKind(
   2,
   { writes: listOf(partition, 1, 3), version: fetchVersion },

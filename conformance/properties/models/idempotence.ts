@@ -16,7 +16,7 @@ import { between, listOf, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type ScenarioContext, stepKind } from '../scenarios/model.ts';
 
-/** So many batches of a producer a partition recognises, and a producer has in flight. */
+/** How many batches of a producer a partition remembers, which is also how many may be in flight. */
 const remembered = 5;
 const writer = { producer: between(0, 1), partition: between(0, 1), version: between(3, 13) };
 const size = between(1, 3);
@@ -219,7 +219,10 @@ const newEpoch = stepKind(2, { ...writer, size }, async (state: State, step) => 
   expectAppended(state, step, next, await send(state, step, next), 'IDM-004');
 });
 
-/** What is added to the expected epoch and sequence, and the answer to that. */
+/**
+ * What is added to the expected epoch and sequence, and the error for that: OUT_OF_ORDER_SEQUENCE_NUMBER (45)
+ * or INVALID_PRODUCER_EPOCH (47).
+ */
 const flaws = {
   gap: { epoch: 0, sequence: 1, errorCode: 45, requirement: 'IDM-002' },
   'old-epoch': { epoch: -1, sequence: 0, errorCode: 47, requirement: 'IDM-003' },

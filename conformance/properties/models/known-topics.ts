@@ -12,7 +12,10 @@ import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { ScenarioContext } from '../scenarios/model.ts';
 
 export const names = ['retention.ms', 'retention.bytes', 'delete.retention.ms'] as const;
-/** Valid for each of these settings, the default of none, and too large to make a record expire. */
+/**
+ * Both are valid for each of these settings, differ from their defaults, and are too large to make a record
+ * expire.
+ */
 export const values = ['2000000001', '2000000002'] as const;
 export const invalid = 'no-number';
 
@@ -35,8 +38,8 @@ interface Slot {
   readonly everSet: Set<string>;
   readonly ofDeleted: Set<string>;
   /**
-   * Apache Kafka brings the settings of a deleted topic back at a restart (FAULT-36). `config/deleted-topic`
-   * is about that.
+   * The settings that are not compared unless the topic sets them. Apache Kafka brings those of a deleted
+   * topic back at a restart (FAULT-36), which `config/deleted-topic` tests.
    */
   readonly mayReturn: Set<string>;
 }

@@ -216,7 +216,7 @@ class GroupHistory {
     const offset = this.#committed + 1n;
     const isCommitted = (await member.commit(this.#topic, offset)) === 0;
     if (isCommitted) this.#committed = offset;
-    // While the others join, a member may still commit what it has read.
+    // During a rebalance (REBALANCE_IN_PROGRESS, 27), a member may still commit what it has read.
     if (code !== 0 && code !== 27)
       check(
         'GOF-005.1',

@@ -138,6 +138,10 @@ const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (s
 
 const flaw = oneOf('checksum', 'count', 'gap');
 
+/**
+ * Sends a batch with a wrong checksum, record count or sequence. It must be refused: the first with
+ * CORRUPT_MESSAGE (2), the last with OUT_OF_ORDER_SEQUENCE_NUMBER (45).
+ */
 const writeFlawed = stepKind(5, { ...content, producer: between(0, 2), flaw }, async (state: State, step) => {
   const { identity, sequence = 0 } = state.producers[step.producer] ?? {};
   // A partition that does not know the producer accepts any sequence.
@@ -159,6 +163,9 @@ const writeFlawed = stepKind(5, { ...content, producer: between(0, 2), flaw }, a
   else expectRefused(state, await invalidRequest('VAL-004', 'Produce', response), 'VAL-004');
 });
 
+/**
+ * Sends an earlier batch again. One of the last five gets its original offset, and an older one is refused.
+ */
 const retry = stepKind(
   5,
   { producer: between(0, 2), back: between(1, 7), version: produceVersion },

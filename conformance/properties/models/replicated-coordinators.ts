@@ -25,6 +25,7 @@ import { Failover, follower, lossField } from './failover.ts';
 const producer = between(0, 1);
 const partition = between(0, 1);
 const result = oneOf('commit', 'abort');
+/** The fields of a step that takes a role from its broker. */
 const failing = {
   role: oneOf('transaction-coordinator', 'group-coordinator', 'leader'),
   producer,
@@ -198,6 +199,10 @@ async function holderOf(state: State, step: Failing): Promise<number> {
   return (await state.logs[step.producer]!.partition.untilLed()).leader;
 }
 
+/**
+ * Kills or pauses the broker that has a role, while markers and a commit are in flight, and checks its
+ * successors.
+ */
 const lose = stepKind(2, { ...failing, how: lossField, delayMs: delayField }, async (state: State, step) => {
   const { context, failover, group, commits, writers } = state;
   const coordinators = [group, ...writers.map(({ coordinator }) => coordinator)];

@@ -3,8 +3,9 @@
  * three replicas, and consumers read from any broker, while leaders move and brokers are lost. Everything
  * that a client was told must stay true.
  *
- * It has the producers and the audit of `situations/*`. Unlike there, other steps are drawn while a broker is
- * lost. A step gives a `place` in a partition in thousandths of its known records.
+ * It shares its producers, and the audit that compares a log with their results, with the cases
+ * `situations/*`. Unlike there, other steps are drawn while a broker is lost. A step gives a `place` in a
+ * partition in thousandths of its known records.
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
@@ -73,6 +74,7 @@ const runningBroker = ({ failover: { brokers } }: State, at: number): number =>
 const writeAt = stepKind(5, { partition, broker, version: produceVersion }, async (state: State, step) => {
   const log = await logFor(state, step);
   const node = runningBroker(state, step.broker);
+  // If a broker that is not the leader acknowledges the record, a loss of it counts under this requirement.
   const keptBy = (await log.partition.led())?.leader === node ? undefined : 'GUA-004';
   await state.workload.plain.send(node, await state.workload.plain.nextAll([log], 1), undefined, keptBy);
 });
@@ -145,6 +147,9 @@ async function verify({ workload }: State, log: KnownLog): Promise<void> {
   log.check('GUA-021', `the acknowledged records that ${log.name} lacks`, lost, [], 'lost-records');
 }
 
+/**
+ * Elects a follower while three Produce requests are in flight to the leader, and checks the log afterwards.
+ */
 const move = stepKind(3, { partition, follower: between(0, 1) }, async (state: State, step) => {
   const { failover } = state;
   if (!failover.brokers.isWhole) return;

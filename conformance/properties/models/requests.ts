@@ -29,7 +29,7 @@ interface State {
 
 const firstEffectMs = 1_000;
 
-/** Whether a request has made its change without any error. */
+/** Whether a request has made its change: its response has NONE, and no other error code. */
 const isAccepted = ({ body, outcome }: Exchange): boolean =>
   !body.validateOnly && hasError(outcome, new Set([NONE])) && !hasError(outcome, { has: Boolean });
 
@@ -52,13 +52,15 @@ async function perform(state: State, step: RequestStep): Promise<void> {
   }
   if (!servesStep(context, step.do)) return;
   await sequence.prepare(step);
+  // Keep the changes that can be observed: the subject describes the value, and it differs from the requested
+  // one.
   const changes: Change[] = [];
   for (const change of changesOf(sender.resolve(step)!, sender))
     if (![undefined, change.value].includes(await change.read())) changes.push(change);
   const exchange = (await sequence.run(step))!;
   for (const change of changes)
     if (isRefused(exchange)) await checkUnchanged(state, exchange, change);
-    // A broker may correct an edge that it accepts.
+    // A broker may correct an unusual value (an edge) that it accepts.
     else if (isAccepted(exchange) && exchange.edges.length === 0)
       await checkDescribed(state, exchange, change);
 }

@@ -1,5 +1,6 @@
 /**
- * Lets the rounds go on after a failure, with new topics and groups, so that a known bug hides no other one.
+ * Runs the rounds of a test, each of which is one quick fault while clients work. After a failure they go on
+ * with new topics and groups, so that a known bug hides no other one.
  *
  * The failure may have left the old topics with a single replica, so no later round destroys data. It may
  * also explain a later timeout, which therefore only ends the series.

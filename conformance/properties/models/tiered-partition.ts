@@ -266,6 +266,7 @@ export async function deleteBefore(state: TieredState, offset: bigint): Promise<
   state.start = offset;
 }
 
+/** Deletes the first records. A Fetch below the new log start offset must get OFFSET_OUT_OF_RANGE (1). */
 const trim = stepKind(2, { place: between(0, 400) }, async (state: TieredState, step) => {
   const { context, topic } = state;
   const offset = at(stable(state), step.place)?.offset ?? 0n;

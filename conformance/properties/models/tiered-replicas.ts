@@ -1,4 +1,7 @@
-/** The model of a tiered partition on three brokers, whose leader changes. */
+/**
+ * The model `tiered-replicas`: the random writes and reads of `tiered-partition` on three brokers, with steps
+ * that move or kill the leader. Each new leader must return all records.
+ */
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { between } from '../scenarios/fields.ts';
 import { type Model, stepKind } from '../scenarios/model.ts';

@@ -1,7 +1,7 @@
 /**
  * The model `topics`. In its random steps, an administrator creates, grows, configures and deletes two
  * topics, also with validate_only and with requests that are refused. After every request the model compares
- * both topics (`known-topics.ts`).
+ * both topics (`known-topics.ts`). A *slot* is a topic name, with the topic that has it now.
  */
 
 import { INVALID_CONFIG } from '../../../spec/protocol/generated/error-codes.ts';
@@ -73,13 +73,15 @@ const canConfigure = ({ context, hasSettings }: State): boolean =>
   hasSettings && (serves(context, 'IncrementalAlterConfigs') || serves(context, 'AlterConfigs'));
 
 /**
- * A broker that has not heard of the last creation or deletion answers with one of these; 17 is for a topic
- * that is still being deleted.
+ * A broker that has not heard of the last creation or deletion answers UNKNOWN_TOPIC_OR_PARTITION (3) or
+ * TOPIC_ALREADY_EXISTS (36), or INVALID_TOPIC_EXCEPTION (17) for a topic that is still being deleted.
  */
 const outdated: readonly unknown[] = [3, 17, 36];
 
 const requestTimedOut = 7;
-/** The errors for a deletion, a creation and a growth that have already happened. */
+/**
+ * The errors for a deletion, a creation and a growth that have already happened. 37 is INVALID_PARTITIONS.
+ */
 const alreadyDone: readonly unknown[] = [3, 36, 37];
 
 /** The error code of the first topic or resource in a response. */
@@ -279,7 +281,10 @@ async function growAndWrite(state: State): Promise<void> {
   }
 }
 
-/** Sends a request that has no success again. A creation may then find its topic. */
+/**
+ * Kills, stops or pauses the controller during a request, and repeats the request unless it has succeeded. A
+ * creation may then find its topic.
+ */
 async function interruptAndRepeat(state: State, fault: Interruption, request: Request): Promise<void> {
   const { context, slots } = state;
   if (fault.how === 'clean') await growAndWrite(state);

@@ -1,6 +1,6 @@
 /**
- * A transactional producer of a model. It adds its partitions itself and keeps its epoch, as clients do up to
- * the versions in `classic`.
+ * A transactional producer of a model. It adds its partitions itself and keeps its epoch, as clients did
+ * before KIP-890. `classic` has the highest version of each API for that, and `wanted` is a drawn version.
  *
  * A coordinator that refuses a transaction which was open during a restart violates TXN-011. One that never
  * completes a transaction violates TXN-005. Other refusals make the case inconclusive.
@@ -47,7 +47,7 @@ export class TransactionalWriter {
     });
   }
 
-  /** The open transaction, if there is one. */
+  /** Creates a writer, and gets its producer id. */
   static async open(
     context: ScenarioContext,
     topic: string,
@@ -59,6 +59,7 @@ export class TransactionalWriter {
     return writer;
   }
 
+  /** The open transaction, if there is one. */
   get open(): Transaction | undefined {
     return this.last?.result === 'open' ? this.last : undefined;
   }

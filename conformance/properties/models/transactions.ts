@@ -64,7 +64,7 @@ interface Reading {
 /** The requirements for a record that a consumer must not get, and for one that it lacks. */
 type Blame = Readonly<Record<'open' | 'aborted' | 'lacking', RequirementId>>;
 
-const usually: Blame = { open: 'MARK-003', aborted: 'MARK-007', lacking: 'TXN-005' };
+const usualBlame: Blame = { open: 'MARK-003', aborted: 'MARK-007', lacking: 'TXN-005' };
 const afterRestart: Blame = { open: 'MARK-019', aborted: 'MARK-018', lacking: 'TXN-011' };
 
 /** Whether the record or offset belongs to an open transaction. */
@@ -197,7 +197,10 @@ const sendOffset = stepKind(
   },
 );
 
-/** Ends a transaction. With `repeats` the producer waits for the markers, and then tries the other result. */
+/**
+ * Ends a transaction. With `repeats` the producer waits for the markers, and then tries the other result,
+ * which must get INVALID_TXN_STATE (48).
+ */
 const end = stepKind(
   8,
   { producer, commit, version: endVersion, repeats: oneOf(false, true) },
@@ -235,7 +238,7 @@ const endAndBegin = stepKind(
       if (errorCodeOf('AddPartitionsToTxn', added!) === NONE) writer.begin().partitions.add(step.partition);
     } else await writer.end(step.commit, step.version);
     await write(state, { ...step, version: classic.Produce });
-    await verifyAll(state, usually);
+    await verifyAll(state, usualBlame);
   },
 );
 
@@ -245,7 +248,7 @@ const endAndBegin = stepKind(
  */
 const replace = stepKind(2, { producer, version: endVersion }, async (state: State, step) => {
   const { context, topic, writers } = state;
-  await verifyAll(state, usually);
+  await verifyAll(state, usualBlame);
   const former = writers[step.producer]!;
   const { open } = former;
   writers[step.producer] = await TransactionalWriter.open(context, topic, `p${step.producer}`, step.version);
@@ -280,7 +283,7 @@ const read = stepKind(
   9,
   { partition, place: between(0, 999), version: between(4, 17), partitionMaxBytes: oneOf(100_000, 200, 1) },
   async (state: State, { partition: at, place, version, partitionMaxBytes }) =>
-    await verifyRecords(state, at, { place, version, partitionMaxBytes }, usually),
+    await verifyRecords(state, at, { place, version, partitionMaxBytes }, usualBlame),
 );
 
 /** Checks that DescribeTransactions shows a producer's open transaction. */
@@ -308,7 +311,7 @@ const duringWrite = interruptions('write', writing, async (state: State, step, f
   const { context, topic, writers, logs } = state;
   const writer = writers[step.producer]!;
   await writer.add(step.partition);
-  await verifyAll(state, usually);
+  await verifyAll(state, usualBlame);
   await prepareRestart(writers);
   const records = await nextRecord(state, step.partition);
   const leader = await context.client.leaderOf(topic, step.partition);
@@ -357,6 +360,6 @@ export const transactions: Model<State> = {
 
   async end(state) {
     for (const writer of state.writers) await writer.end(true);
-    await verifyAll(state, usually);
+    await verifyAll(state, usualBlame);
   },
 };

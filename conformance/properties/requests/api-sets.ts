@@ -9,9 +9,12 @@ export interface ApiSet {
   readonly name: string;
   /** How often each API is drawn, relative to the others. */
   readonly apis: Readonly<Partial<Record<ApiName, number>>>;
-  /** The values to draw, by `Api.field`, in place of the usual values. */
+  /**
+   * The values to draw, by `Api.field`, in place of the usual ones of `values.ts`. `@name` is a prepared
+   * topic, group or transaction, and `$name` a value that earlier responses decide.
+   */
   readonly values?: Readonly<Record<string, readonly Scalar[]>>;
-  /** Whether its requests change more than what has the prefix of the sequence. */
+  /** Whether its requests change more than the topics, groups and users of their own sequence. */
   readonly needsOwnCluster?: boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
  * A wrong change often shows only in a later response. So for each API that changes something, this file has
- * the requests that describe what it may have changed.
+ * the requests that describe what it may have changed. Generated requests name things by placeholders, such
+ * as `@topic-plain` or `@group-stable`. One that ends in `!` is an invalid name.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,6 +1,8 @@
 /**
  * The topics, groups and transactions that generated requests can name, so that they meet more than unknown
- * names. Each is prepared when a sequence first names it; other names do not exist.
+ * names. Each is prepared when a sequence first names it; other names do not exist. A step gives only some
+ * fields of its request, and `values.ts` has the others: the default topic is `@topic-plain`, and records
+ * such as `two` are the kinds of batches in `references.ts`.
  */
 import type { RequestStep, Template } from './templates.ts';
 

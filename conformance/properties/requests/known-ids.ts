@@ -1,7 +1,8 @@
 /**
  * Each broker chooses its own topic ids, member ids and producer ids, so a generated request cannot contain
  * them. This class learns them from the responses in one sequence, and later requests refer to them. Topics,
- * groups and transactional ids are named as in templates.
+ * groups and transactional ids are named by placeholders such as `@topic-plain`, in which `@` stands for the
+ * prefix of the sequence.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList } from '../../driver/client/destinations.ts';

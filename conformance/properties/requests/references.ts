@@ -1,6 +1,7 @@
 /**
- * The values in the template of a generated request that depend on the subject or on other fields: `$member`
- * is the member of the group that the request names.
+ * A generated request is saved as a template, which must fit any broker. So it has *references* for the
+ * values that depend on the subject or on other fields: `$member` is the member of the group that the request
+ * names. A name such as `@topic-plain` is a prepared topic, group or transaction.
  *
  * A reference may have a distance, as in `$epoch-1`.
  */

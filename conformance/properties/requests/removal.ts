@@ -1,6 +1,7 @@
 /**
  * Removes what a sequence of generated requests has left on a broker: its topics, groups, tokens, fetch
- * session and settings.
+ * session and settings. In its placeholders, `@name` is something that the sequence has named, and `$name` a
+ * value from earlier responses.
  */
 import { asList } from '../../driver/client/destinations.ts';
 import { deleteTopics, step } from './fixtures.ts';

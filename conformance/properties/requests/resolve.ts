@@ -1,5 +1,7 @@
 /**
- * Converts the template of a step into the request for one subject and version.
+ * Converts the template of a generated step into the request for one subject and version. A template may
+ * leave out fields. In its texts, `@` stands for the prefix of the sequence, and `$name` for a value from
+ * earlier responses, such as `$member`.
  *
  * It throws if a template that was written by hand does not fit the schema.
  */
@@ -16,9 +18,9 @@ export interface Resolved {
   readonly api: string;
   readonly version: number;
   readonly body: Tree;
-  /** The names of templates on which it depends. */
+  /** The `@` names of the topics, groups and transactions on which it depends. */
   readonly names: readonly string[];
-  /** Its edge values, each as `field=value`. */
+  /** Its unusual or invalid values, each as `field=value`. */
   readonly edges: readonly string[];
 }
 

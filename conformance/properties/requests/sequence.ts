@@ -2,8 +2,9 @@
  * Runs generated steps on one subject so that the responses do not depend on timing, and keeps the
  * exchanges.
  *
- * A step first prepares the fixtures that it names. After a write it waits until the subject is at rest, and
- * describes the state. A group has one member at a time, so that no JoinGroup or SyncGroup is held.
+ * A step first prepares the *fixtures* that it names: topics, groups and transactions in a known state, such
+ * as `@topic-plain`. After a write it waits until the subject is at rest, and describes the state. A group
+ * has one member at a time, so that no JoinGroup or SyncGroup is held.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { asList, hasError } from '../../driver/client/destinations.ts';
@@ -49,6 +50,9 @@ export class Sequence {
   readonly #barrier: MetadataBarrier;
   /** For each transactional id and the fetch session, the topics and groups that were named with it. */
   readonly #partners = new Map<string, readonly string[]>();
+  /**
+   * The groups whose `consumer.assignment.interval.ms` has been set to 0, so that assignments come at once.
+   */
   readonly #withoutInterval = new Set<string>();
 
   constructor(sender: Sender, barrier: MetadataBarrier) {

@@ -1,6 +1,6 @@
 /**
- * Gives the drawn steps of a comparison the settings that both subjects describe, with values near those that
- * they have.
+ * A generated request has `$setting` and `$value` in place of a setting. For `ktck compare`, this file
+ * replaces them by the settings that both subjects describe, with values near those that they have.
  *
  * Names and values are written into the steps, so that a saved scenario does not depend on its subjects.
  */

@@ -1,7 +1,8 @@
 /**
  * Draws requests from their schemas, and simplifies them.
  *
- * A template is a request with the values of values.ts, for any version and any subject.
+ * A template is a request with the values of values.ts, for any version and any subject. Each field has usual
+ * values, and *edge values*, which are unusual or invalid.
  */
 import type { Arbitrary, Random, Value } from 'fast-check';
 import { type Field, messageOf, versionsOf } from '../../wire/schema.ts';

@@ -49,7 +49,7 @@ export interface Failure {
   readonly shown: readonly Step[];
   /** The requests before the failure. */
   readonly after: RecentExchanges;
-  /** An impatient wait had timed out, so the broker may only have been slow. */
+  /** A wait with a shortened timeout, as in shrinking, had expired, so the broker may only have been slow. */
   readonly isDoubtful: boolean;
 }
 

@@ -14,7 +14,7 @@ import { runDrawnScenario, runOnce, runWritten, type ScenarioTarget } from './sc
 const mostAttempts = 150;
 /**
  * On a real clock no step begins later than this after the case began, because the case must end within its
- * limit. `length=whole` lifts this.
+ * limit. The parameter `length=whole` lifts this.
  */
 const lastStepMs = 100_000;
 /** The time for shrinking on a real clock. It is short, because the verdict is known by then. */
@@ -38,7 +38,10 @@ export function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition,
   };
 }
 
-/** Defines the case that runs drawn scenarios of a model without faults, one for each history. */
+/**
+ * Defines the case that runs a model without faults. It has `histories` tests, each with another drawn
+ * scenario.
+ */
 export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   ...factsOf(model, false),
   id: `properties/${model.name}`,
@@ -79,8 +82,8 @@ export const writtenCase = (id: string, model: Model, steps: readonly Step[]): C
 });
 
 /**
- * Returns the target that runs the steps of a model in a case. A whole sequence has the time limit of a case
- * for each step.
+ * Connects a model and the context of a case to the code that runs and shrinks scenarios. With `isWhole`,
+ * each step gets the whole time limit of a case.
  */
 export function targetOf(context: CaseContext, model: Model, isWhole = true): ScenarioTarget {
   let flushes: boolean | undefined;

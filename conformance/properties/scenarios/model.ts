@@ -51,7 +51,7 @@ export interface StepKind<State> {
   /** How many steps of this kind a drawn scenario has. */
   readonly count: number;
   readonly fields: Fields;
-  /** `showAs` counts in it even if it is listed among the faults. */
+  /** A report shows a fault as it was drawn. With this flag it shows what the step passes to `showAs`. */
   readonly showsRequests?: boolean;
   perform(state: State, values: never): Promise<void>;
 }

@@ -1,6 +1,8 @@
 /**
- * Makes the case of a model whose steps are rounds of faults. On a real cluster nobody knows in advance how
- * long a round takes, so the case draws many, and decides before each one whether there is time for it.
+ * Makes the case of a model whose steps are rounds: quick faults, one after another, while clients work. On a
+ * real cluster nobody knows in advance how long a round takes, so the case draws many, and decides before
+ * each one whether there is time for it. `openEnded` is the runner's side of such a case, with its time
+ * budget and the round at which it continues after a crash.
  */
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { drawSequence } from '../../faults/rounds/sequence.ts';

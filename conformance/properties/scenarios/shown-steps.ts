@@ -1,13 +1,14 @@
 /**
- * The steps of a run as a report shows them: as they were drawn, unless the model says what they have sent.
+ * The steps of a scenario as a report shows them. A step appears as it was drawn, unless the model replaces
+ * it by the requests that it has really sent.
  */
 import type { Step } from './model.ts';
 
 export class ShownSteps {
   readonly #steps: Step[] = [];
   /**
-   * What `replace` does. The requests before the first step are the same in every run, and a fault is shown
-   * as it was drawn.
+   * What `replace` does with requests: drop them, put them in place of the current step, or add them. It
+   * drops those before the first step, which are the same in every run, and those of a fault.
    */
   #mode: 'ignore' | 'replace' | 'add' = 'ignore';
 

@@ -1,6 +1,8 @@
 /**
  * A model for a library under test. In its random steps, brokers replicate one partition while they are
- * fenced, restarted and reassigned, and their messages are delayed, repeated and dropped.
+ * fenced, restarted and reassigned, and their messages are delayed, repeated and dropped. `fake-cluster.ts`
+ * simulates the brokers, and asks the library for each decision. The first argument of `step` is how often a
+ * scenario has it, and a *fate* says whether a message is sent, delayed, repeated or dropped.
  */
 import { between, type Fields, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, stepKind } from '../../scenarios/model.ts';
@@ -74,6 +76,7 @@ const wait = step(
   },
 );
 
+/** Lets each leader's open AlterPartition time out, so that it is sent again. */
 const timeOut = step(12, {}, async ({ leaders }) => {
   for (const { leadership } of leaders) await leadership?.timeOut?.();
 });
@@ -112,6 +115,7 @@ const restart = step(
   },
 );
 
+/** Lets the replaced process of a restarted broker fetch, with its old broker epoch. */
 const zombieFetch = step(12, { broker, alterPartition }, async (cluster, values) => {
   const { zombie } = brokerOf(cluster, values.broker);
   if (zombie === undefined) return;
@@ -212,12 +216,16 @@ const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, conte
   });
 });
 
-/** Raises the epochs, as in an old cluster, so that the next ones cross a boundary. */
+/**
+ * Raises the epochs, as in an old cluster, so that the next ones cross a value such as 2³¹, at which a narrow
+ * type fails.
+ */
 const age = step(6, { brokerEpoch: int64Boundary, epoch: int32Boundary }, async (cluster, values) => {
   cluster.controller.skipTo(values.brokerEpoch - 50, values.epoch - 3);
   cluster.learnAll();
 });
 
+/** These requirements count as met only if their situation has occurred in the scenario. */
 const conditional = [
   ...(['ELE-033', 'ELE-015', 'GUA-023', 'RAS-003', 'REG-006', 'REG-032', 'ISR-008'] as const),
   ...(['ISR-001', 'ISR-003', 'ISR-004', 'ISR-005', 'ISR-006', 'ISR-007', 'ISR-021', 'ISR-027'] as const),
@@ -290,7 +298,7 @@ function modelOf(
   };
 }
 
-const ofMembership = [
+const membershipOperations = [
   'controller.registerBroker',
   'controller.heartbeats',
   'controller.expireSession',
@@ -301,7 +309,12 @@ export const cluster: LibraryModel<State> = {
   name: 'cluster',
   why: 'A committed record is on every later leader, replicas agree below the high watermark, stale epochs change nothing, and no fenced broker is elected.',
   operations: [],
-  anyOperations: [...ofMembership, 'controller.electLeader', 'leader.replicate', 'follower.applyFetch'],
+  anyOperations: [
+    ...membershipOperations,
+    'controller.electLeader',
+    'leader.replicate',
+    'follower.applyFetch',
+  ],
   ...modelOf(false),
 };
 
@@ -309,6 +322,6 @@ export const clusterWithEligibleLeaders: LibraryModel<State> = {
   name: 'cluster-with-eligible-leaders',
   why: 'An eligible leader replica has all committed records, also after brokers have lost their disks.',
   since: '4.1',
-  operations: ofMembership,
+  operations: membershipOperations,
   ...modelOf(true),
 };

@@ -2,7 +2,8 @@
  * The controller of the fake cluster. It asks the library under test for each decision, checks it, and keeps
  * the returned state.
  *
- * A decision that the library does not offer is made by the plainest rule, and is not checked.
+ * If the library does not offer a decision, `ask` returns `undefined`, and the plainest rule decides without
+ * checks. `occurred` notes which requirements a decision has exercised.
  */
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
@@ -65,7 +66,7 @@ export class Controller {
   #nextOffset = 100;
 
   constructor(context: LibraryScenarioContext, settings: Settings, metadata: Metadata) {
-    // No plain rule keeps eligible leader replicas.
+    // No plain rule keeps eligible leader replicas, so with them every operation is required.
     this.#context = settings.keepsEligibleLeaders ? { ...context, ask: context.call } : context;
     this.settings = settings;
     this.metadata = metadata;

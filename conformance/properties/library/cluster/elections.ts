@@ -1,6 +1,6 @@
 /**
  * The rules that must hold for the partition after every decision of the controller under test: for its
- * leader, its ISR and its epochs.
+ * leader, its ISR and its epochs. `check` ends the run at a difference, and `advise` lets it go on.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
@@ -12,6 +12,7 @@ export type Settings = LibraryArgs<'controller.expireSession'>['config'];
 export type Metadata = LibraryArgs<'controller.expireSession'>['state'];
 export type Partition = Metadata['partition'];
 
+/** One decision of the controller: the partition before it, and the metadata after it. */
 export interface Change {
   readonly settings: Settings;
   readonly before: Partition;
@@ -76,6 +77,8 @@ function expectLeader({ check, advise }: Comparisons, change: Change): void {
       check('ISR-010', 'the lost leader in the ISR', isr.includes(before.leader), false);
     return;
   }
+  // Without any eligible leader replica, the controller may elect the last leader even if unclean elections
+  // are off.
   const isLastResort = settings.keepsEligibleLeaders && eligible.length === 0;
   if (isLastResort && !mayBeUnclean && stateOf(after, lastLeader) === 'UNFENCED')
     advise('ELE-016', 'the leader, without an eligible one,', leader, lastLeader);

@@ -20,6 +20,7 @@ export interface Broker extends ReplicaLog {
   readonly id: number;
   /** The broker epoch of its process. */
   epoch: string;
+  /** The state of the partition as this broker has last learned it. */
   known: Partition;
   leadership?: Leadership | undefined;
   /** Identifies the only Fetch whose response it still takes. */
@@ -28,7 +29,7 @@ export interface Broker extends ReplicaLog {
   zombie?: Broker;
 }
 
-/** What happens to a request, and to its response. */
+/** Whether a request and its response are sent, delayed, repeated or dropped. */
 export interface Fates {
   readonly request: Fate;
   readonly response: Fate;
@@ -167,7 +168,7 @@ export class FakeCluster {
   }
 
   /** Lets a follower fetch up to this many records from its leader, over the unreliable network. */
-  async fetch(follower: Broker, records: number, fates: Fates, ofAlterPartition: Fates): Promise<void> {
+  async fetch(follower: Broker, records: number, fates: Fates, alterPartitionFates: Fates): Promise<void> {
     const { id, epoch: replicaEpoch, known, epochs } = follower;
     const leader = this.brokers[known.leader - 1];
     if (leader === undefined || leader.id === id || !known.replicas.includes(id)) return;
@@ -185,7 +186,11 @@ export class FakeCluster {
         leader.epochs.slice(offset, offset + records),
         String(leader.epochs.length),
       ];
-      const { errorCode, divergingEpoch, highWatermark } = await this.lead(leader, request, ofAlterPartition);
+      const { errorCode, divergingEpoch, highWatermark } = await this.lead(
+        leader,
+        request,
+        alterPartitionFates,
+      );
       await this.network.send(fates.response, async () => {
         if (follower.openFetch !== request || errorCode !== 0) return;
         follower.openFetch = undefined;
@@ -197,8 +202,8 @@ export class FakeCluster {
   }
 
   /** Lets the followers fetch all records, one after the other. */
-  async catchUp(followers: readonly Broker[], ofAlterPartition = reliable): Promise<void> {
-    for (const follower of followers) await this.fetch(follower, 99, reliable, ofAlterPartition);
+  async catchUp(followers: readonly Broker[], alterPartitionFates = reliable): Promise<void> {
+    for (const follower of followers) await this.fetch(follower, 99, reliable, alterPartitionFates);
   }
 
   /** Registers a new process of a broker, which replaces the old one if the controller accepts it. */

@@ -40,7 +40,7 @@ interface Demands {
   readonly divergingEpoch?: Outcome['divergingEpoch'];
   /** The follower whose position the leader has to note. */
   readonly fetcher?: number;
-  /** It is in the ISR, and has more records than before. */
+  /** That follower is in the ISR, and has more records than before. */
   readonly hasMoved?: boolean;
 }
 
@@ -56,6 +56,7 @@ export class Leadership {
    * open.
    */
   #joining: readonly number[] = [];
+  /** An error of AlterPartition has shown that the leader's metadata is out of date. */
   #hasLostTrack = false;
   /** Lets the open AlterPartition time out, and sends it again. It is set while a response is awaited. */
   timeOut: (() => Promise<void>) | undefined;

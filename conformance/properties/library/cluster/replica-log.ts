@@ -1,6 +1,6 @@
 /**
- * The log of a replica in the fake cluster, and what a follower does with a Fetch response. Epoch and
- * offset identify a record.
+ * The log of a replica in the cluster that is simulated around a library under test, and what a follower does
+ * with a Fetch response. Epoch and offset identify a record.
  */
 import type { LibraryArgs } from '../../../driver/library/operations.ts';
 import type { LibraryScenarioContext } from '../library-model.ts';
@@ -38,8 +38,8 @@ export function divergenceOf(
 }
 
 /**
- * Truncates the log and moves its high watermark, as the library says or else by the rule. The records are
- * already appended.
+ * Truncates the log and moves its high watermark after a Fetch response, and checks the library's decision if
+ * it offers one. The records are already appended.
  */
 export async function applyFetch(
   { ask, check, occurred }: LibraryScenarioContext,

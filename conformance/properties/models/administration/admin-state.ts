@@ -23,8 +23,8 @@ import { showSent } from './sent-step.ts';
 export type Outcome = 'accepted' | 'refused' | 'unknown';
 
 /**
- * `twice`: the request is repeated. `refused`: it has a flaw. An API without `validate_only` gets the flaw in
- * its place.
+ * How a step sends its request: once, twice, only to validate it, or with a flaw for which it must be
+ * refused. For an API without `validate_only`, `validated` also sends the flaw.
  */
 export type Manner = 'once' | 'twice' | 'validated' | 'refused';
 
@@ -52,8 +52,9 @@ export interface Topic {
   /** The values of its records begin with this, and those of no other topic. */
   readonly prefix: string;
   written: number;
+  /** A deleted topic has had its name. */
   readonly isSuccessor: boolean;
-  /** Whether its first clients have come. */
+  /** Whether its first records have been written, and its first offset committed. */
   isUsed: boolean;
   mayHaveOpenTransaction: boolean;
   /** It has got a reassignment since the model last saw all moves ended. */
@@ -83,6 +84,7 @@ export class AdminState {
   /** The topics that no step names. No request may change their settings, partitions or records. */
   readonly bystanders: Slot[] = [];
   readonly defaults = new Resource('broker', '', 'all brokers');
+  /** The settings of each broker. `defaults` has the cluster-wide ones. */
   readonly ofBrokers: ReadonlyMap<number, Resource>;
   readonly ofGroup: Resource;
   /** The settings of a topic that has none of its own. */
@@ -91,7 +93,7 @@ export class AdminState {
   neededSettings: Readonly<Record<string, string>> = {};
   /** The effects of settings that the subject has shown at the beginning. */
   effects: readonly Effect[] = [];
-  /** The quotas, credentials and ACLs, by the name of their row; `undefined` where they are unknown. */
+  /** The quotas, credentials and ACLs, by their names in messages; `undefined` where they are unknown. */
   readonly entries = new Map<string, number | null | undefined>();
   /** What refused and validated requests would have brought about, as `what=value`. */
   readonly refused = new Set<string>();

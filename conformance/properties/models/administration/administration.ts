@@ -98,7 +98,11 @@ async function learnDefaults(admin: AdminState): Promise<void> {
   admin.topicDefaults = anyTopic.initial;
 }
 
-/** Prepares a scenario: learns the subject's defaults, and creates the topics and clients. */
+/**
+ * Prepares a scenario: learns the subject's defaults, and creates the clients, the two topics that the steps
+ * name, and three *bystanders*, which no step may affect. `plain` has the default settings, `strict` has
+ * settings whose effect a Produce shows, and `old` has a record that the default retention would delete.
+ */
 async function begin(
   context: ScenarioContext,
   replicationFactor: number,
@@ -120,7 +124,7 @@ async function begin(
     else
       context.noteGap('not-offered', `the effect of ${effect.setting}, which a new topic does not show`, []);
   }
-  // The default retention would delete its record.
+  // The topic `old` loses its record if a request resets its retention.
   const retention = await accepted(admin, unlimited);
   if ('retention.ms' in retention) {
     const old = await addBystander(admin, 'old', 1, retention);

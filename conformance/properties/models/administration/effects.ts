@@ -16,6 +16,7 @@ export interface Effect {
   /** A value with which it shows. */
   readonly example: string;
   readonly record?: Partial<RecordSpec>;
+  /** Whether this value of the setting must have the effect. */
   isDue(value: string): boolean;
   isShown(row: ProducedRow): boolean;
 }

@@ -1,6 +1,7 @@
 /**
- * The requests about quotas, credentials and ACLs, which each set one number, and those that every cluster
- * refuses.
+ * The requests of the model `administration` about quotas, credentials and ACLs, and those that every cluster
+ * refuses. An *entry* is one of these, reduced to a number that can be set and read back. A `Manner` says
+ * whether a request is valid, only validated, or has a flaw for which it must be refused.
  *
  * A null removes the entry. All requests name a client, user or node that does not exist.
  */

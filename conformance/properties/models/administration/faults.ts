@@ -1,5 +1,6 @@
 /**
- * The faults between the administrative requests of a scenario.
+ * The faults between the administrative requests in a scenario of the model `administration`: restarts, a
+ * lost broker, and leaders that alternate.
  *
  * They come one at a time, and only after all replicas have caught up with the last one. A lost broker stays
  * away until `repair` or the next fault.
@@ -25,7 +26,8 @@ export async function repair({ brokers, context, cutLinks }: AdminState): Promis
 /** Repairs the previous fault, and checks the invariants if they have not been checked since. */
 async function beginFault(admin: AdminState): Promise<void> {
   await repair(admin);
-  // The deletion of committed offsets must have ended too.
+  // Also wait after the deletion of a topic, because the deletion of its committed offsets must have ended
+  // too.
   if (!admin.hasRecovered || admin.slots.some(({ topic, deletions }) => deletions > 0 && !topic?.isUsed)) {
     await checkInvariants(admin);
     for (const { name, topic } of admin.slots) if (!topic) admin.clients.offsets.delete(name);
@@ -61,8 +63,9 @@ export const restartSteps: StepKinds<AdminState> = {
 };
 
 /**
- * Lets two replicas lead in turn, if possible without a link between them. Each partition has records in
- * other leader epochs, which only the leader gets.
+ * Makes the logs of two replicas diverge in several leader epochs. They lead a topic that no step names in
+ * turn, if possible without a link between them, and get records with acks=1. The bits of `pattern` choose
+ * the partitions that are written in each epoch.
  */
 async function alternateLeaders(admin: AdminState, epochs: number, pattern: number): Promise<void> {
   const { brokers, context } = admin;
@@ -77,7 +80,7 @@ async function alternateLeaders(admin: AdminState, epochs: number, pattern: numb
   const isCut = context.offers('partition') && !cluster.linksCarryMetadata;
   await beginFault(admin);
 
-  // The controller must reach both.
+  // Keep the controller out of the pair, because it must reach both of them.
   const { controllerId, partitions } = await brokers.waitFor(brokers.topicChange('Metadata'), () =>
     viewOf(brokers, topic.settings.name),
   );

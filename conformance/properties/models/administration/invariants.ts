@@ -1,7 +1,8 @@
 /**
  * Compares the cluster with what the model `administration` expects. A refused request changes nothing, an
  * accepted one changes only what it names, a new topic inherits nothing from a deleted one, and all moves
- * end.
+ * end. A *successor* is a topic with the name of a deleted one. `slots` has the topics that the steps name,
+ * and `bystanders` those that no step may affect.
  *
  * Each comparison returns its first difference, and is repeated until there is none, because brokers apply
  * changes with a delay. While a broker is away, only what the others describe is compared.
@@ -30,6 +31,10 @@ export const invariants = {
   converges: 'GUA-093',
 } as const;
 
+/**
+ * The arguments of a failed check: the requirement, a label, the actual and the expected value, and their
+ * meaning.
+ */
 type Difference = Parameters<Check>;
 
 const stall = { consequence: 'stall' } as const;
@@ -43,7 +48,10 @@ const changes: readonly Api[] = [
 ];
 const moves: readonly Api[] = ['AlterPartitionReassignments', 'AlterReplicaLogDirs'];
 
-/** Begins all that is due after the last steps, and checks every invariant. */
+/**
+ * Checks every invariant: what each broker describes, and with all brokers running that the topics work. It
+ * then records a pass for the invariants that the requests so far have exercised.
+ */
 export async function checkInvariants(admin: AdminState): Promise<void> {
   const { brokers, context } = admin;
   for (const node of brokers.running) await untilNone(admin, async () => await describedAt(admin, node));
@@ -84,7 +92,9 @@ async function untilNone(
   if (difference) context.check(...difference);
 }
 
-/** Returns the invariant that a wrong value breaks. */
+/**
+ * Returns the invariant that a wrong value breaks: `refused` if a refused request had asked for that value.
+ */
 const invariantOf = ({ refused }: AdminState, what: string, actual: unknown): RequirementId =>
   refused.has(`${what}=${actual}`) ? invariants.refused : invariants.nothingElse;
 

@@ -1,4 +1,8 @@
-/** Moves replicas between brokers and log directories, and leaders between replicas. */
+/**
+ * The steps of the model `administration` that move replicas between brokers and log directories, and leaders
+ * between replicas. `slots` has the topics that steps name. A step's `manner` may ask for an invalid request,
+ * which must change nothing.
+ */
 import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { listsEveryNode } from '../../../testkit/cluster/listed-replicas.ts';
 import { between, listOf, oneOf } from '../../scenarios/fields.ts';
@@ -57,7 +61,8 @@ export const directorySteps: StepKinds<AdminState> = {
 };
 
 export const replicaSteps: StepKinds<AdminState> = {
-  // Each target replaces the one before. On three brokers only the second can add a replica.
+  // Sends one reassignment for each of `sizes`, to that many brokers; null cancels. Each replaces the one
+  // before. On three brokers the first cannot add a replica.
   reassign: operation(
     'AlterPartitionReassignments',
     5,

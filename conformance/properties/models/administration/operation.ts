@@ -1,6 +1,7 @@
 /**
- * A step that sends an administrative request: once, twice, only to validate it, or with a flaw. The next
- * step may begin at once.
+ * The form of a step in the model `administration`. Its `manner` says how it sends its request: once, twice,
+ * only to validate it, or with a flaw. With `waits` it then checks the invariants, and otherwise the next
+ * step begins at once.
  */
 import type { Api } from '../../../wire/messages.ts';
 import { type Fields, oneOf, type ValuesOf } from '../../scenarios/fields.ts';
@@ -23,6 +24,7 @@ export function operation<Of extends Fields>(
 ): StepKind<AdminState> {
   const kind = stepKind(count, { ...fields, ...common }, async (admin: AdminState, values) => {
     const step = values as ValuesOf<Of> & ValuesOf<typeof common>;
+    // A report shows the requests that are sent, in place of the drawn step.
     admin.context.showAs();
     if (!servesStep(admin.context, api)) return;
     await perform(admin, step);

@@ -1,4 +1,8 @@
-/** Changes the settings of topics, brokers and groups, with either API, and the entries of `entries.ts`. */
+/**
+ * The steps of the model `administration` that change the settings of topics, brokers and groups, with either
+ * API, and those that change quotas, credentials and ACLs. A step's `manner` says whether its request is
+ * valid, only validated, or has a flaw.
+ */
 import type { Api } from '../../../wire/messages.ts';
 import { between, distinct, listOf, oneOf, recordOf } from '../../scenarios/fields.ts';
 import { type StepKind, type StepKinds, stepKind } from '../../scenarios/model.ts';
@@ -18,6 +22,7 @@ type Change = { readonly name: string; readonly value: number | null };
 const changesOf = (names: readonly string[]) =>
   listOf(recordOf({ name: oneOf(...names), value: oneOf(0, 0, 1, null) }), 1, 4);
 
+/** The topic settings whose effect a Produce shows at once. */
 const withEffect = effects.map(({ setting }) => setting);
 const ofBrokers = [...dynamicSettings.broker.values()];
 const topicDefaults = ofBrokers.map(({ name }) => name).filter((name) => topicSettingOf.has(name));
@@ -28,7 +33,7 @@ const times = (count: number, names: readonly string[]): string[] =>
 
 export const topicChanges = changesOf([...times(4, withEffect), ...dynamicSettings.topic.keys()]);
 
-/** A value that no release accepts. */
+/** For each scope, a setting with a value that no release accepts. */
 export const flaws = {
   topic: ['segment.ms', 'no-number'],
   broker: ['log.cleaner.io.buffer.size', 'no-number'],
@@ -80,7 +85,10 @@ export async function configure(
     resource.unknown.add(name);
 }
 
-/** Defines the steps that change the settings of a resource, one for each API. */
+/**
+ * Defines the two steps that change the settings of a resource. The pair of numbers says how many steps of a
+ * scenario use IncrementalAlterConfigs, and how many AlterConfigs.
+ */
 function changing(
   name: string,
   [incremental, replacing]: readonly [number, number],

@@ -1,6 +1,6 @@
 /**
- * The dynamic settings of both releases, and for each of them two values that keep all records and all
- * clients working.
+ * The dynamic settings that the model `administration` changes, and for each of them two values that keep all
+ * records and all clients working.
  *
  * Values follow from the type and default in spec/protocol/configs.ts. The two tables below are the
  * exceptions.
@@ -60,8 +60,8 @@ const largest = [2n ** 31n - 1n, 2n ** 63n - 1n];
 export const isConstant = (name: string): boolean => constant.has(topicSettingOf.get(name) ?? name);
 
 /**
- * Chooses a value of a setting that does not disturb the clients. `initial` is the value before the scenario.
- * Without a result the setting can only be deleted.
+ * Chooses the first or the second harmless value of a setting, as `which` says. `initial` is the value before
+ * the scenario. Null means that the setting can only be deleted.
  */
 export function harmlessValue(
   scope: Scope,

@@ -1,4 +1,9 @@
-/** Creates, grows and deletes topics, and writes and deletes their records and committed offsets. */
+/**
+ * The steps of the model `administration` that create, grow and delete topics, and write and delete their
+ * records and committed offsets. A step names its topic by its index in `slots`: a *slot* is a name, with the
+ * topic that has it now. `manner` says whether a request is valid, only validated, or has a flaw. After an
+ * unknown result, `abandon` gives the slot a new name.
+ */
 import type { Tree } from '../../../wire/tree.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';
@@ -58,6 +63,7 @@ export async function create(
   for (const [name, value] of settings) admin.refused.add(`${settingText(name)}=${value}`);
 }
 
+/** What a deletion finds in its topic: no transaction, an open one, or an aborted one. */
 const leftovers = oneOf('nothing', 'open', 'abort');
 
 /** Deletes the topic of a slot, perhaps with an open or aborted transaction in it, and updates the model. */
@@ -102,7 +108,8 @@ export const topicSteps: StepKinds<AdminState> = {
   delete: operation('DeleteTopics', 2, { topic: topicField, leaves: leftovers }, async (admin, step) => {
     if (isValid(step.manner)) await remove(admin, step.topic, step.leaves);
   }),
-  // The name is first taken by a request that has no effect.
+  // Deletes a topic, and creates it again. Most often a refused or validated CreateTopics comes first, and
+  // must leave nothing behind.
   recreate: stepKind(
     4,
     { ...creation, leaves: leftovers, first: oneOf<Manner>('refused', 'refused', 'validated', 'once') },

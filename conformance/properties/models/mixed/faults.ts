@@ -1,6 +1,8 @@
 /**
- * The situations as steps of the mixed models. One that the subject does not offer becomes a kill, or is left
- * out.
+ * The faults of the mixed models, in which all kinds of clients work at once. Each step runs a *situation*:
+ * it injects one fault at the leader of a partition (`log`), and then asks the *questions*, which compare the
+ * brokers' responses with all that the clients were told. A fault that the subject does not offer becomes a
+ * kill, or is left out.
  */
 
 import { questions } from '../../../faults/question-table.ts';
@@ -55,10 +57,13 @@ const fault = (count: number, definition: SituationDefinition): StepKind<Workloa
     else skipStep(workload, `the subject does not offer ${definition.needs.join(' and ')}`);
   });
 
-/** `nothing`: the broker returns at once. */
+/** What clients do while the broker is away. With `nothing` it returns at once. */
 const meanwhile = oneOf('nothing', 'writes', 'everything', 'everything');
 
-/** Defines the step that loses a broker, with or without requests meanwhile. It falls back to a kill. */
+/**
+ * Defines the step that loses a broker. With `held` it stays away while clients work, and with `atOnce` it
+ * returns at once. Either falls back to a kill.
+ */
 const loss = (count: number, held: SituationDefinition, atOnce = held): StepKind<Workload> =>
   stepKind(count, { ...preparation, meanwhile }, async (workload: Workload, step) => {
     const wanted = step.meanwhile === 'nothing' ? atOnce : held;

@@ -1,6 +1,6 @@
 /**
- * The mixed models: random steps of all clients on a few states, with situations between them. Many bugs need
- * two features together, such as transactions and compaction.
+ * The mixed models: random steps of all kinds of clients on four differently configured partitions, with
+ * faults between them. Many bugs need two features together, such as transactions and compaction.
  *
  * `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
  */
@@ -18,7 +18,7 @@ import { type Model, type ScenarioContext, stepKind } from '../../scenarios/mode
 import { brokerFaults, clusterFaults, noSituation, runAtLeader } from './faults.ts';
 import { workloadSteps } from './workload-steps.ts';
 
-/** Steps name a log by its place in this list. */
+/** The states in which the four partitions are prepared. Steps name a partition by its index in this list. */
 const mixedStates = ['transactions', 'trimmed', 'compacted', 'limited'].map(
   (wanted) => states.find(({ name }) => name === wanted)!,
 );

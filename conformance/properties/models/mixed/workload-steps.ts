@@ -9,6 +9,10 @@ import { succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { between, oneOf } from '../../scenarios/fields.ts';
 import { type ScenarioContext, type StepKinds, stepKind } from '../../scenarios/model.ts';
 
+/**
+ * The index of one of the four partitions: with transactions, trimmed by DeleteRecords, compacted, or limited
+ * by `retention.bytes`.
+ */
 export const logField = between(0, 3);
 /** The last log takes no transactions and no acks=1. */
 const lastingLog = between(0, 2);
