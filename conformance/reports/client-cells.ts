@@ -58,6 +58,7 @@ export const untestedCell = ({ name, without }: KnownClient, feature: ClientFeat
   cause: without?.includes(feature) ? 'the client does not have this feature' : 'its case did not run',
 });
 
+/** In the cases of these features the runner writes the records, and not the client. */
 const withoutProducer: readonly ClientFeature[] = ['consume', 'groups', 'admin'];
 
 /** Says whether a client's feature works by this result, and why not. */
@@ -76,7 +77,8 @@ function outcomeOf(result: CaseResult, feature: ClientFeature): Omit<ClientCell,
   const hasWorked = checks.some(
     ({ req, verdict }) => req === featureCases[feature].requirement && verdict === 'pass',
   );
-  // What was found afterwards is about the records of the runner, unless a commit or a topic is lost.
+  // The feature has worked. A later loss of the runner's records does not break it for this client, but a
+  // lost commit or topic does.
   if (
     hasWorked &&
     withoutProducer.includes(feature) &&

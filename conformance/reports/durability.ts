@@ -45,6 +45,7 @@ export interface Durability {
   readonly alarm?: string;
 }
 
+/** The result for a log library whose flushed records have survived the kills of its process. */
 const ofKilledLibrary: Durability = {
   state: 'not tested',
   text: 'Flushed records survived kills. Power loss was not tested: a log.flush that does not sync passes too.',

@@ -29,7 +29,7 @@ export class EarlyFailures {
     this.#progress = progress;
   }
 
-  /** Takes any result, also more than once. */
+  /** Prints what is new in a failed result. It may be called with any result, also more than once. */
   failed(result: CaseResult, header?: Header): void {
     if (outcomeOf(result) !== 'failed') return;
 

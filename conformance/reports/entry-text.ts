@@ -1,6 +1,7 @@
 /**
- * Describes an entry of a report in labelled lines, such as `Found`, `Sent` and `Rule`. All formats show
- * these.
+ * Describes an entry of a report, which is one cause of failures, in labelled lines such as `Found`, `Sent`
+ * and `Rule`. All formats show these. Its *timeline* has the few events that led to the failure, and its
+ * *facts* are sentences about them, such as that the leader came from outside the ISR.
  */
 
 import { featureNamed } from '../../spec/features/index.ts';
@@ -66,8 +67,8 @@ export function linesOf(entry: Entry): EntryLines {
 }
 
 /**
- * Whether the exchange says more than the timeline. That has the wrong response only if it contradicts an
- * earlier one, and never the request that has got an error.
+ * Whether the exchange says more than the timeline. A timeline has the wrong response only if that
+ * contradicts an earlier one, and never has the request that has got an error.
  */
 const addsTo = ({ lines }: Account, { field, error }: Exchange): boolean =>
   (field ?? error) !== undefined && lines.every(({ mark }) => mark !== 'contradiction');
@@ -78,7 +79,9 @@ const shownByTimeline: readonly FactName[] = ['restarted', 'controller', 'lastFa
 /** These facts are not printed, because only the rules for suggestions need them. */
 const unprinted: readonly FactName[] = ['onlyReplicaRestarted'];
 
-/** `endBelowStart` says more than these, and the node was right to lack the deleted record. */
+/**
+ * The fact `endBelowStart` replaces these: it says more, and the node was right to lack the deleted record.
+ */
 const ofDeletedRecord: readonly FactName[] = ['lostInRestart', 'recordsDeleted'];
 
 /** Returns the facts of an entry, the most telling first. One that a single exchange explains needs none. */

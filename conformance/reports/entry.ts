@@ -71,7 +71,7 @@ export interface Entry
   readonly name: string;
   /** The failure that is best to repeat; absent if only emulated clients fail. */
   readonly sample: (Failure & { readonly result: CaseResult }) | undefined;
-  /** Says whether it is fixed. Reports of earlier releases lack it. */
+  /** The command that checks whether it is fixed. Reports of earlier releases lack it. */
   readonly command: string | undefined;
 }
 
@@ -177,7 +177,7 @@ const worstAndSimplestFirst = byKeys<Failure>([
   ({ cell }) => !cell,
   ({ result }) => result?.isDrawn ?? false,
   ({ call }) => call?.steps ?? 0,
-  // A case is about its first requirement.
+  // The first requirement of a case is its main one, so a failure under that is the most direct.
   ({ result, requirement }) => result?.reqs[0] !== requirement,
   ({ result }) => result?.reqs.length ?? 0,
 ]);

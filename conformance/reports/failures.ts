@@ -1,7 +1,9 @@
 /**
  * Turns the result of a test into the failures that `entries.ts` groups. There is one for each violated
  * requirement and each symptom, with the worst of its checks, and one for a crash or an undecided end.
- * Failures with the same `key` have one cause. Labels and reasons are only shown, and never read.
+ * Failures with the same `key` have one cause. Labels and reasons are only shown, and never read. The
+ * *checker* is the code that compares, after every case, what was acknowledged with what is served. A
+ * *follow-up* is a failure that follows from an earlier one of its test.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
@@ -70,8 +72,9 @@ export interface Failure {
   readonly caseId?: string;
   readonly result?: CaseResult;
   readonly cell?: ClientCell;
+  /** What it takes to meet it: ordinary traffic, a lost node, another fault, or an invalid request. */
   readonly trigger: Trigger;
-  /** Absent where nothing was decided. */
+  /** What it means for an application, such as lost records. Absent where nothing was decided. */
   readonly consequence?: Consequence;
   /** The harm of its failed check, which can say more than the consequence. */
   readonly harm?: Harm;
@@ -80,9 +83,9 @@ export interface Failure {
   readonly frequency?: string | undefined;
   readonly exchange?: Exchange | undefined;
   readonly call?: CheckResult['call'];
-  /** The lines of its account. */
+  /** The lines of its *account*: the few events that explain it, such as a write, a kill and a Fetch. */
   readonly account?: readonly string[] | undefined;
-  /** The account, where it shows the failure better than one exchange does. */
+  /** The account, where it shows the failure better than one request with its response does. */
   readonly timeline?: Account | undefined;
   readonly facts?: Account['facts'] | undefined;
   /** The requirement that promises the state, if this is a wait that was open when the time ended. */

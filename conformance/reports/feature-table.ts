@@ -1,6 +1,7 @@
 /**
  * Prints the features of a run on a terminal, for `--verbose` and `npm start`. Each one with a result gets a
- * line, and the skipped ones share a line for each reason.
+ * line, and the skipped ones share a line for each reason. The *core mechanisms* are features such as
+ * replication and storage, which are also tested with faults.
  */
 
 import type { Report } from '../judging/report.ts';

@@ -1,4 +1,7 @@
-/** Describes the result of a feature, in the same words on the terminal, in HTML and in Markdown. */
+/**
+ * Describes the result of a feature, in the same words on the terminal, in HTML and in Markdown. Its *core
+ * faults* are the injected faults that expose its bugs.
+ */
 import type { FeatureResult } from '../judging/verdict/assessment.ts';
 import { counted } from './phrases.ts';
 

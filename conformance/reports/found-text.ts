@@ -18,8 +18,8 @@ const replies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Describes the actual and the expected value of a check with its label. The label of a case may be a plural
- * or a whole phrase, so no verb follows it.
+ * Describes the actual and the expected value of a check with its label. The label that a case gives a check
+ * may be a plural or a whole phrase, so no verb follows it.
  */
 export function foundIn(check: CheckResult): string {
   const { message, difference } = check;

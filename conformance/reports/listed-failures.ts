@@ -1,6 +1,7 @@
 /**
- * Marks the failures that the baseline of a run has: those of emulated clients, and those beside a new
- * failure of their case.
+ * Marks the failures that the baseline of a run lists, also if they are failures of emulated clients, or
+ * stand beside a new failure of their case. A *whole row* of the baseline names no tests, so it applies to
+ * all.
  */
 
 import { isGone } from '../judging/attempts.ts';

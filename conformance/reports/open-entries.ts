@@ -24,8 +24,8 @@ import { idOfFailure } from './listed-failures.ts';
 import { isSameCell } from './verification.ts';
 
 /**
- * The report with only its open failures; nothing if there is none. With `fixes` the entries of the later one
- * replace none.
+ * Returns the report with only its open failures, or nothing if there is none. With `fixes`, a failure that
+ * the later report has too stays open.
  */
 export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all' = 'all'): Report[] {
   const isSettled = later ? settledBy(later, report, settling === 'all') : () => false;

@@ -9,7 +9,7 @@ import { nameOf } from '../judging/result.ts';
 import type { Failure } from './failures.ts';
 import { someOf } from './phrases.ts';
 
-/** Whether it is a final read that has not got all acknowledged data. */
+/** Whether the wait is a final read that has not got all acknowledged data. */
 export const awaitsData = ({ requirements }: OpenWait): boolean =>
   requirements.every((id) => ofAcknowledgedData.some((each) => each === id));
 
@@ -17,8 +17,8 @@ export const awaitsData = ({ requirements }: OpenWait): boolean =>
 export const unreadKey = 'late final read';
 
 /**
- * Adds a failure for each wait that was still open at the end of the run. It replaces that of its case, if
- * that only says that the time has ended.
+ * Adds a failure for each wait that was still open at the end of the run. It replaces the failure of its
+ * test, if that only says that the time has ended.
  */
 export function withOpenWaits(failures: readonly Failure[], waits: readonly OpenWait[] = []): Failure[] {
   const isOfCase = ({ test }: OpenWait, { result }: Failure): boolean =>

@@ -1,4 +1,4 @@
-/** Words a problem, and the row of a baseline that records it. */
+/** Describes a problem in one line, and names the row of a baseline that records it. */
 
 import { type BaselineRow, idOfRow } from '../judging/baseline.ts';
 import { type Acceptance, type Identity, idOfProblem, type Problem } from '../judging/problem.ts';

@@ -1,4 +1,8 @@
-/** Says whether two failed checks of one test show the same bug. That one comes later is no evidence. */
+/**
+ * Says whether two failed checks of one test show the same bug, so that a report has one entry for both.
+ * Their order alone is no evidence. The *checker* compares, after every case, what was acknowledged with what
+ * is served, so it may find a loss that the case has found too.
+ */
 import { consequences } from '../driver/checks/meaning.ts';
 import { isAnswerKey } from '../judging/acknowledged/answers.ts';
 import { consequenceOfCheck, isCutShort, showsWrongData } from '../judging/diagnosis/checks.ts';
@@ -35,7 +39,7 @@ export const ownCheckFor = (ofChecker: CheckResult, result: CaseResult): CheckRe
     : undefined;
 
 /**
- * Whether a check of the case is at least as severe as an entry of the checker, and has seen the same
+ * Whether a check of the case is at least as severe as a check of the checker, and has seen the same
  * response or contradiction, or a loss in the same partition or group.
  */
 function shows(own: CheckResult, ofChecker: CheckResult, result: CaseResult): boolean {

@@ -18,6 +18,10 @@ interface Kind {
   canCause(failure: Failure): boolean;
 }
 
+/**
+ * Which failures each contradiction can cause. With `overlap` and `gap`, batches take too few or too many
+ * offsets. The others name what differs in a record that is served.
+ */
 const kinds: Readonly<Record<LogContradiction, Kind>> = {
   overlap: { canCause: ({ consequence }) => isAboutData(consequence) },
   gap: {

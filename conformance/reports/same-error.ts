@@ -11,7 +11,8 @@ import type { Failure } from './failures.ts';
 /**
  * Returns a function that finds the failures with the same refusal that need no fault, the clearest first. A
  * refusal may also be the wrong decision that one requirement is about. So it finds none unless a request
- * that a test only relies on has got this error too.
+ * that a test only relies on has got this error too. Such a request fails under `readableResponse`, which
+ * holds for every request.
  */
 export function sameRefusalsIn(failures: readonly Failure[]): (failure: Failure) => Failure[] {
   const byRefusal = Map.groupBy(failures, refusalOf);

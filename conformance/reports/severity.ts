@@ -1,9 +1,14 @@
-/** Says how much a failure harms a correct application. A report lists the most harmful ones first. */
+/**
+ * Says how much a failure harms a correct application. A report lists the most harmful ones first. The
+ * *trigger* of a failure is what it takes to meet it, such as an invalid request, and its *consequence* is
+ * what it means for the application, such as lost records.
+ */
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 
+/** The ranks of the triggers, from the most common, and of failures that are undecided or harm nobody. */
 const tiers = { ordinary: 1, 'node-loss': 1, fault: 2, invalid: 3, undecided: 4, harmless: 5 } as const;
 
 /** The fields of a `Failure` by which it is rated. */

@@ -51,7 +51,7 @@ export interface Verification {
   readonly parts: readonly Part[];
 }
 
-/** One requirement of an entry in one test. */
+/** One requirement of an entry, with one test that has shown its violation. `before` is that result. */
 interface Shown extends Expected {
   readonly before: CaseResult;
   readonly member: Failure;
@@ -92,7 +92,7 @@ export const firstTestsOf = (entry: Entry): string[] => [
   ...new Set(shownIn(entry).flatMap(([quickest]) => quickest!.select)),
 ];
 
-/** Returns the broken cells of an entry that no test stands for. */
+/** Returns the broken cells of an entry that no test stands for. A *cell* is one feature of one client. */
 export const cellsWithoutTest = ({ members }: Entry): ClientCell[] =>
   members.flatMap(({ cell, result }) => (cell && !result ? cell : []));
 

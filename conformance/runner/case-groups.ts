@@ -43,7 +43,10 @@ type Offers = Parameters<typeof configOf>[1] &
   Parameters<typeof brokersFor>[1] &
   Partial<Pick<Subject, 'clock'>>;
 
-/** Returns the settings of the case's kind of cluster, as far as a real subject accepts them. */
+/**
+ * Returns the settings of the case's *kind* of cluster, as far as a real subject accepts them. A kind joins
+ * settings that concern different features, so that one start serves all their cases.
+ */
 function settingsOfKind(definition: CaseDefinition, subject: Offers): CaseGroup['config'] {
   const kind = subject.clock === 'real' ? kindOf(definition) : undefined;
   return Object.fromEntries(Object.entries(kind ?? {}).filter(([name]) => acceptsSetting(subject, name)));

@@ -78,7 +78,7 @@ function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability)
 const lackOfCapabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
   const lacking = [...wanted].filter((need) => !offers(subject, need));
-  // Either will do.
+  // A subject with `partition` does not need `isolate`, so the message asks for `partition` in both cases.
   const named = lacking.map((need) => (need === 'isolate' ? 'partition' : need));
   const hint = named.includes('partition') ? ' (under control, partition cuts the network)' : '';
   return lacking.length > 0 ? `the subject does not support ${named.join(', ')}${hint}` : undefined;

@@ -1,5 +1,6 @@
 /**
- * Writes the rows for `ktck baseline update` and `prune`, from one or more runs of the same subject. A row
+ * Writes the rows for `ktck baseline update` and `prune`, from one or more runs of the same subject. A *row*
+ * of a baseline names one known problem and the tests that have it; without tests it applies to all. A row
  * must accept its problem again, also if that comes and goes, and should accept nothing else.
  */
 
@@ -79,7 +80,7 @@ export function changed(baseline: Baseline, update: Update): Baseline {
   return withGaps({ ...baseline, failures }, runs);
 }
 
-/** The rows that users write come first, in their order. */
+/** The key by which rows are sorted. The rows that users write come first, in their order. */
 const placeOf = (row: BaselineRow): string => (row.cases || row.intermittent ? rowName(row) : '');
 
 const isSameProblem = (one: BaselineRow, other: BaselineRow): boolean =>
@@ -87,7 +88,8 @@ const isSameProblem = (one: BaselineRow, other: BaselineRow): boolean =>
 
 /**
  * Removes from a row the tests that have passed, and the row with its last test. Other steps may meet the bug
- * again, so a generated test or the restart needs three passes, unless `prune` finds it in no test.
+ * again, so a generated test needs three passes, unless `prune` finds the bug in no test. So does
+ * `restartTest`, which restarts the clusters with the data that the other tests have left.
  */
 function withoutFixedTests(
   row: BaselineRow,
@@ -112,7 +114,10 @@ function withOnly(row: BaselineRow, fits: (test: string) => boolean): BaselineRo
   return cases.length > 0 ? [{ ...row, cases }] : [];
 }
 
-/** Removes from a row of version 1 the tests that show which problem they have, so that it is recorded. */
+/**
+ * A row from version 1 of the format has the harm `any`, and accepts every problem of its requirement.
+ * Removes from it the tests that now show which problem they have, so that this gets an exact row.
+ */
 function narrowed(row: BaselineRow, runs: Runs): BaselineRow[] {
   if (row.harm !== 'any' || row.cases === undefined) return [row];
   return withOnly(row, (test) => !runs.get(test)?.some((result) => hasProblemOf(row, result)));
@@ -251,8 +256,9 @@ function withProblem(
 const mostWriters = 10;
 
 /**
- * Notes in a row whose records the restart has lost, so that a wider loss is newly failing. It notes none if
- * they are many, or differ between runs. `former` is the row if it has named the restart before.
+ * Notes in a row the *writers*, the cases whose records `restartTest` has lost, so that a wider loss is newly
+ * failing. It notes none if they are many, or differ between runs. `former` is the row if it has named the
+ * restart before.
  */
 function withWriters(
   { writers: _writers, ...row }: BaselineRow,

@@ -1,4 +1,7 @@
-/** Renders the entries on the first page of the HTML report. The first one shows its timeline. */
+/**
+ * Renders the entries on the first page of the HTML report, one for each cause of failures. The first one has
+ * a drawing of its timeline, the events that led to the failure.
+ */
 
 import type { VNode } from 'preact';
 import { attemptsOf } from '../../judging/attempts.ts';

@@ -33,8 +33,8 @@ export function renderHtml(written: Report, frames: ReadonlyMap<string, Uint8Arr
   const report = withoutFolder(written);
   const { subject, tool } = report.header;
   const cases = caseViews(report);
-  // The report of `ktck verify` is about a few tests, and the whole specification would take longer than
-  // they.
+  // The report of `ktck verify` is about a few tests, and rendering all requirements would take longer than
+  // running these tests.
   const isVerification = report.header.invocation.argv[0] === 'verify';
   const listed = isVerification ? withTestedRequirements(report) : report;
   const pages: VNode[] = [

@@ -10,7 +10,7 @@ export interface CaseView {
   readonly worst: Verdict;
 }
 
-/** From bad to good: the first that occurs names the case. */
+/** The verdicts from bad to good. A case is shown with the first that one of its runs has. */
 export const worstFirst: readonly Verdict[] = [
   'kit-fault',
   'harness-fault',

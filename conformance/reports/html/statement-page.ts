@@ -19,6 +19,7 @@ import { h } from './element.ts';
 import { command, headlineView, page, requirementLink, row, table } from './parts.ts';
 import { featureKey } from './requirement-pages.ts';
 
+/** The colours of a feature's counts: met, differs on purpose, known bugs, other violations, not tested. */
 const tones = ['good', 'calm', 'bad', 'bad', 'calm'] as const;
 const resultTones: Readonly<Record<string, string>> = { conforming: 'good', partial: 'warn', failing: 'bad' };
 const shownItems = 12;

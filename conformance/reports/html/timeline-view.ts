@@ -1,6 +1,7 @@
 /**
  * Renders what happened in a failed test: its timeline, its steps with their frames, the records, and the
- * nodes' output.
+ * nodes' output. An *account* is the few events that explain a failure, and its *picture* draws them in a
+ * lane for each node.
  */
 import type { VNode } from 'preact';
 import type { Evidence } from '../../judging/result.ts';
@@ -17,7 +18,10 @@ type Files = ReadonlyMap<string, Uint8Array>;
 /** Reads a piece of evidence as text. */
 const textOf = ({ path }: Evidence, files: Files): string => new TextDecoder().decode(files.get(path));
 
-/** One section for each account. Without `isDrawn`, or without the file of the picture, it is only text. */
+/**
+ * Renders one section for each account. Without `isDrawn`, or without the file of the picture, it is only
+ * text.
+ */
 export function accountViews(evidence: readonly Evidence[], files: Files, isDrawn = true): VNode[] {
   const printing = evidence.flatMap(({ of }) => of ?? []);
   return evidence

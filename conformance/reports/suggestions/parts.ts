@@ -1,7 +1,10 @@
-/** The parts of the core mechanisms that an entry can suggest, each with its chapter and its code. */
+/** The parts of a broker that a report can suggest as the place of a bug. `rules.ts` chooses one. */
 import type { FeatureId } from '../../../spec/features/index.ts';
 
-/** A chapter is a file in `spec/text`, and the code a file in `reference`. */
+/**
+ * The feature, the words after "check" in the report, the chapter in `spec/text`, and the file in
+ * `reference`.
+ */
 type Part = readonly [mechanism: FeatureId, check: string, chapter: string, code: string];
 
 export const parts = {

@@ -1,6 +1,7 @@
 /**
- * Guesses from a failure which part of a broker has the bug. The facts come from responses, so an ISR or a
- * controller may have changed unseen.
+ * Guesses from a failure which part of a broker has the bug. A *fact* is an observation from the events
+ * before the failure, such as `leaderOutsideIsr` (`judging/timeline/facts.ts`). The facts come from
+ * responses, so an ISR or a controller may have changed unseen.
  *
  * The first rule that fits decides. Facts that point to one mechanism come first, then requirements that
  * belong to one, and last the guarantees that several mechanisms can break.
@@ -23,7 +24,7 @@ export interface Rule {
   readonly violates?: readonly string[];
   /** The violated requirement is none of these. */
   readonly except?: readonly string[];
-  /** Without a part, the facts fit several mechanisms. */
+  /** The suggested part in `parts.ts`. A rule without one suggests nothing, since several mechanisms fit. */
   readonly part?: PartName;
 }
 

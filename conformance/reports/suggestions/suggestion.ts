@@ -1,4 +1,7 @@
-/** Suggests the core mechanism to check for a failure. No verdict depends on a suggestion. */
+/**
+ * Suggests which mechanism of a broker to check for a failure, such as the election of a leader. `rules.ts`
+ * chooses one of the parts in `parts.ts`. No verdict depends on a suggestion.
+ */
 
 import { isAboutData } from '../../driver/checks/consequences.ts';
 import { type Claims, isClaimed } from '../../judging/claims.ts';

@@ -1,6 +1,6 @@
 /**
- * What each case has contributed to the committed verdicts of a product, so that a run of the changed cases
- * can renew them.
+ * Writes and reads what each case has contributed to the committed verdicts of a product, so that a run of
+ * the changed cases can renew them. A *first test* is the case that shows that a feature exists.
  *
  * Shape   one line for each case: its digest, the day and commit of its run, the counts of its verdicts, and
  *         its requirements with their states unless `covered-pass`. For example

@@ -1,4 +1,7 @@
-/** Checks spec/challenges.json: its form, and that each entry is about a requirement and cases that exist. */
+/**
+ * Checks spec/challenges.json, which lists disagreements with verdicts: its form, and that each is about a
+ * requirement and cases that exist.
+ */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import type { Challenge } from '../../judging/report.ts';

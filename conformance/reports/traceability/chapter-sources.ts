@@ -1,6 +1,7 @@
 /**
- * The line below the title of a chapter, which links to its main files or else to the folders with most of
- * its code, to the folders of its cases, and to its operations.
+ * Writes the line below the title of a chapter of the specification. It links to the chapter's main files or
+ * else to the folders with most of its code, to the folders of its cases, and to its library operations. The
+ * *splices* of a chapter are its requirements, and a *mark* is a comment in the code that names one.
  */
 import { posix } from 'node:path';
 import { operationsOfChapter } from '../../driver/library/mechanisms.ts';

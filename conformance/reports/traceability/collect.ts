@@ -1,6 +1,7 @@
 /**
- * Reads the ledger from the clone: requirements, chapters, marks in the reference's code, cases, mutants,
- * exemptions, lock and verdicts. Files only; nothing is run.
+ * Reads the *ledger*, which has all links of the requirements, from the clone: chapters, the comments in the
+ * code that name a requirement (*marks*), cases, mutants, exemptions, the hashes of the texts (the *lock*)
+ * and published verdicts. It only reads files, and runs no case.
  *
  * Errors  a file that cannot be read or imported throws.
  */

@@ -1,6 +1,8 @@
 /**
  * Checks that no link of a requirement is missing, for example that every MUST has code, a case and a mutant.
- * `npm run check` runs these checks, and `gates.test.ts` has a defect for each.
+ * `npm run check` runs these checks, and `gates.test.ts` has a defect for each. A *gate* is one check. The
+ * *ledger* has all links (`model.ts`): a *mark* is a comment in the code that names a requirement, and a
+ * *splice* is its marker `{{ID}}` in a chapter.
  *
  * Source  The rules follow those of duvet: resolve ids, hash texts, and report outdated exemptions.
  */

@@ -1,7 +1,8 @@
 /**
  * Writes the page that compares the published results of products: features against products, what clients
  * can do on each, and a table of requirements for each feature. A requirement that a run left out is never
- * counted as checked. `npm run verdicts` stores the page in `docs/generated`.
+ * counted as checked. `npm run verdicts` stores the page in `docs/generated`. The *ledger* has the
+ * requirements, the cases and the published verdicts (`model.ts`).
  */
 import type { Feature } from '../../../spec/features/index.ts';
 import { newestRelease } from '../../../spec/protocol/releases.ts';
@@ -50,7 +51,10 @@ const isTestDouble = (product: Product): boolean => setupOf(product).kind === 't
 /** Whether it is the release of Apache Kafka that the specification follows. Each table begins with it. */
 const isSpecifiedRelease = ({ file }: Product): boolean => file === `apache-kafka-${newestRelease}`;
 
-/** The specified first, then other brokers and proxies, the reference, test doubles and other releases. */
+/**
+ * The specified release comes first, then other brokers and proxies, the reference, test doubles and other
+ * releases.
+ */
 const inColumnOrder = ({ products }: Ledger): Product[] => [
   ...products.filter(isSpecifiedRelease),
   ...products.filter((product) => !isApacheKafka(product) && !isReference(product) && !isTestDouble(product)),
@@ -59,6 +63,7 @@ const inColumnOrder = ({ products }: Ledger): Product[] => [
   ...products.filter((product) => isApacheKafka(product) && !isSpecifiedRelease(product)),
 ];
 
+/** Returns the symbol of a product for one requirement. `legend` explains the symbols. */
 function markOf(ledger: Ledger, product: Product, id: string): string {
   const state = product.verdicts.requirements[id] ?? 'not-selected';
   if (state !== 'not-selected') return symbolOf(state);
@@ -70,7 +75,7 @@ function markOf(ledger: Ledger, product: Product, id: string): string {
 const isStale = ({ verdicts, stale }: Product, id: string): boolean =>
   hasResult(verdicts.requirements[id] ?? 'not-selected') && stale?.requirements.has(id) === true;
 
-/** The marks of a product in some features. */
+/** Counts the symbols of a product for the requirements of some features. */
 function tally(ledger: Ledger, product: Product, some: readonly Feature[]) {
   const ids = some.flatMap((feature) => idsOf(ledger, feature));
   const marks = ids.map((id) => markOf(ledger, product, id));
@@ -83,7 +88,7 @@ function tally(ledger: Ledger, product: Product, some: readonly Feature[]) {
   };
 }
 
-/** Has a version only if the matrix has several of this product. */
+/** Returns the name above a column. It has a version only if the matrix has several of this product. */
 function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Product): string {
   const name = subject.name.replace(/^(Apache|kafka-tck) |'s| broker$/g, '');
   const hasSiblings = products.some(
@@ -220,7 +225,7 @@ function overviewTable(ledger: Ledger, products: readonly Product[], address: Ad
   ]);
 }
 
-/** All but the tables of requirements. */
+/** Writes the page without its tables of requirements. */
 export function matrixOverview(ledger: Ledger, address: Address): string {
   const products = inColumnOrder(ledger);
   const specified = products.filter(isSpecifiedRelease);
@@ -256,7 +261,7 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
   ].join('\n\n');
 }
 
-/** A violation links to its evidence on the page of the product. */
+/** Writes the table of one feature. A violation links to its evidence on the page of the product. */
 export function requirementTable(ledger: Ledger, feature: Feature): string {
   const verdict = (product: Product, id: string): string => {
     const mark = markOf(ledger, product, id);

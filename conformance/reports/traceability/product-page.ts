@@ -1,6 +1,7 @@
 /**
  * Writes a page for each tested product from its published verdicts: what works and what does not, by
- * feature. Failures with the same remedy have one cause, and stand together with one example.
+ * feature. Failures with the same remedy have one cause, and stand together with one example. The *ledger*
+ * has the requirements, the cases and the published verdicts (`model.ts`).
  */
 
 import { type Feature, featureOf, features } from '../../../spec/features/index.ts';
@@ -118,7 +119,9 @@ Measured at commit ${runs.join(', ')}.
 </details>`;
 }
 
-/** A row for each name that has a requirement with a verdict. */
+/**
+ * Writes a table that counts, for each name in `rows`, its requirements by state. Empty rows are left out.
+ */
 export function stateTable(title: string, rows: ReadonlyMap<string, readonly string[]>): string {
   const occurring = new Set([...rows.values()].flat());
   const columns = Object.keys(heads).filter(

@@ -1,6 +1,7 @@
 /**
  * Writes the pages of the site about requirements: a table of all, and a page for each with its explanation,
- * code, cases and mutants. Links are relative to their file.
+ * code, cases and mutants. Links are relative to their file. The *ledger* has all that is linked to a
+ * requirement (`model.ts`).
  */
 
 import { markdownTable } from 'markdown-table';

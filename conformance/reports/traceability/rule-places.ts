@@ -1,4 +1,7 @@
-/** Finds where a requirement is enforced in the code, and where the chapters explain it. */
+/**
+ * Finds where a requirement is enforced in the code, and where the chapters explain it. A *mark* is a comment
+ * in the code that names a requirement, either at a line or in the doc comment of a declaration.
+ */
 import { anchorOf } from './glossary.ts';
 import type { Ledger, Place } from './model.ts';
 

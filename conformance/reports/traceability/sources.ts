@@ -1,5 +1,6 @@
 /**
- * Reads the chapters and the marks in the code, from a clone or from the installed package, which has both.
+ * Reads the chapters and the *marks*, which are comments in the code that name a requirement, from a clone or
+ * from the installed package. A *splice* is the marker `{{ID}}` that places a requirement in a chapter.
  *
  * Errors  a file that cannot be read throws.
  */

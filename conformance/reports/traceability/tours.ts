@@ -1,6 +1,6 @@
 /**
- * The tours of the core mechanisms in "Read the reference broker", as data for `ktck explain` and for their
- * check.
+ * Parses the tours in the guide "Read the reference broker", as data for `ktck explain` and for the check of
+ * the guide. A *tour* leads through the main files of one mechanism.
  */
 import { anchorOf, plainText } from './glossary.ts';
 
