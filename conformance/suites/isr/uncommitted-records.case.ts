@@ -113,7 +113,7 @@ function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<
     'error',
   ]).equals([NONE, 0]);
   expect('FET-001', behind.errorCode, 'error code beyond the log end offset', {
-    api: 'DeleteRecords',
+    api: 'Fetch',
   }).isError('OFFSET_OUT_OF_RANGE');
   expect('LOF-001.1', reads.latest, 'latest offset by isolation level').equals([
     highWatermark,

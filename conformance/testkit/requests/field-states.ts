@@ -65,14 +65,12 @@ async function twoTopics(context: CaseContext): Promise<string[]> {
   return names;
 }
 
-const groupIdOf = ({ topicName }: CaseContext, suffix: string): string => topicName(suffix);
-
 /** The suffixes of two groups with one coordinator, so that the client does not divide their request. */
 async function twoGroups(context: CaseContext): Promise<string[]> {
   const byCoordinator = new Map<number, string>();
   for (;;) {
     const suffix = `g${byCoordinator.size}`;
-    const node = await context.client.coordinatorOf('group', groupIdOf(context, suffix));
+    const node = await context.client.coordinatorOf('group', context.topicName(suffix));
     const other = byCoordinator.get(node);
     if (other !== undefined) return [other, suffix];
     byCoordinator.set(node, suffix);
@@ -169,7 +167,7 @@ const commitsOf = (names: readonly string[]): { name: string; partitions: Tree[]
 async function withPendingOffsets(context: CaseContext, suffixes: readonly string[]): Promise<Tree[]> {
   const names = await twoTopics(context);
   const producer = await lastingProducer(context);
-  const groupIds = suffixes.map((suffix) => groupIdOf(context, suffix));
+  const groupIds = suffixes.map((suffix) => context.topicName(suffix));
   for (const groupId of groupIds) {
     await producer.addOffsets(groupId);
     await producer.commitOffsets(groupId, commitsOf(names));
@@ -389,7 +387,7 @@ export const fieldStates: Readonly<Record<string, FieldState>> = {
     async prepare(context) {
       const topic = context.topicName();
       await context.client.createTopic(topic);
-      const groups = (await twoGroups(context)).map((suffix) => groupIdOf(context, suffix));
+      const groups = (await twoGroups(context)).map((suffix) => context.topicName(suffix));
       for (const groupId of groups) await storeOffsets(context.client, groupId, [{ topic, offset: 0n }]);
       return { body: { groups } };
     },
